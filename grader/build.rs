@@ -6,6 +6,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
+#[path = "model/src/clutter.rs"]
+pub mod clutter;
+
 /// The files that every course needs: the judge, the runner and the versions of their crates.
 const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader/runner"];
 
@@ -75,7 +78,7 @@ fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     for part in parts {
         let path = root.join(part);
         watch(&path);
-        collect_files(&path, &mut files)?;
+        collect_files(&path, &path, &mut files)?;
     }
     files.sort();
 
@@ -170,7 +173,7 @@ fn hash_sources(folder: &Path, hasher: &mut DefaultHasher) -> Result<()> {
     for part in ["Cargo.toml", "src"] {
         let path = folder.join(part);
         watch(&path);
-        collect_files(&path, &mut files)?;
+        collect_files(&path, &path, &mut files)?;
     }
     files.sort();
 
@@ -207,20 +210,18 @@ fn is_test_file(path: &Path) -> bool {
     is_in_tests_folder || names.iter().any(|name| path.ends_with(name))
 }
 
-/// Adds the files at or below `path`, except hidden ones and cargo's output.
-fn collect_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
+/// Adds the files at or below `path`, except clutter. The walk has started at `root`.
+fn collect_files(root: &Path, path: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
     if !path.is_dir() {
         files.push(path.to_owned());
         return Ok(());
     }
 
     for entry in fs::read_dir(path).map_err(|error| cannot_read(path, &error))? {
-        let entry = entry?;
-        let name = entry.file_name();
-        let is_ignored = name == "target" || name.as_encoded_bytes().starts_with(b".");
+        let child = entry?.path();
         // Editors leave links that point nowhere.
-        if !is_ignored && entry.path().exists() {
-            collect_files(&entry.path(), files)?;
+        if !clutter::is_clutter(root, &child) && child.exists() {
+            collect_files(root, &child, files)?;
         }
     }
     Ok(())

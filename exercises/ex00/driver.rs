@@ -1,7 +1,7 @@
 //! Executes protocol steps on the submission.
 
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
-use ex00_protocol::{Clocks, LARGE_NODE, Order, Refusal, Slot};
+use ex00_protocol::{Clocks, Decoded, IfBuilt, LARGE_NODE, Order, Refusal, Slot, variable};
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
@@ -39,9 +39,9 @@ impl Driver {
             return;
         }
         if from == slot {
-            trace::local(format_args!("c{slot}"), label);
+            trace::local(variable(slot), label);
         } else {
-            trace::message(format_args!("c{from}"), format_args!("c{slot}"), label);
+            trace::message(variable(from), variable(slot), label);
         }
         self.trace_counters();
     }
@@ -55,9 +55,9 @@ impl Driver {
 
             let mut counters = Vec::new();
             for node in &nodes {
-                counters.push(format!("{node}:{}", clock.get(node)));
+                counters.push(format!("{node:?}: {}", clock.get(node)));
             }
-            trace::state(format_args!("c{slot}"), format_args!("[{}]", counters.join(" ")));
+            trace::state(variable(*slot), format_args!("{{{}}}", counters.join(", ")));
         }
     }
 }
@@ -120,7 +120,7 @@ fn wrong_refusal(error: &ClockError) -> Refusal {
 impl Clocks for Driver {
     fn tick(&mut self, slot: Slot, node: String) {
         self.clock(slot).tick(&node);
-        self.trace(slot, slot, format_args!("tick {node}"));
+        self.trace(slot, slot, format_args!("tick({node:?})"));
     }
 
     fn tick_all(&mut self, slot: Slot, nodes: u16, rounds: u32) {
@@ -140,7 +140,7 @@ impl Clocks for Driver {
         let mut receiver = mem::replace(self.clock(slot), VectorClock::new());
         receiver.merge(self.clock(other), &node);
         *self.clock(slot) = receiver;
-        self.trace(other, slot, format_args!("merge as {node}"));
+        self.trace(other, slot, format_args!("merge(.., {node:?})"));
     }
 
     fn get(&mut self, slot: Slot, node: String) -> u64 {
@@ -171,12 +171,12 @@ impl Clocks for Driver {
     fn clone_to(&mut self, slot: Slot, copy: Slot) {
         let clone = self.clock(slot).clone();
         self.clocks.insert(copy, clone);
-        self.trace(slot, copy, format_args!("clone"));
+        self.trace(slot, copy, format_args!("clone()"));
     }
 
     fn default_to(&mut self, slot: Slot) {
         self.clocks.insert(slot, VectorClock::default());
-        self.trace(slot, slot, format_args!("default"));
+        self.trace(slot, slot, format_args!("default()"));
     }
 
     fn equals(&mut self, slot: Slot, other: Slot) -> bool {
@@ -192,23 +192,23 @@ impl Clocks for Driver {
         shared(self.clock(slot)).get(&node)
     }
 
-    fn transport(&mut self, slot: Slot, copy: Slot) -> Result<(), Refusal> {
+    fn transport(&mut self, slot: Slot, copy: Slot) -> Result<Decoded, Refusal> {
         let bytes = self.clock(slot).to_bytes();
         let clock = VectorClock::from_bytes(&bytes).map_err(refusal)?;
         self.clocks.insert(copy, clock);
-        self.trace(slot, copy, format_args!("bytes"));
-        Ok(())
+        self.trace(slot, copy, format_args!("to_bytes, from_bytes"));
+        Ok(Decoded)
     }
 
-    fn transport_cut(&mut self, slot: Slot, keep: u8) -> Result<(), Refusal> {
+    fn transport_cut(&mut self, slot: Slot, keep: u8) -> Result<Decoded, Refusal> {
         let bytes = self.clock(slot).to_bytes();
         VectorClock::from_bytes(strict_prefix(&bytes, keep)).map_err(refusal)?;
-        Ok(())
+        Ok(Decoded)
     }
 
-    fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<(), Refusal> {
+    fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<Decoded, Refusal> {
         VectorClock::from_bytes(&bytes).map_err(refusal)?;
-        Ok(())
+        Ok(Decoded)
     }
 
     fn stamp(&mut self, event_slot: Slot, slot: Slot, origin: String, payload: u32) {
@@ -224,25 +224,25 @@ impl Clocks for Driver {
         }
     }
 
-    fn get_stamped(&mut self, event_slot: Slot, node: String) -> Option<u64> {
-        self.events.get(&event_slot).map(|event| event.clock.get(&node))
+    fn get_stamped(&mut self, event_slot: Slot, node: String) -> IfBuilt<u64> {
+        IfBuilt(self.events.get(&event_slot).map(|event| event.clock.get(&node)))
     }
 
-    fn origin_of(&mut self, event_slot: Slot) -> Option<String> {
-        self.events.get(&event_slot).map(|event| event.origin.clone())
+    fn origin_of(&mut self, event_slot: Slot) -> IfBuilt<String> {
+        IfBuilt(self.events.get(&event_slot).map(|event| event.origin.clone()))
     }
 
-    fn payload_of(&mut self, event_slot: Slot) -> Option<u32> {
-        self.events.get(&event_slot).map(|event| event.payload)
+    fn payload_of(&mut self, event_slot: Slot) -> IfBuilt<u32> {
+        IfBuilt(self.events.get(&event_slot).map(|event| event.payload))
     }
 
-    fn event_through_json(&mut self, event_slot: Slot, copy: Slot) -> Result<(), Refusal> {
+    fn event_through_json(&mut self, event_slot: Slot, copy: Slot) -> Result<Decoded, Refusal> {
         if let Some(event) = self.events.get(&event_slot) {
-            let text = serde_json::to_string(event).map_err(|_| Refusal::Serialization)?;
-            let event = serde_json::from_str(&text).map_err(|_| Refusal::Deserialization)?;
+            let text = serde_json::to_string(event).map_err(|_| Refusal::Json)?;
+            let event = serde_json::from_str(&text).map_err(|_| Refusal::Json)?;
             self.events.insert(copy, event);
         }
-        Ok(())
+        Ok(Decoded)
     }
 
     fn decode_overwritten(&mut self, slot: Slot, at: usize, byte: u8) -> bool {
@@ -254,12 +254,16 @@ impl Clocks for Driver {
         VectorClock::from_bytes(&bytes).is_ok()
     }
 
-    fn transport_large(&mut self, count: u64) -> Option<[Order; 2]> {
-        let clock = with_counter(count)?;
-        let copy = VectorClock::from_bytes(&clock.to_bytes()).ok()?;
+    fn transport_large(&mut self, count: u64) -> IfBuilt<[Order; 2]> {
+        let Some(clock) = with_counter(count) else {
+            return IfBuilt(None);
+        };
+        let Ok(copy) = VectorClock::from_bytes(&clock.to_bytes()) else {
+            return IfBuilt(None);
+        };
 
         let with_itself = order(clock.compare(&clock));
         let with_copy = order(clock.compare(&copy));
-        Some([with_itself, with_copy])
+        IfBuilt(Some([with_itself, with_copy]))
     }
 }

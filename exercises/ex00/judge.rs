@@ -73,15 +73,15 @@ fn tick_increments_only_its_node(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| property.every(vec![counts_in_16_bits], matches_reference))
 }
 
-/// R2: among clocks that know the same nodes, `merge` takes the larger counters, then ticks the
-/// local node.
+/// R2: `merge` keeps the larger counter of each node, then adds 1 to the local node's counter.
 fn merge_takes_the_maximum_then_ticks(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(prop_oneof![any_merge(), any_get()]).prop_map(after_every_node_ticked);
 
     property.cases(CASES).forall(scripts, matches_reference)
 }
 
-/// R2: `merge` also works from and into an empty clock, and with nodes that only one clock knows.
+/// R2: `merge` keeps the larger counter of each node of either clock, then adds 1 for the local
+/// node.
 fn merge_handles_nodes_missing_from_one_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(prop_oneof![any_merge(), any_get()]);
 
@@ -97,7 +97,7 @@ fn merge_handles_nodes_missing_from_one_clock(property: &mut PropertyRunner<Scri
         .and_then(|| property.every(skips_a_missing_node, matches_reference))
 }
 
-/// R4: the known nodes are exactly those that ticked, each once.
+/// R4: `known_nodes` lists exactly the nodes that ticked, each once.
 fn known_nodes_lists_the_nodes_that_ticked(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(any_clock().prop_map(known_nodes));
     let confuses_names = for_similar_names(|name, similar| {
@@ -115,7 +115,8 @@ fn known_nodes_lists_the_nodes_that_ticked(property: &mut PropertyRunner<Script>
         .and_then(|| property.every(confuses_names, matches_reference))
 }
 
-/// R4: the nodes of a received message are known, and so is the receiver.
+/// R4: `known_nodes` lists, once each, exactly the nodes with an event known through `tick` or
+/// `merge`.
 fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(prop_oneof![any_merge(), any_clock().prop_map(known_nodes)]);
     let limits_its_nodes = vec![
@@ -147,7 +148,7 @@ fn a_clone_is_independent(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(CASES).forall(scripts, matches_reference)
 }
 
-/// R7: a clock is `Send` and `Sync`.
+/// R7: a clock is `Send` and `Sync`, and `get` reads its counters through a shared reference.
 fn clock_is_send_and_sync(property: &mut PropertyRunner<Script>) -> Verdict {
     let any_shared_get = (any_clock(), any_node()).prop_map(|(clock, node)| get_across_threads(clock, node));
 

@@ -1,9 +1,14 @@
 //! The protocol of EX00: operations on clocks and events in numbered slots.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 /// The number of a clock, or of an event.
 pub type Slot = u8;
+
+/// The slot of the first timestamp. The clocks of processes have lower slots.
+pub const FIRST_TIMESTAMP: Slot = 100;
 
 /// The node whose counter is set by the step `transport_large`.
 pub const LARGE_NODE: &str = "A";
@@ -22,7 +27,7 @@ pub enum Order {
 }
 
 /// The kind of an error, without its text, which the contract leaves open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// `SerializationError`.
     Serialization,
@@ -30,6 +35,57 @@ pub enum Refusal {
     Deserialization,
     /// An error that the contract does not name.
     Other,
+    /// An error of `serde_json`.
+    Json,
+}
+
+impl fmt::Debug for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Serialization => "SerializationError(..)",
+            Self::Deserialization => "DeserializationError(..)",
+            Self::Other => "..",
+            Self::Json => "serde_json::Error { .. }",
+        })
+    }
+}
+
+/// A clock or an event that was decoded. Later steps read its contents.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Decoded;
+
+impl fmt::Debug for Decoded {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
+
+/// A value that was read from an event or a clock, or `None` if that object was never built.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IfBuilt<T>(pub Option<T>);
+
+impl<T: fmt::Debug> fmt::Debug for IfBuilt<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            Some(value) => write!(f, "{value:?}"),
+            None => f.write_str("not built"),
+        }
+    }
+}
+
+/// Returns the variable that stands for the clock in `slot`.
+#[must_use]
+pub fn variable(slot: Slot) -> String {
+    match slot.checked_sub(FIRST_TIMESTAMP) {
+        Some(number) => format!("stamp{number}"),
+        None => format!("clock{slot}"),
+    }
+}
+
+/// Returns the pattern that declares the clock in `slot`. A timestamp never changes.
+fn binding(slot: Slot) -> String {
+    let mutability = if slot < FIRST_TIMESTAMP { "mut " } else { "" };
+    format!("{mutability}{}", variable(slot))
 }
 
 runner::protocol! {
@@ -37,69 +93,94 @@ runner::protocol! {
     /// an event that was never stamped does nothing and answers `false` or `None`.
     pub trait Clocks {
         /// A local event.
-        fn tick(clock: Slot, node: String) => "c{clock}.tick(&{node:?}.into());";
+        fn tick(clock: Slot, node: String) => {
+            format!("{}.tick(&{node:?}.into());", variable(*clock))
+        };
         /// Many local events: each of the nodes `n0`, `n1`.. ticks once a round.
-        fn tick_all(clock: Slot, nodes: u16, rounds: u32) =>
-            "for i in 0..{rounds} * {nodes} {{ c{clock}.tick(&format!(\"n{{}}\", i % {nodes})); }}";
+        fn tick_all(clock: Slot, nodes: u16, rounds: u32) => {
+            format!("for i in 0..{rounds} * {nodes} {{ {}.tick(&format!(\"n{{}}\", i % {nodes})); }}", variable(*clock))
+        };
         /// Receives the clock `other`, or an empty clock if `other` is `clock`.
         fn merge(clock: Slot, other: Slot, node: String) => {
-            let message = if clock == other { "VectorClock::new()".to_owned() } else { format!("c{other}") };
-            format!("c{clock}.merge(&{message}, &{node:?}.into());")
+            let message = if clock == other { "VectorClock::new()".to_owned() } else { variable(*other) };
+            format!("{}.merge(&{message}, &{node:?}.into());", variable(*clock))
         };
         /// The counter of a node.
-        fn get(clock: Slot, node: String) -> u64 => "c{clock}.get(&{node:?}.into())";
+        fn get(clock: Slot, node: String) -> u64 => {
+            format!("{}.get(&{node:?}.into())", variable(*clock))
+        };
         /// How two clocks relate.
-        fn compare(clock: Slot, other: Slot) -> Order => "c{clock}.compare(&c{other})";
+        fn compare(clock: Slot, other: Slot) -> Order => {
+            format!("{}.compare(&{})", variable(*clock), variable(*other))
+        };
         /// Whether the first happened before the second.
-        fn happened_before(clock: Slot, other: Slot) -> bool => "c{clock}.happened_before(&c{other})";
+        fn happened_before(clock: Slot, other: Slot) -> bool => {
+            format!("{}.happened_before(&{})", variable(*clock), variable(*other))
+        };
         /// Whether neither happened before the other.
-        fn is_concurrent_with(clock: Slot, other: Slot) -> bool => "c{clock}.is_concurrent_with(&c{other})";
+        fn is_concurrent_with(clock: Slot, other: Slot) -> bool => {
+            format!("{}.is_concurrent_with(&{})", variable(*clock), variable(*other))
+        };
         /// The known nodes. Sorted: the contract fixes no order.
-        fn known_nodes(clock: Slot) -> Vec<String> => "c{clock}.known_nodes()";
+        fn known_nodes(clock: Slot) -> Vec<String> => {
+            format!("{}.known_nodes() // sorted", variable(*clock))
+        };
 
         /// A copy of a clock.
-        fn clone_to(clock: Slot, copy: Slot) => "let mut c{copy} = c{clock}.clone();";
+        fn clone_to(clock: Slot, copy: Slot) => {
+            format!("let {} = {}.clone();", binding(*copy), variable(*clock))
+        };
         /// A clock by `Default`.
-        fn default_to(clock: Slot) => "let mut c{clock} = VectorClock::default();";
+        fn default_to(clock: Slot) => {
+            format!("let {} = VectorClock::default();", binding(*clock))
+        };
         /// Whether `==` holds.
-        fn equals(clock: Slot, other: Slot) -> bool => "c{clock} == c{other}";
+        fn equals(clock: Slot, other: Slot) -> bool => {
+            format!("{} == {}", variable(*clock), variable(*other))
+        };
         /// The counter of a node, through a reference that another thread may hold.
-        fn get_across_threads(clock: Slot, node: String) -> u64 =>
-            "thread::scope(|s| s.spawn(|| c{clock}.get(&{node:?}.into())).join())";
+        fn get_across_threads(clock: Slot, node: String) -> u64 => {
+            format!("{}.get(&{node:?}.into()) // the clock must be Send + Sync", variable(*clock))
+        };
 
         /// Copies a clock by encoding and decoding it.
-        fn transport(clock: Slot, copy: Slot) -> Result<(), Refusal> =>
-            "let mut c{copy} = VectorClock::from_bytes(&c{clock}.to_bytes())?;";
+        fn transport(clock: Slot, copy: Slot) -> Result<Decoded, Refusal> => {
+            format!("let {} = VectorClock::from_bytes(&{}.to_bytes())?;", binding(*copy), variable(*clock))
+        };
         /// Reads the bytes of a clock, cut short: a strict prefix, or nothing.
-        fn transport_cut(clock: Slot, keep: u8) -> Result<(), Refusal> =>
-            "let bytes = c{clock}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])";
+        fn transport_cut(clock: Slot, keep: u8) -> Result<Decoded, Refusal> => {
+            format!("let bytes = {}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])", variable(*clock))
+        };
         /// Decodes arbitrary bytes.
-        fn from_bytes(bytes: Vec<u8>) -> Result<(), Refusal> => "VectorClock::from_bytes(&{bytes:?})";
+        fn from_bytes(bytes: Vec<u8>) -> Result<Decoded, Refusal> => {
+            format!("VectorClock::from_bytes(b\"{}\")", bytes.escape_ascii())
+        };
 
         /// A new event, by `new`.
-        fn stamp(event: Slot, clock: Slot, origin: String, payload: u32) =>
-            "let e{event} = TimestampedEvent::new(&mut c{clock}, {origin:?}.into(), {payload});";
+        fn stamp(event: Slot, clock: Slot, origin: String, payload: u32) => {
+            format!("let event{event} = TimestampedEvent::new(&mut {}, {origin:?}.into(), {payload});", variable(*clock))
+        };
         /// Whether the first event happened before the second.
-        fn caused(event: Slot, other: Slot) -> bool => "e{event}.caused(&e{other})";
+        fn caused(event: Slot, other: Slot) -> bool => "event{event}.caused(&event{other})";
         /// The counter of a node in the clock of an event.
-        fn get_stamped(event: Slot, node: String) -> Option<u64> => "e{event}.clock.get(&{node:?}.into())";
+        fn get_stamped(event: Slot, node: String) -> IfBuilt<u64> => "event{event}.clock.get(&{node:?}.into())";
         /// The node of an event.
-        fn origin_of(event: Slot) -> Option<String> => "e{event}.origin";
+        fn origin_of(event: Slot) -> IfBuilt<String> => "event{event}.origin";
         /// The payload of an event.
-        fn payload_of(event: Slot) -> Option<u32> => "e{event}.payload";
+        fn payload_of(event: Slot) -> IfBuilt<u32> => "event{event}.payload";
         /// A copy of an event, by way of JSON.
-        fn event_through_json(event: Slot, copy: Slot) -> Result<(), Refusal> =>
-            "let e{copy}: TimestampedEvent<u32> = serde_json::from_str(&serde_json::to_string(&e{event})?)?;";
+        fn event_through_json(event: Slot, copy: Slot) -> Result<Decoded, Refusal> =>
+            "let event{copy} = serde_json::from_str(&serde_json::to_string(&event{event})?)?;";
 
         /// Overwrites the byte at index `at` of a clock's encoding, and decodes the result. Returns
         /// whether the result is accepted as a clock.
-        fn decode_overwritten(clock: Slot, at: usize, byte: u8) -> bool =>
-            "let mut bytes = c{clock}.to_bytes(); if let Some(byte) = bytes.get_mut({at}) {{ *byte = {byte}; }}; VectorClock::from_bytes(&bytes).is_ok()";
+        fn decode_overwritten(clock: Slot, at: usize, byte: u8) -> bool => {
+            format!("let mut bytes = {}.to_bytes(); if let Some(byte) = bytes.get_mut({at}) {{ *byte = {byte}; }}; VectorClock::from_bytes(&bytes).is_ok()", variable(*clock))
+        };
         /// Sends a counter that is too large for `tick` through bytes. Returns how the clock
         /// compares with itself and with its copy, or `None` if either cannot be built.
-        fn transport_large(count: u64) -> Option<[Order; 2]> =>
-            "[&c, &VectorClock::from_bytes(&c.to_bytes())?].map(|other| c.compare(other)) // where c, read with serde, has the counter {count}";
-
+        fn transport_large(count: u64) -> IfBuilt<[Order; 2]> =>
+            "let c: VectorClock = serde_json::from_str(/* one counter of {count} */)?; let copy = VectorClock::from_bytes(&c.to_bytes())?; [c.compare(&c), c.compare(&copy)]";
     }
     setup = new_clocks;
 }
@@ -108,7 +189,7 @@ runner::protocol! {
 fn new_clocks(script: &[Step]) -> Vec<String> {
     let mut declarations = Vec::new();
     for slot in 0..=Slot::MAX {
-        declarations.push(format!("let mut c{slot} = VectorClock::new();"));
+        declarations.push(format!("let {} = VectorClock::new();", binding(slot)));
     }
 
     let lines: Vec<&str> = declarations.iter().map(String::as_str).collect();

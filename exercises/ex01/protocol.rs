@@ -4,6 +4,7 @@
 //! Weights and configuration values are never zero, because the statement leaves that case open.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::ops::Range;
 
 use runner::schedule::{Raced, Schedule};
@@ -16,7 +17,7 @@ pub type Slot = u8;
 pub type NodeNumber = u16;
 
 /// A physical node, as plain data.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Node {
     /// The ID.
     pub id: String,
@@ -24,6 +25,26 @@ pub struct Node {
     pub address: String,
     /// The node's share of the keys, relative to other nodes.
     pub weight: u32,
+}
+
+/// Shows a `PhysicalNode`. An ordinary node at its own address is shortened to `node(id, weight)`.
+impl fmt::Debug for Node {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let number = self
+            .id
+            .strip_prefix('n')
+            .and_then(|digits| digits.parse::<NodeNumber>().ok());
+        let has_own_address = number.is_some_and(|number| node(number).address == self.address);
+
+        let Self { id, address, weight } = self;
+        if has_own_address {
+            write!(formatter, "node({id:?}, {weight})")
+        } else {
+            let mut fields = formatter.debug_struct("PhysicalNode");
+            fields.field("id", id).field("weight", weight);
+            fields.field("address", address).finish()
+        }
+    }
 }
 
 /// The configuration of a ring.
@@ -106,15 +127,31 @@ pub fn key(index: u16) -> String {
     format!("key_{index}")
 }
 
-/// Renders a node as Rust code.
-fn node_code(number: NodeNumber) -> String {
-    let Node { id, address, weight } = node(number);
-    format!("PhysicalNode {{ id: {id:?}.into(), address: {address:?}.into(), weight: {weight} }}")
+/// Renders the first `count` keys as an array, without the middle of a long array.
+fn keys_code(count: u16) -> String {
+    match count {
+        0..=2 => format!("{:?}", Vec::from_iter((0..count).map(key))),
+        _ => format!("[{:?}, .., {:?}]", key(0), key(count - 1)),
+    }
 }
 
-/// Renders the first `count` keys as Rust code.
-fn keys_code(count: u16) -> String {
-    format!("(0..{count}).map(|i| format!(\"key_{{i}}\")).collect::<Vec<_>>()")
+/// The rings that exist without a `create` step.
+const SETUP: &[&str] = &[
+    "let mut ring0 = ConsistentHashRing::new(ConsistentHashConfig::default());",
+    "let mut ring1 = ConsistentHashRing::new(ConsistentHashConfig::default());",
+];
+
+/// Returns the lines that precede a printed script.
+fn setup_lines(script: &[Step]) -> Vec<String> {
+    let mut lines = Vec::new();
+    if script.iter().any(|step| matches!(step, Step::holders { .. })) {
+        lines.push("// `lookup` is shown as a list: the primary, then the replicas.".to_owned());
+    }
+    if script.iter().any(|step| step.to_string().contains("(node(")) {
+        lines.push("// `node(id, weight)` stands for a `PhysicalNode`.".to_owned());
+    }
+    lines.extend(runner::default_setup(script, SETUP));
+    lines
 }
 
 runner::protocol! {
@@ -126,13 +163,13 @@ runner::protocol! {
         fn create(slot: Slot, virtual_nodes: u16, replication: u8) => {
             let Config { virtual_nodes, replication_factor } = Config::new(*virtual_nodes, *replication);
             format!(
-                "let mut ring{slot} = ConsistentHashRing::new(ConsistentHashConfig {{ \
+                "let mut ring{slot} = new({{ \
                  virtual_nodes: {virtual_nodes}, replication_factor: {replication_factor} }});"
             )
         };
         /// A node joins.
         fn add_node(slot: Slot, number: NodeNumber) => {
-            format!("ring{slot}.add_node({});", node_code(*number))
+            format!("ring{slot}.add_node({:?});", node(*number))
         };
         /// A node leaves.
         fn remove_node(slot: Slot, number: NodeNumber) => {
@@ -156,21 +193,23 @@ runner::protocol! {
         fn owner_of_hashed_key(slot: Slot, key: String) -> Option<String> =>
             "ring{slot}.lookup_hash(hash_key({key:?})).map(|found| found.primary.id)";
         /// The primary of each of the first keys.
-        fn owners(slot: Slot, keys: u16) -> Vec<Option<String>> =>
-            "(0..{keys}).map(|i| ring{slot}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id))";
+        fn owners(slot: Slot, keys: u16) -> Vec<Option<String>> => {
+            format!("{}.map(|key| ring{slot}.lookup(key)) /* primaries */", keys_code(*keys))
+        };
         /// How many of the first keys each node is the primary of.
-        fn count_owners(slot: Slot, keys: u16) -> BTreeMap<String, u64> =>
-            "(0..{keys}).map(|i| ring{slot}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id)) // counted";
+        fn count_owners(slot: Slot, keys: u16) -> BTreeMap<String, u64> => {
+            format!("{}.map(|key| ring{slot}.lookup(key)) /* keys per primary */", keys_code(*keys))
+        };
         /// The holders of a key: the primary, then the sorted replicas.
         fn holders(slot: Slot, key: String) -> Option<Vec<Node>> =>
-            "ring{slot}.lookup({key:?}).map(|found| (found.primary, found.replicas))";
+            "ring{slot}.lookup({key:?})";
         /// The holders of a position, in the same way, by name.
         fn holders_of_hash(slot: Slot, hash: u64) -> Option<Vec<String>> =>
-            "ring{slot}.lookup_hash({hash}).map(|found| (found.primary, found.replicas))";
+            "ring{slot}.lookup_hash({hash}) /* primary, then replicas */";
         /// The holders of the position of a node's first virtual node, by name.
         fn holders_of_vnode(slot: Slot, number: NodeNumber) -> Option<Vec<String>> => {
             let id = node_id(*number);
-            format!("ring{slot}.lookup_hash(hash_vnode({id:?}, 0)).map(|found| (found.primary, found.replicas))")
+            format!("ring{slot}.lookup_hash(hash_vnode({id:?}, 0)) /* primary, then replicas */")
         };
         /// Where a position lies on the circle.
         fn ring_position(slot: Slot, hash: u64) -> Option<f64> =>
@@ -190,7 +229,7 @@ runner::protocol! {
         };
         /// The fraction of the first keys that would move if a node joined.
         fn simulate_add(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
-            format!("ring{slot}.simulate_add(&{}, &{})", node_code(*number), keys_code(*keys))
+            format!("ring{slot}.simulate_add(&{:?}, &{})", node(*number), keys_code(*keys))
         };
         /// The fraction of the first keys that would move if a node left.
         fn simulate_remove(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
@@ -206,14 +245,12 @@ runner::protocol! {
         /// Two threads look up a key each, and return the IDs of its holders. If the ring is not
         /// `Sync`, they do so in turn.
         fn race_lookups(slot: Slot, first_key: String, second_key: String, schedule: Schedule) -> Raced<Vec<String>> =>
-            "race(|| ring{slot}.lookup({first_key:?}), || ring{slot}.lookup({second_key:?}))";
+            "race(|| ring{slot}.lookup({first_key:?}), || ring{slot}.lookup({second_key:?})) \
+             /* primary, then replicas */";
 
         /// The primaries just before, at and just after the first 16 points, by position.
         fn owners_near_points(slot: Slot) -> Vec<(u64, Option<String>)> =>
-            "ring{slot}.lookup_hash(p) // for p within 1 of the first 16 positions of ring_debug()";
+            "ring{slot}.lookup_hash(p) // (p, primary) for each p next to a point";
     }
-    setup = |script| runner::default_setup(script, &[
-        "let mut ring0 = ConsistentHashRing::new(ConsistentHashConfig::default());",
-        "let mut ring1 = ConsistentHashRing::new(ConsistentHashConfig::default());",
-    ]);
+    setup = setup_lines;
 }

@@ -1,4 +1,4 @@
-//! The public checks: the tests of the course text, and a few more examples.
+//! The public checks: examples of the requirements.
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
 use std::collections::{BTreeSet, HashSet};
@@ -53,7 +53,7 @@ fn test_consistent_lookup() {
     assert_eq!(owner(&ring, "consistent_key"), owner(&ring, "consistent_key"));
 }
 
-/// R3: a lookup on an empty ring returns `None`.
+/// R3: `lookup` and `lookup_hash` return `None` exactly if the ring is empty.
 #[test]
 fn test_empty_ring() {
     let mut empty = ring(100, 3, 0);
@@ -66,7 +66,7 @@ fn test_empty_ring() {
     assert!(empty.lookup("key").is_none());
 }
 
-/// R7: about one key in eleven would move to the eleventh node.
+/// R7: `simulate_add` finds that about one key in eleven would move to an eleventh node.
 #[test]
 fn test_minimal_redistribution() {
     let simulated = ring(150, 1, 10).simulate_add(&node("node_new", 1), &keys(10_000));
@@ -74,7 +74,7 @@ fn test_minimal_redistribution() {
     assert!(simulated > 0.05, "too few keys move: {simulated}");
 }
 
-/// R5: a key is held by as many different nodes as the factor says.
+/// R5: `lookup` returns `replication_factor` distinct nodes, including the primary.
 #[test]
 fn test_replication_different_nodes() {
     let found = ring(100, 3, 5).lookup("test_key").expect("the ring has nodes");
@@ -99,7 +99,7 @@ fn test_weight_distribution() {
     assert!(ratio > 2.0 && ratio < 4.0, "heavy holds {ratio} times as much");
 }
 
-/// R9: deviation and variation follow from the counts.
+/// R9: `distribution_stats` counts each key once, and derives its statistics from the counts.
 #[test]
 fn test_distribution_stats() {
     let stats = ring(100, 1, 4).distribution_stats(&keys(4_000));

@@ -8,7 +8,7 @@ mod single_node;
 
 use cluster::Cluster;
 use ex02_protocol::{
-    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, History, NodeIndex, NodeSet, Nodes,
+    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, History, List, NodeIndex, NodeSet, Nodes,
     Observation, Part, Peer, Position, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
 };
 use runner::collections::VecMap;
@@ -169,18 +169,25 @@ impl Nodes for Driver {
         self.on_node(slot, |node| node.outputs.clear());
         let reply = self.make_call(slot, call);
 
-        Observation {
+        let mut observation = Observation {
             reply,
             role: self.state(slot),
             term: self.term(slot),
             commit: self.commit(slot),
-            log: self.log(slot),
-            applied: self.applied_entries(slot),
-            vote_requests: self.votes_sent(slot),
-            appends: self.appends_sent(slot),
+            log: self.log(slot).0,
+            is_log_new: false,
+            applied: self.applied_entries(slot).0,
+            vote_requests: self.votes_sent(slot).0,
+            appends: self.appends_sent(slot).0,
             sets_election_timer: !self.election_timers(slot).is_empty(),
             sets_heartbeat_timer: !self.heartbeat_timers(slot).is_empty(),
-        }
+        };
+
+        self.on_node(slot, |node| {
+            observation.is_log_new = node.observed_log != observation.log;
+            node.observed_log.clone_from(&observation.log);
+        });
+        observation
     }
 
     fn state(&mut self, slot: Slot) -> Role {
@@ -203,20 +210,20 @@ impl Nodes for Driver {
         self.on_node(slot, |node| node.core.is_committed(index.max(1)))
     }
 
-    fn log(&mut self, slot: Slot) -> Vec<Entry> {
-        self.on_node(slot, |node| convert::entries(node.core.log()))
+    fn log(&mut self, slot: Slot) -> List<Entry> {
+        List(self.on_node(slot, |node| convert::entries(node.core.log())))
     }
 
-    fn votes_sent(&mut self, slot: Slot) -> Vec<VoteSent> {
-        self.on_node(slot, |node| convert::votes_sent(&node.outputs))
+    fn votes_sent(&mut self, slot: Slot) -> List<VoteSent> {
+        List(self.on_node(slot, |node| convert::votes_sent(&node.outputs)))
     }
 
-    fn appends_sent(&mut self, slot: Slot) -> Vec<AppendSent> {
-        self.on_node(slot, |node| convert::appends_sent(&node.outputs))
+    fn appends_sent(&mut self, slot: Slot) -> List<AppendSent> {
+        List(self.on_node(slot, |node| convert::appends_sent(&node.outputs)))
     }
 
-    fn applied_entries(&mut self, slot: Slot) -> Vec<Entry> {
-        self.on_node(slot, |node| convert::applied_entries(&node.outputs))
+    fn applied_entries(&mut self, slot: Slot) -> List<Entry> {
+        List(self.on_node(slot, |node| convert::applied_entries(&node.outputs)))
     }
 
     fn election_timers(&mut self, slot: Slot) -> Vec<u64> {

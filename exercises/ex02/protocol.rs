@@ -18,6 +18,7 @@ mod protocol {
     pub mod history;
     pub mod lines;
     pub mod messages;
+    mod responses;
 }
 
 pub use protocol::calls::{Call, Observation, Reply};
@@ -28,7 +29,7 @@ pub use protocol::config::{Config, Size, Timers};
 pub use protocol::history::{HISTORIES, History, Part, Slot, TERMS};
 use protocol::lines;
 pub use protocol::messages::{
-    AppendRequest, AppendResponse, AppendSent, Entries, Entry, Peer, Position, VoteResponse, VoteSent,
+    AppendRequest, AppendResponse, AppendSent, Entries, Entry, List, Peer, Position, VoteResponse, VoteSent,
     common_prefix_len,
 };
 
@@ -118,16 +119,16 @@ runner::protocol! {
             format!("{}.is_committed({})", lines::variable(*slot), index.max(&1))
         };
         /// Returns the log.
-        fn log(slot: Slot) -> Vec<Entry> => { format!("{}.log()", lines::variable(*slot)) };
+        fn log(slot: Slot) -> List<Entry> => { format!("{}.log()", lines::variable(*slot)) };
         /// Returns the vote requests in the outputs of the last call, sorted.
-        fn votes_sent(slot: Slot) -> Vec<VoteSent> => { lines::outputs(*slot, "SendRequestVote") };
+        fn votes_sent(slot: Slot) -> List<VoteSent> => { lines::outputs(*slot, "SendRequestVote") };
         /// Returns the `AppendEntries` in the outputs of the last call, sorted by target.
-        fn appends_sent(slot: Slot) -> Vec<AppendSent> => { lines::outputs(*slot, "SendAppendEntries") };
+        fn appends_sent(slot: Slot) -> List<AppendSent> => { lines::outputs(*slot, "SendAppendEntries") };
         /// Returns the entries to apply in the outputs of the last call.
-        fn applied_entries(slot: Slot) -> Vec<Entry> => { lines::outputs(*slot, "ApplyCommands") };
+        fn applied_entries(slot: Slot) -> List<Entry> => { lines::outputs(*slot, "ApplyCommands") };
         /// Returns the election timeouts in the outputs of the last call, in milliseconds, sorted.
-        fn election_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleElectionTimeout") };
+        fn election_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleElectionTimeout (ms)") };
         /// Returns the heartbeat delays in the outputs of the last call, in milliseconds, sorted.
-        fn heartbeat_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleHeartbeat") };
+        fn heartbeat_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleHeartbeat (ms)") };
     }
 }

@@ -12,8 +12,8 @@ use cluster::Cluster;
 use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
 use ex04::{GossipMessage, Member, MemberUpdate};
 use ex04_protocol::{
-    Action, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF, State,
-    Update, Wait, address, peer_named,
+    Action, Activity, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF,
+    State, Update, Wait, address, name, peer_named,
 };
 use runner::sorting::sort;
 use single::Single;
@@ -72,15 +72,15 @@ impl Mesh for Driver {
         self.single.behave(peer, answers);
     }
 
-    fn pass(&mut self, rounds: u16) -> Vec<Action> {
+    fn pass(&mut self, rounds: u16) -> Activity {
         let mut actions = Vec::new();
         for _ in 0..rounds {
             actions.extend(self.single.run_round());
         }
-        actions
+        Activity(actions)
     }
 
-    fn pass_until_gone(&mut self, peer: Peer) -> Vec<Action> {
+    fn pass_until_gone(&mut self, peer: Peer) -> Activity {
         let is_active = |member: &Update| member.peer == peer && matches!(member.state, State::Alive | State::Suspect);
 
         let mut actions = Vec::new();
@@ -90,7 +90,7 @@ impl Mesh for Driver {
             }
             actions.extend(self.single.run_round());
         }
-        actions
+        Activity(actions)
     }
 
     fn update_metadata(&mut self, key: String, value: String) -> Vec<Action> {
@@ -146,13 +146,13 @@ impl Mesh for Driver {
         self.single.node.is_alive(&id(peer))
     }
 
-    fn alive_members(&mut self) -> Vec<Peer> {
+    fn alive_members(&mut self) -> Vec<String> {
         let members = self.single.node.alive_members();
 
         let mut peers: Vec<Peer> = members.iter().map(|member| peer_named(&member.id.0)).collect();
         peers.retain(|peer| *peer != SELF);
         sort(&mut peers);
-        peers
+        peers.into_iter().map(name).collect()
     }
 
     fn cluster_size(&mut self) -> usize {

@@ -102,8 +102,23 @@ pub enum Action {
         old: State,
         /// The state after the change.
         new: State,
+        /// The call that returned the change, if the passing of time caused it.
+        call: Option<TimedCall>,
     },
 }
+
+/// A function that the driver calls as time passes.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TimedCall {
+    /// `tick`.
+    Tick,
+    /// `handle_timer`.
+    HandleTimer,
+}
+
+/// The actions of whole rounds, which are too many to show one by one.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Activity(pub Vec<Action>);
 
 /// A `GossipConfig`.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,6 +151,18 @@ impl Default for Config {
 }
 
 impl Config {
+    /// Returns the name and value of each field of the `GossipConfig`, apart from `probe_timeout`.
+    fn fields(self) -> [(&'static str, u64); 6] {
+        [
+            ("probe_interval", self.interval),
+            ("indirect_probes", u64::from(self.indirect)),
+            ("suspicion_multiplier", u64::from(self.suspicion)),
+            ("fanout", u64::from(self.fanout)),
+            ("max_piggyback", u64::from(self.piggyback)),
+            ("dead_retention", u64::from(self.retention) * self.interval),
+        ]
+    }
+
     /// Returns this configuration with [`SHORT_INTERVAL`].
     pub fn with_short_interval(self) -> Self {
         Self {
@@ -157,7 +184,7 @@ pub enum Answers {
 }
 
 /// A `Member` or `MemberUpdate` with all its fields.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// The member, its state and its incarnation.
     pub update: Update,
@@ -193,7 +220,7 @@ pub enum Request {
 }
 
 /// The result of waiting until the members of a cluster know something.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Wait {
     /// The wait ended after this many rounds.
     Rounds(u16),
@@ -202,7 +229,7 @@ pub enum Wait {
 }
 
 /// A record that a member of a cluster lacks, or has with an old state or old metadata.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outdated {
     /// The member that holds the record.
     pub observer: Peer,
@@ -262,6 +289,30 @@ pub fn sender(members: &[Update]) -> Peer {
     first_other.map_or(1, |member| member.peer)
 }
 
+/// Shows a list of peers, as in `[p1, p3]`.
+pub fn show_peers(peers: impl IntoIterator<Item = Peer>) -> String {
+    let names: Vec<String> = peers.into_iter().map(name).collect();
+    format!("[{}]", names.join(", "))
+}
+
+/// Shows a list of updates. Equal updates about consecutive peers become a range, such as `p1..=p5`.
+pub fn show_updates(updates: &[Update]) -> String {
+    let is_continued = |left: &Update, right: &Update| {
+        left.peer.checked_add(1) == Some(right.peer)
+            && left.state == right.state
+            && left.incarnation == right.incarnation
+    };
+
+    let mut ranges = Vec::new();
+    for range in updates.chunk_by(is_continued) {
+        ranges.push(match range {
+            [first, .., last] => format!("{}..={last:?}", name(first.peer)),
+            _ => format!("{:?}", range[0]),
+        });
+    }
+    format!("[{}]", ranges.join(", "))
+}
+
 /// Declares the single member if a script relies on the default one.
 fn implicit_setup(script: &[Step]) -> Vec<String> {
     runner::default_setup(script, &[&steps::configure(Config::default()).to_string()])
@@ -274,97 +325,126 @@ runner::protocol! {
         fn configure(config: Config) => "let mut node = GossipProtocol::new(p0, addr(p0), {config:?});";
         /// Delivers a `Sync` from its [`sender`].
         fn sync(updates: Vec<Update>) -> Vec<Action> => {
-            format!("node.handle_message(addr({}), Sync {{ members: {updates:?} }})", name(sender(updates)))
+            format!("node.handle_message(addr({}), Sync {})", name(sender(updates)), show_updates(updates))
         };
         /// Delivers a `Gossip`.
-        fn gossip(from: Peer, updates: Vec<Update>) -> Vec<Action> => "node.handle_message(addr(p{from}), Gossip {{ updates: {updates:?} }})";
+        fn gossip(from: Peer, updates: Vec<Update>) -> Vec<Action> => {
+            format!("node.handle_message(addr(p{from}), Gossip {})", show_updates(updates))
+        };
         /// Delivers a `SyncRequest`.
         fn sync_request(from: Peer) -> Vec<Action> => "node.handle_message(addr(p{from}), SyncRequest {{ from: p{from} }})";
         /// Delivers `PingReq`s, and then the targets' `Ack`s in reverse order.
-        fn ping_reqs(requests: Vec<PingReq>) -> Vec<Action> => "node.handle_message(..) /* for each of {requests:?}, and then for the Acks of the targets */";
+        fn ping_reqs(requests: Vec<PingReq>) -> Vec<Action> => {
+            let show = |request: &PingReq| format!("node.handle_message(addr(p{}), {request:?});", request.from);
+            let calls: Vec<String> = requests.iter().map(show).collect();
+            format!("{} node.handle_message(.., Ack {{ .. }}) // from each target; all the actions", calls.join(" "))
+        };
         /// Sets how a peer reacts to later probes.
-        fn behave(peer: Peer, answers: Answers) => { format!("// {} answers probes: {answers:?}", name(*peer)) };
+        fn behave(peer: Peer, answers: Answers) => {
+            let peer = name(*peer);
+            match answers {
+                Answers::Always => format!("// from now on, {peer} answers every Ping"),
+                Answers::ToOthers => format!("// from now on, {peer} answers only through relays"),
+                Answers::Never => format!("// from now on, {peer} answers no Ping"),
+            }
+        };
         /// Runs some rounds.
-        fn pass(rounds: u16) -> Vec<Action> => "// {rounds} times: node.tick(), Acks of the peers that answer (all, by default), due timers";
+        fn pass(rounds: u16) -> Activity => {
+            match *rounds {
+                1 => "node.tick() // then the Acks, and handle_timer(..) for one interval".to_owned(),
+                _ => format!("node.tick() // {rounds} times, with Acks and handle_timer(..)"),
+            }
+        };
         /// Runs up to [`LONGEST_WAIT`] rounds, while `peer` is listed as `Alive` or `Suspect`.
-        fn pass_until_gone(peer: Peer) -> Vec<Action> => { format!("// up to {LONGEST_WAIT} rounds, while {} is Alive or Suspect", name(*peer)) };
+        fn pass_until_gone(peer: Peer) -> Activity => {
+            format!("node.tick() // and handle_timer(..), until {} is Dead ({LONGEST_WAIT} times at most)", name(*peer))
+        };
         /// Calls `update_metadata`.
         fn update_metadata(key: String, value: String) -> Vec<Action> => "node.update_metadata({key:?}, {value:?})";
         /// Returns a peer's metadata.
         fn metadata(peer: Peer) -> Option<Metadata> => "node.get_metadata(p{peer})";
         /// Delivers a `Gossip` of one full record, from p1.
-        fn gossip_record(record: Record) => "node.handle_message(addr(p1), Gossip {{ updates: [{record:?}] }});";
+        fn gossip_record(record: Record) => "node.handle_message(addr(p1), Gossip [{record:?}]);";
         /// Delivers a `Sync` of one full record, from p1.
-        fn sync_record(record: Record) => "node.handle_message(addr(p1), Sync {{ members: [{record:?}] }});";
+        fn sync_record(record: Record) => "node.handle_message(addr(p1), Sync [{record:?}]);";
         /// Returns the entry of `all_members` for a peer.
-        fn stored(peer: Peer) -> Option<Record> => "node.all_members() /* the entry of p{peer} */";
+        fn stored(peer: Peer) -> Option<Record> => "node.all_members() // the record of p{peer}";
         /// Delivers a request from the address of `source`. Peers answer when time next passes.
         fn receive(source: Peer, request: Request) -> Vec<Action> => "node.handle_message(addr(p{source}), {request:?})";
         /// Ticks and delivers the peers' answers. No time passes.
-        fn tick() -> Vec<Action> => "node.tick() /* then the answers of peers */";
+        fn tick() -> Vec<Action> => "node.tick() // then the Acks of the peers that answer";
         /// Advances the time without a tick.
-        fn wait(ms: u64) -> Vec<Action> => "node.handle_timer(..) /* for each timer due in the next {ms} ms */";
+        fn wait(ms: u64) -> Vec<Action> => "node.handle_timer(..) // for each timer due within {ms} ms";
         /// Returns the other members, sorted.
         fn members() -> Vec<Update> => "node.all_members()";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
         /// Returns the live members other than the local member, sorted.
-        fn alive_members() -> Vec<Peer> => "node.alive_members()";
+        fn alive_members() -> Vec<String> => "node.alive_members()";
         /// Calls `cluster_size`.
         fn cluster_size() -> usize => "node.cluster_size()";
 
         /// A new cluster whose members know each other.
-        fn cluster(members: u16, config: Config) => "/* {members} members that know each other, {config:?} */";
+        fn cluster(members: u16, config: Config) => "GossipProtocol::new(.., {config:?}); // {members} members that know each other";
         /// Runs some rounds. Returns the first record other than `Alive` that is seen after a round.
-        fn run(rounds: u16) -> Option<Outdated> => "// {rounds} rounds";
+        fn run(rounds: u16) -> Option<Outdated> => "// {rounds} × tick() on each member; first record that is not Alive";
         /// Adds a member with the next free number, which bootstraps from `seed`.
-        fn join(seed: Peer) => "// a new member calls bootstrap(vec![addr(p{seed})])";
+        fn join(seed: Peer) => "GossipProtocol::new(..).bootstrap(vec![addr(p{seed})]); // a new member";
         /// Changes a member's metadata, and waits until all running members have the metadata.
-        fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..); // rounds until all know";
+        fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..) // then all tick() until all have the change";
         /// Tells a member that p0 suspects it.
-        fn accuse(member: Peer) => "// p{member} receives a Gossip from p0 in which it is Suspect";
+        fn accuse(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect]);";
         /// Stops a member.
         fn kill(member: Peer) => "// p{member} stops";
         /// Lets a member leave, and stops the member.
-        fn depart(member: Peer) => "p{member}.leave(); // and stops";
+        fn depart(member: Peer) => "p{member}.leave(); // then p{member} stops";
         /// Waits until all running members see `member` in `state`.
-        fn until(member: Peer, state: State) -> Wait => "// rounds until all see p{member} as {state:?}";
+        fn until(member: Peer, state: State) -> Wait => "// all members tick() until all list p{member} as {state:?}";
         /// Waits until all running members see each other as `Alive`, with the latest metadata.
-        fn until_met() -> Wait => "// rounds until all know all, with their metadata";
+        fn until_met() -> Wait => "// all members tick() until all know each other and their metadata";
     }
     setup = implicit_setup;
 }
 
-/// Shows the `GossipConfig` that the member receives.
+/// Shows the fields of the `GossipConfig` that differ from the usual ones, which the statement gives.
 impl fmt::Debug for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("GossipConfig")
-            .field("probe_interval", &self.interval)
-            .field("probe_timeout", &(self.interval / TIMEOUTS_PER_INTERVAL))
-            .field("indirect_probes", &self.indirect)
-            .field("suspicion_multiplier", &self.suspicion)
-            .field("fanout", &self.fanout)
-            .field("max_piggyback", &self.piggyback)
-            .field("dead_retention", &(u64::from(self.retention) * self.interval))
-            .finish()
+        let mut text = f.debug_struct("GossipConfig");
+        for (field, usual) in self.fields().into_iter().zip(Self::default().fields()) {
+            if field != usual {
+                text.field(field.0, &field.1);
+            }
+        }
+        text.finish_non_exhaustive()
     }
 }
 
 impl fmt::Debug for Update {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?} {}", name(self.peer), self.state, self.incarnation)
+        write!(
+            f,
+            "{} {:?} (incarnation: {})",
+            name(self.peer),
+            self.state,
+            self.incarnation
+        )
     }
 }
 
 impl fmt::Debug for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Ping(to) => write!(f, "to p{to}: Ping"),
-            Self::Ack { to, seq, from } => write!(f, "to p{to}: Ack {seq} from p{from}"),
-            Self::PingReq { to, target } => write!(f, "to p{to}: PingReq about p{target}"),
-            Self::Gossip { to, updates } => write!(f, "to p{to}: Gossip {updates:?}"),
-            Self::Sync { to, members } => write!(f, "to p{to}: Sync {members:?}"),
-            Self::Changed { peer, old, new } => write!(f, "p{peer}: {old:?} -> {new:?}"),
+            Self::Ping(to) => write!(f, "Ping -> {}", name(*to)),
+            Self::Ack { to, seq, from } => write!(f, "Ack {{ seq: {seq}, from: {} }} -> {}", name(*from), name(*to)),
+            Self::PingReq { to, target } => write!(f, "PingReq {{ target: {}, .. }} -> {}", name(*target), name(*to)),
+            Self::Gossip { to, updates } => write!(f, "Gossip {} -> {}", show_updates(updates), name(*to)),
+            Self::Sync { to, members } => write!(f, "Sync {} -> {}", show_updates(members), name(*to)),
+            Self::Changed { peer, old, new, call } => {
+                if let Some(call) = call {
+                    write!(f, "{call:?}: ")?;
+                }
+                write!(f, "MembershipChange({}: {old:?} -> {new:?})", name(*peer))
+            }
         }
     }
 }
@@ -381,6 +461,62 @@ impl fmt::Debug for Request {
         match self {
             Self::Ping { from, seq } => write!(f, "Ping {{ seq: {seq}, from: p{from} }}"),
             Self::PingReq(request) => write!(f, "{request:?}"),
+        }
+    }
+}
+
+impl fmt::Debug for TimedCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Tick => "tick()",
+            Self::HandleTimer => "handle_timer(..)",
+        })
+    }
+}
+
+/// Shows each `MembershipChange`, and `..` for the messages.
+impl fmt::Debug for Activity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let is_change = |action: &Action| matches!(action, Action::Changed { .. });
+
+        let mut list = f.debug_list();
+        list.entries(self.0.iter().filter(|action| is_change(action)));
+        if !self.0.iter().all(is_change) {
+            list.entry(&format_args!(".."));
+        }
+        list.finish()
+    }
+}
+
+impl fmt::Debug for Record {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}, ", self.update)?;
+        match self.address {
+            Some(peer) => write!(f, "addr(p{peer}), ")?,
+            None => f.write_str("address: None, ")?,
+        }
+        match &self.metadata {
+            Some(metadata) => write!(f, "metadata: {metadata:?}"),
+            None => f.write_str("metadata: None"),
+        }
+    }
+}
+
+impl fmt::Debug for Wait {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Rounds(rounds) => write!(f, "done at tick {rounds}"),
+            Self::GaveUp(_) => write!(f, "not done after {LONGEST_WAIT} ticks"),
+        }
+    }
+}
+
+impl fmt::Debug for Outdated {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "p{}.all_members(): p{} ", self.observer, self.subject)?;
+        match self.state {
+            Some(state) => write!(f, "{state:?}"),
+            None => f.write_str("absent"),
         }
     }
 }

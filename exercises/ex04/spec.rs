@@ -97,7 +97,7 @@ fn test_sync_request_is_answered() {
     assert!(answer.is_some(), "expected a Sync to the address that asked");
 }
 
-/// R7: a tick probes a member.
+/// R7: `tick` sends a `Ping` to a known member.
 #[test]
 fn test_probe_cycle() {
     let ((id1, addr1), (id2, addr2)) = (make_member("node1", 8001), make_member("node2", 8002));
@@ -116,7 +116,7 @@ fn test_probe_cycle() {
     assert!(has_ping);
 }
 
-/// R8: with no other member to ask, a probe timeout makes the target a suspect.
+/// R8: with no relay to ask, `handle_timer` makes the target of an unanswered probe a suspect.
 #[test]
 fn test_suspicion_on_timeout() {
     let config = GossipConfig {
@@ -185,7 +185,7 @@ fn test_refute_suspicion_with_incarnation() {
     );
 }
 
-/// R6: a member's metadata reaches the others.
+/// R6: the messages of `update_metadata` bring the member and its metadata to their receiver.
 #[test]
 fn test_metadata_propagation() {
     let ((id1, addr1), (id2, addr2)) = (make_member("node1", 8001), make_member("node2", 8002));

@@ -7,26 +7,26 @@ use ex05::{AcquireResult, FencingToken, LockError, LockService, LockServiceConfi
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// R1: a lease longer than the maximum is refused and grants nothing; the maximum itself is
-/// allowed.
+/// R1: `try_acquire` allows up to `max_lease_duration`; a longer lease gives `LeaseTooLong` and no
+/// lock.
 #[check(cases = 96, (max_ms, requested_ms) = around(vec![60_000, 90_500, 300_000]))]
 fn a_lease_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> String {
     let mut service = service_with_maximum(max_ms);
     let lease = Some(Duration::from_millis(requested_ms));
 
     let Err(error) = service.try_acquire("orders".into(), "A".into(), lease, HashMap::new()) else {
-        return "Ok".to_owned();
+        return "Ok(..)".to_owned();
     };
     let is_free = acquire(&mut service, "B").is_some();
-    format!("{}; the lock is free: {is_free}", describe(&error))
+    format!("Err({}) /* the lock is still free: {is_free} */", describe(&error))
 }
 
-/// R4: an extension far beyond the maximum is refused or shortened.
+/// R4: `renew` refuses or shortens a duration above `max_lease_duration`.
 #[check(cases = 96, hours = 3..100_u64)]
 fn an_extension_beyond_the_maximum_is_refused(hours: u64) -> String {
     let mut service = service_with_maximum(HOUR_MS);
     let Some(token) = acquire(&mut service, "A") else {
-        return "the free lock is refused".to_owned();
+        return "try_acquire(..) /* the free lock is refused */".to_owned();
     };
 
     let extension = Some(Duration::from_millis(hours * HOUR_MS));
@@ -35,7 +35,7 @@ fn an_extension_beyond_the_maximum_is_refused(hours: u64) -> String {
     // A shortened extension may count from the old end.
     let latest_end = Instant::now() + Duration::from_millis(2 * HOUR_MS);
     let is_too_long = renewed.is_ok_and(|end| end > latest_end);
-    format!("the lease exceeds the maximum: {is_too_long}")
+    format!("renew(..) /* the lease exceeds the maximum of 1 h: {is_too_long} */")
 }
 
 /// Generates one of the `maxima`, and a duration just below it, equal to it or above it.
@@ -66,6 +66,6 @@ fn acquire(service: &mut LockService, client: &str) -> Option<FencingToken> {
 fn describe(error: &LockError) -> String {
     match error {
         LockError::LeaseTooLong { requested, max } => format!("LeaseTooLong {{ requested: {requested}, max: {max} }}"),
-        _ => "another error".to_owned(),
+        _ => "/* another error */".to_owned(),
     }
 }

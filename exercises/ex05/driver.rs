@@ -6,7 +6,9 @@ mod leases;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
-use ex05_protocol::{Answer, At, Epoch, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN};
+use ex05_protocol::{
+    Answer, At, Epoch, GuardToken, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
+};
 use runner::collections::VecMap;
 use runner::{real_time, trace};
 use std::collections::BTreeMap;
@@ -57,7 +59,7 @@ impl Driver {
 
 /// Draws a client's request and the service's reply.
 fn trace_call(client: &str, call: &str, lock: &str, reply: &dyn std::fmt::Debug) {
-    trace::message(format_args!("{client:?}"), "service", format_args!("{call} {lock}"));
+    trace::message(format_args!("{client:?}"), "service", format_args!("{call}({lock:?})"));
     trace::message("service", format_args!("{client:?}"), format_args!("{reply:?}"));
 }
 
@@ -151,7 +153,7 @@ impl Locks for Driver {
         guards::acquire(self, g, lock, client, term)
     }
 
-    fn guard_token(&mut self, g: Slot) -> Timed<Option<u64>> {
+    fn guard_token(&mut self, g: Slot) -> Timed<GuardToken> {
         guards::token(self, g)
     }
 
@@ -164,7 +166,7 @@ impl Locks for Driver {
     }
 
     fn drop_guard(&mut self, g: Slot) {
-        trace::note(format_args!("drop(g{g})"));
+        trace::note(format_args!("drop(guard{g})"));
         self.guards.remove(&g);
     }
 

@@ -14,6 +14,9 @@ use std::time::{Duration, Instant};
 /// The number of a token, or of a guard.
 pub type Slot = u8;
 
+/// The slot of a client that only tests whether a lock is free.
+pub const CONTENDER_SLOT: Slot = 200;
+
 /// An hour in milliseconds.
 pub const HOUR_MS: u64 = 3_600_000;
 
@@ -159,10 +162,10 @@ impl Term {
 
     fn duration_code(self) -> String {
         match self {
-            Self::Default => "Duration::from_hours(1)".to_owned(),
-            Self::Exact(millis) => format!("Duration::from_millis({})", millis.max(1)),
-            Self::Hours(hours) => format!("Duration::from_hours({})", hours.max(1)),
-            Self::Millis(millis) => format!("Duration::from_millis({})", millis.max(1)),
+            Self::Default => "1 h".to_owned(),
+            Self::Exact(millis) => format!("{} ms", millis.max(1)),
+            Self::Hours(hours) => format!("{} h", hours.max(1)),
+            Self::Millis(millis) => format!("{} ms", millis.max(1)),
         }
     }
 }
@@ -192,9 +195,9 @@ impl Token {
 
     fn code(self) -> String {
         match self {
-            Self::Of(slot) => format!("t{slot}"),
-            Self::Above(slot) => format!("FencingToken(t{slot}.0 + 1)"),
-            Self::Below(slot) => format!("FencingToken(t{slot}.0 - 1)"),
+            Self::Of(slot) => format!("token{slot}"),
+            Self::Above(slot) => format!("FencingToken(token{slot}.0 + 1)"),
+            Self::Below(slot) => format!("FencingToken(token{slot}.0 - 1)"),
         }
     }
 }
@@ -224,7 +227,7 @@ impl Default for Settings {
 }
 
 /// The answer to an acquisition.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     /// `Acquired`.
     Acquired {
@@ -246,12 +249,16 @@ pub enum Answer {
     Error,
 }
 
+/// The token of a guard, or `None` if the guard was not granted.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuardToken(pub Option<u64>);
+
 /// An error of any kind.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refusal;
 
 /// Mirrors `LockInfo`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Info {
     /// The lock's ID.
     pub lock: String,
@@ -305,60 +312,117 @@ runner::protocol! {
 
         /// Asks for a lock; the token goes into a slot.
         fn try_acquire(t: Slot, lock: String, client: String, term: Term) -> Timed<Answer> => {
-            format!("let t{t} = service.try_acquire({lock:?}, {client:?}, {}, HashMap::new())", term.option_code())
+            let call = format!("service.try_acquire({lock:?}, {client:?}, {}, ..)", term.option_code());
+            if *t == CONTENDER_SLOT { call } else { format!("let token{t} = {call}") }
         };
         /// Asks for a lock, for an hour, with metadata.
         fn try_acquire_with(t: Slot, lock: String, client: String, metadata: BTreeMap<String, String>) -> Timed<Answer> =>
-            "let t{t} = service.try_acquire({lock:?}, {client:?}, Some(Duration::from_hours(1)), HashMap::from({metadata:?}))";
+            "let token{t} = service.try_acquire({lock:?}, {client:?}, Some(1 h), {metadata:?})";
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
-            format!("service.release(&{lock:?}, &{client:?}, {})", token.code())
+            format!("service.release({lock:?}, {client:?}, {})", token.code())
         };
         /// Renews a lease.
         fn renew(lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, Refusal>> => {
-            format!("service.renew(&{lock:?}, &{client:?}, {}, {})", token.code(), term.option_code())
+            format!("service.renew({lock:?}, {client:?}, {}, {})", token.code(), term.option_code())
         };
         /// Returns whether a token is valid. An error counts as `false`.
         fn is_valid(lock: String, token: Token) -> Timed<bool> => {
-            format!("service.is_valid(&{lock:?}, {}).unwrap_or(false)", token.code())
+            format!("service.is_valid({lock:?}, {}).unwrap_or(false)", token.code())
         };
 
         /// Describes a lock.
-        fn info(lock: String) -> Timed<Option<Info>> => "service.get_lock_info(&{lock:?})";
+        fn info(lock: String) -> Timed<Option<Info>> => "service.get_lock_info({lock:?})";
         /// Lists the held locks, sorted.
         fn list() -> Timed<Vec<Info>> => "service.list_locks()";
         /// The locks of a client, sorted.
-        fn list_client(client: String) -> Timed<Vec<Info>> => "service.list_client_locks(&{client:?})";
+        fn list_client(client: String) -> Timed<Vec<Info>> => "service.list_client_locks({client:?})";
 
         /// Sleeps until all [`Term::Millis`] leases and renewals have expired.
-        fn wait() => "// sleep until the short leases above have expired";
+        fn wait() => "sleep(..); // until the leases in ms above have expired";
         /// Sleeps.
-        fn pause(millis: u8) => "thread::sleep(Duration::from_millis({millis}));";
+        fn pause(millis: u8) => "sleep({millis} ms);";
         /// Cleans up. Sorted.
         fn cleanup() -> Timed<Vec<String>> => "service.cleanup_expired()";
         /// Ticks and returns the lock and holder of each `LockExpired`, sorted.
-        fn tick_expired() -> Timed<Vec<(String, String)>> => "service.tick() // LockExpired";
+        fn tick_expired() -> Timed<Vec<(String, String)>> => "service.tick() // each LockExpired: (lock_id, holder)";
         /// Ticks and returns the fields of each `LockExpiringSoon`, sorted.
-        fn tick_soon() -> Timed<Vec<(String, String, At)>> => "service.tick() // LockExpiringSoon";
+        fn tick_soon() -> Timed<Vec<(String, String, At)>> => "service.tick() // each LockExpiringSoon: (lock_id, holder, remaining)";
 
         /// Drops the guard in slot `g`, requests a new one and returns whether it was granted.
         fn guard(g: Slot, lock: String, client: String, term: Term) -> Timed<bool> => {
-            format!("let g{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {})", term.duration_code())
+            format!("let guard{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {}) // .is_ok()", term.duration_code())
         };
         /// The token of a guard, which goes into the slot of the same number.
-        fn guard_token(g: Slot) -> Timed<Option<u64>> => "let t{g} = g{g}.fencing_token();";
+        fn guard_token(g: Slot) -> Timed<GuardToken> => "let token{g} = guard{g}.fencing_token();";
         /// The lock of a guard.
-        fn guard_lock(g: Slot) -> Option<String> => "g{g}.lock_id()";
+        fn guard_lock(g: Slot) -> Option<String> => "guard{g}.lock_id()";
         /// Returns the time left on a guard's lease.
-        fn remaining(g: Slot) -> Timed<Option<At>> => "g{g}.time_remaining()";
+        fn remaining(g: Slot) -> Timed<Option<At>> => "guard{g}.time_remaining()";
         /// Drops a guard.
-        fn drop_guard(g: Slot) => "drop(g{g});";
+        fn drop_guard(g: Slot) => "drop(guard{g});";
         /// Ticks for some time. Returns `false` as soon as the token that was read last from a guard
         /// is not valid for the lock.
         fn tick_while_valid(lock: String, millis: u64) -> bool =>
-            "// for {millis} ms, every 5 ms: service.tick(), then service.is_valid(&{lock:?}, the last token above)";
+            "service.tick(); service.is_valid({lock:?}, /* the last guard token */) // both calls every 5 ms, for {millis} ms";
     }
-    setup = |script| runner::default_setup(script, &[
-        "let mut service = LockService::new(LockServiceConfig { default_lease_duration: 3600000, max_lease_duration: 18000000000, cleanup_interval: 1, renewal_margin: 0.5 });",
-    ]);
+    setup = implicit_setup;
+}
+
+/// Declares the default service, and the tokens that a script uses before any grant.
+fn implicit_setup(script: &[Step]) -> Vec<String> {
+    let service =
+        "let mut service = LockService::new(..); // default lease 1 h, maximum 5000 h, cleanup 1 ms, margin 0.5";
+    let mut lines = vec![service.to_owned()];
+    for slot in 0..=Slot::MAX {
+        lines.push(format!("let token{slot} = FencingToken(0);"));
+    }
+
+    let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
+    runner::default_setup(script, &lines)
+}
+
+impl fmt::Debug for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Acquired { token, expires_at } => write!(
+                f,
+                "Ok(Acquired {{ fencing_token: {token}, expires_at: {expires_at:?} }})"
+            ),
+            Self::AlreadyHeld { holder, expires_at } => write!(
+                f,
+                "Ok(AlreadyHeld {{ holder: {holder:?}, expires_at: {expires_at:?} }})"
+            ),
+            Self::Other => f.write_str("Ok(/* Waiting, or another variant */)"),
+            Self::Error => f.write_str("Err(..)"),
+        }
+    }
+}
+
+impl fmt::Debug for GuardToken {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Some(token) => write!(f, "{token}"),
+            None => f.write_str("/* no guard */"),
+        }
+    }
+}
+
+impl fmt::Debug for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
+
+impl fmt::Debug for Info {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("LockInfo")
+            .field("lock_id", &self.lock)
+            .field("holder", &self.holder)
+            .field("fencing_token", &self.token)
+            .field("acquired_at", &self.acquired_at)
+            .field("expires_at", &self.expires_at)
+            .field("metadata", &self.metadata)
+            .finish()
+    }
 }

@@ -1,4 +1,4 @@
-//! The public checks: the tests of the course text, and further examples.
+//! The public checks: examples of the requirements that you can read and run.
 //!
 //! Leases either outlast a test or are waited out, so no check depends on the machine's speed.
 
@@ -79,7 +79,7 @@ fn test_fencing_token_monotonic() {
     assert!(tokens.windows(2).all(|pair| pair[0] < pair[1]), "{tokens:?}");
 }
 
-/// R3: a client cannot release another client's lock, even with the right token.
+/// R3: `release` returns `NotHolder` to another client, even with the right token.
 #[test]
 fn test_release_wrong_client() {
     let mut service = service();
@@ -88,7 +88,7 @@ fn test_release_wrong_client() {
     assert!(matches!(refused, Err(LockError::NotHolder(_))), "{refused:?}");
 }
 
-/// R3: the holder cannot release with another token.
+/// R3: `release` returns `InvalidFencingToken` if the holder gives another token.
 #[test]
 fn test_release_wrong_token() {
     let mut service = service();
@@ -100,7 +100,7 @@ fn test_release_wrong_token() {
     );
 }
 
-/// R3: `InvalidFencingToken` has the token of the lease and the token that was given.
+/// R3: in the error of `release`, `expected` is the lease's token and `actual` the given token.
 #[test]
 fn test_wrong_token_error_has_both_tokens() {
     let mut service = service();
@@ -133,7 +133,7 @@ fn test_release_is_idempotent() {
     );
 }
 
-/// R4: a renewal prolongs the lease.
+/// R4: `renew` prolongs the lease.
 #[test]
 fn test_renew_extends_lease() {
     let mut service = service();
@@ -160,7 +160,7 @@ fn test_expired_lock_becomes_available() {
     assert!(token > FencingToken(1));
 }
 
-/// R6: a lease expires even without a cleanup.
+/// R6: `is_valid` refuses an expired lease, even without a cleanup.
 #[test]
 fn test_expired_lock_is_not_valid() {
     let mut service = service();
@@ -170,7 +170,7 @@ fn test_expired_lock_is_not_valid() {
     assert!(!service.is_valid(&lock, token).unwrap_or(false));
 }
 
-/// R5: the holder's token is valid, and an older token is not.
+/// R5: `is_valid` accepts the holder's token, and refuses an older token.
 #[test]
 fn test_is_valid_with_fencing_token() {
     let mut service = service();
@@ -250,7 +250,7 @@ fn test_shared_between_threads() {
     assert_eq!(granted.filter(|granted| *granted).count(), 1);
 }
 
-/// R1: the configuration has the defaults of the text, and the enums have its variants.
+/// R1: the configuration has the defaults of the statement, and the enums have its variants.
 #[test]
 fn test_public_types() {
     let config = LockServiceConfig::default();

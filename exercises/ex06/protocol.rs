@@ -4,12 +4,12 @@
 //! such as `t1`, `t10` and `T1`. Messages are named `m1`, `m2`, ... in order of publication.
 
 use std::collections::BTreeMap;
-use std::fmt::{self, Debug, Formatter};
 
 use serde::{Deserialize, Serialize};
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
+    mod responses;
     pub mod text;
 }
 use protocol::text::*;
@@ -66,7 +66,7 @@ pub enum Semantics {
 }
 
 /// Mirrors `BrokerError`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// No topic has this name.
     TopicNotFound(String),
@@ -114,20 +114,8 @@ impl Record {
     }
 }
 
-impl Debug for Record {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        let Self {
-            topic,
-            partition,
-            offset,
-            id,
-        } = self;
-        write!(formatter, "{id} at {topic}:{partition} offset {offset}")
-    }
-}
-
 /// Mirrors `TopicConfig`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TopicSettings {
     /// The topic's name.
     pub name: String,
@@ -140,7 +128,7 @@ pub struct TopicSettings {
 }
 
 /// The contents of a message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contents {
     /// The key.
     pub key: Option<Vec<u8>>,
@@ -177,14 +165,8 @@ impl Drained {
     }
 }
 
-impl Debug for Drained {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.debug_list().entries(self.records()).finish()
-    }
-}
-
 /// The result of publishing many messages before any is read.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backlog {
     /// The number of messages that `publish` accepted.
     pub accepted: usize,
@@ -202,7 +184,7 @@ pub enum GiveBack {
 }
 
 /// The partitions of one topic that a consumer reads.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Share {
     /// The consumer's ID.
     pub consumer: String,
@@ -211,7 +193,7 @@ pub struct Share {
 }
 
 /// A committed offset.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Commit {
     /// The topic.
     pub topic: String,
@@ -310,7 +292,7 @@ runner::protocol! {
         /// Creates the dead letter topic of a topic. Returns whether that succeeded.
         fn create_dead_letters(topic: Slot) -> bool => {
             let name = dead_letter_name(*topic);
-            format!("broker.create_topic(TopicConfig {{ name: {name:?}.into(), partitions: 1, .. }})")
+            format!("broker.create_topic(TopicConfig {{ name: {name:?}, partitions: 1, .. }}).is_ok()")
         };
         /// Deletes a topic.
         fn delete(topic: Slot) -> Result<(), Refusal> => { format!("broker.delete_topic({})", topic_text(*topic)) };
@@ -334,7 +316,7 @@ runner::protocol! {
 
         /// Publishes a message.
         fn publish(topic: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
-            format!("broker.publish({}, Message {{ key: {}, .. }})", topic_text(*topic), key_text(*key))
+            format!("broker.publish({}, {})", topic_text(*topic), message_text(*key))
         };
         /// Publishes a message whose timestamp is two days old, which exceeds the default
         /// retention.
@@ -357,20 +339,20 @@ runner::protocol! {
         };
         /// Publishes a message with the given contents. Returns whether that succeeded.
         fn publish_contents(topic: Slot, contents: Contents) -> bool => {
-            format!("broker.publish({}, /* {contents:?} */)", topic_text(*topic))
+            format!("broker.publish({}, {contents:?}).is_ok()", topic_text(*topic))
         };
         /// Publishes keys made by replacing `#` in `pattern` with a number. Returns the partitions
         /// used, sorted.
         fn spread(topic: Slot, keys: u16, pattern: String) -> Vec<u32> => {
-            let message = format!("Message {{ key: Some({pattern:?}.replace('#', &i.to_string()).into_bytes()), .. }}");
-            format!("for i in 0..{keys} {{ broker.publish({}, {message}); }} // the partitions", topic_text(*topic))
+            let message = format!("/* key {pattern:?}, with i in place of # */");
+            format!("for i in 0..{keys} {{ broker.publish({}, {message}); }} // partitions reached", topic_text(*topic))
         };
 
         /// Joins a group, and subscribes to those `topics` that exist. The call is skipped if none
         /// exists, or if the consumer is a member already.
         fn join(client: Client, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> => {
-            let names: Vec<_> = topics.iter().map(|topic| format!("{:?}.into()", topic_name(*topic))).collect();
-            join_text(*client, &format!("vec![{}], DeliverySemantics::{semantics:?}", names.join(", ")))
+            let names: Vec<String> = topics.iter().copied().map(topic_name).collect();
+            join_text(*client, &format!("{names:?}, {semantics:?}"))
         };
         /// Leaves a group.
         fn leave(client: Client) -> Result<(), Refusal> => { leave_text(*client) };
@@ -380,37 +362,38 @@ runner::protocol! {
         };
         /// Rebalances a group.
         fn rebalance(group: Slot) -> Result<(), Refusal> => {
-            format!("broker.rebalance_group(&{:?}.into())", group_name(*group))
+            format!("broker.rebalance_group({:?})", group_name(*group))
         };
 
         /// Polls, and sorts the result stably by partition. `TooManyUnacked` gives an empty list.
         fn poll(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => { poll_text(*client, *max) };
         /// Polls, then acknowledges all held messages.
         fn consume(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => {
-            format!("{} // and acknowledge all", poll_text(*client, *max))
+            format!("{} // then `acknowledge`", poll_text(*client, *max))
         };
         /// Polls and returns the contents of the messages, which do not count as held.
         fn poll_contents(client: Client, max: usize) -> Vec<Contents> => {
-            format!("{} // the contents", poll_text(*client, *max))
+            poll_text(*client, *max)
         };
         /// Lets each member poll and acknowledge until several rounds deliver nothing.
         fn drain(group: Slot) -> Drained => {
-            let members = format!("each member of {:?}", group_name(*group));
-            format!("loop {{ /* {members} polls 2 messages and acknowledges them, until none come */ }}")
+            let group = group_name(*group);
+            let poll = format!("broker.poll({group:?}, member, 2, ..)");
+            format!("loop {{ {poll}; broker.acknowledge(..); }} // each member, to the end")
         };
         /// Returns the IDs of the new dead letters of a topic. A group of its own reads them.
-        fn dead_letters(topic: Slot) -> Vec<String> => { format!("/* poll {:?} */", dead_letter_name(*topic)) };
+        fn dead_letters(topic: Slot) -> Vec<String> => {
+            format!("broker.poll(..) // another group reads {:?}", dead_letter_name(*topic))
+        };
         /// Publishes to every partition, and returns the partitions that each subscriber reads.
         fn owners(group: Slot, topic: Slot) -> Vec<Share> => {
-            let publishing = format!("publish to every partition of {:?}", topic_name(*topic));
-            let listing = format!("list the partitions that each subscriber in {:?} receives", group_name(*group));
-            format!("/* {publishing}; {listing} */")
+            let publishing = format!("broker.publish({}, /* to each partition */);", topic_text(*topic));
+            format!("{publishing} broker.poll({:?}, ..) // the partitions of each member", group_name(*group))
         };
 
         /// Acknowledges all held messages.
         fn acknowledge(client: Client) -> Result<(), Refusal> => {
-            let offsets = format!("the last offset of each partition that {} got", client.consumer_id());
-            format!("broker.acknowledge({}, /* {offsets} */)", client_text(*client))
+            format!("broker.acknowledge({}, /* last held offset of each partition */)", client_text(*client))
         };
         /// Acknowledges the `nth` held message.
         fn acknowledge_up_to(client: Client, nth: u8) -> Result<(), Refusal> => {
@@ -423,14 +406,13 @@ runner::protocol! {
 
         /// Rejects the held message. Skipped unless the consumer holds exactly one.
         fn nack(client: Client) -> Result<(), Refusal> => {
-            format!("broker.nack({}, /* the offset that {} holds */)", client_text(*client), client.consumer_id())
+            format!("broker.nack({}, /* the only held offset */)", client_text(*client))
         };
         /// Rejects the `nth` held message. The consumer still holds the others.
         fn nack_nth(client: Client, nth: u8) -> Result<(), Refusal> => { nth_held_text("nack", *client, *nth) };
         /// Rejects the first held message of each partition, in one call.
         fn nack_in_each_partition(client: Client) -> Result<(), Refusal> => {
-            let offsets = format!("the first offset that {} holds in each partition", client.consumer_id());
-            format!("broker.nack({}, /* {offsets} */)", client_text(*client))
+            format!("broker.nack({}, /* first held offset of each partition */)", client_text(*client))
         };
         /// Rejects an offset in partition 0 of each listed topic.
         fn nack_offsets(client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
@@ -438,28 +420,33 @@ runner::protocol! {
         };
         /// Repeatedly polls one message and rejects it. Returns the IDs received.
         fn poll_and_nack(client: Client, times: u8) -> Vec<String> => {
-            let caller = format!("{} of {}", client.consumer_id(), client.group_id());
-            format!("for _ in 0..{times} {{ /* {caller} polls one message and nacks it */ }}")
+            format!("for _ in 0..{times} {{ {}; broker.nack(..); }} // IDs polled", poll_text(*client, 1))
         };
 
         /// Commits the offset of the `nth` held message. Returns that offset if the call succeeds.
-        fn commit(client: Client, nth: u8) -> Option<u64> => { nth_held_text("commit_offsets", *client, *nth) };
+        fn commit(client: Client, nth: u8) -> Option<u64> => {
+            format!("{} // that offset, if accepted", nth_held_text("commit_offsets", *client, *nth))
+        };
         /// Commits an offset in partition 0 of each listed topic.
         fn commit_offsets(client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
             offsets_text("commit_offsets", *client, offsets)
         };
         /// Returns the committed offsets of a group, sorted by partition. Offset 0 is left out.
         fn committed(group: Slot) -> Vec<Commit> => {
-            format!("broker.get_committed_offsets(&{:?}.into())", group_name(*group))
+            format!("broker.get_committed_offsets({:?})", group_name(*group))
         };
 
         /// Seeks to `back` messages before the last one, or to offset 0.
         fn seek_back(client: Client, topic: Slot, partition: u8, back: u8) -> Result<(), Refusal> => {
-            format!("broker.seek({}, /* the last offset - {back} */)", seek_text(*client, *topic, *partition))
+            let offset = match *back {
+                0 => "last_offset".to_owned(),
+                _ => format!("max(last_offset - {back}, 0)"),
+            };
+            format!("broker.seek({}, {offset})", seek_text(*client, *topic, *partition))
         };
         /// Seeks past the end of the partition.
         fn seek_beyond(client: Client, topic: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> => {
-            format!("broker.seek({}, /* the last offset + 2 + {beyond} */)", seek_text(*client, *topic, *partition))
+            format!("broker.seek({}, next_offset + {})", seek_text(*client, *topic, *partition), u64::from(*beyond) + 1)
         };
         /// Seeks to the first retained message.
         fn seek_to_beginning(client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> => {
@@ -471,11 +458,11 @@ runner::protocol! {
         };
 
         /// Lets [`WAIT_MS`] pass.
-        fn wait() => "std::thread::sleep(Duration::from_millis(3));";
+        fn wait() => "sleep(Duration::from_millis(3));";
         /// Lets `millis` pass.
-        fn sleep(millis: u64) => "std::thread::sleep(Duration::from_millis({millis}));";
+        fn sleep(millis: u64) => "sleep(Duration::from_millis({millis}));";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
-        fn cleanup() -> usize => "std::thread::sleep(Duration::from_millis(3)); broker.cleanup_expired()";
+        fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
         /// Removes the expired messages without waiting.
         fn cleanup_at_once() -> usize => "broker.cleanup_expired()";
         /// Starts the stopwatch.
@@ -484,20 +471,23 @@ runner::protocol! {
         fn is_within(millis: u64) -> bool => "stopwatch.elapsed() < Duration::from_millis({millis})";
 
         /// Publishes to one partition of a new broker, and only then reads the messages.
-        fn read_backlog(messages: u32) -> Backlog =>
-            "/* one partition, one AtMostOnce consumer; publish {messages} messages, then poll them all */";
+        fn read_backlog(messages: u32) -> Backlog => {
+            let publishing = format!("for _ in 0..{messages} {{ broker.publish(..); }};");
+            format!("broker.join_group(.., AtMostOnce); {publishing} loop {{ broker.poll(..); }} // one partition")
+        };
         /// Lets a consumer of a new broker hold all messages, and then give them back. Returns how
         /// many of them are not delivered again.
         fn return_backlog(messages: u16, way: GiveBack) -> usize => {
-            let holding = format!("max_unacked_messages: {messages}, AtLeastOnce; publish and poll {messages} messages");
+            let broker = new_broker_text(&format!("max_unacked_messages: {messages}"));
+            let publishing = format!("for _ in 0..{messages} {{ broker.publish(..); }};");
+            let polling = format!("broker.poll(.., {messages}, ..);");
+            let holding = format!("{broker} broker.join_group(.., AtLeastOnce); {publishing} {polling}");
             let giving_back = match way {
-                GiveBack::Nack => "nack each, newest first",
-                GiveBack::Leave => "leave and join again",
+                GiveBack::Nack => "broker.nack(/* each message in turn, newest first */);",
+                GiveBack::Leave => "broker.leave_group(..); broker.join_group(/* as before */);",
             };
-            format!("/* {holding}, {giving_back}, poll them all */ // how many are missing")
+            format!("{holding} {giving_back} {polling} // how many are missing")
         };
     }
-    setup = |script| runner::default_setup(script, &[
-        "let mut broker = MessageBroker::new(BrokerConfig::default());",
-    ]);
+    setup = setup_lines;
 }

@@ -4,11 +4,16 @@
 //! Responses omit unspecified details. Attributes are limited to the keys that scripts use,
 //! exported spans are sorted by name, and a `tracestate` is a list of members.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
+
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    mod responses;
+}
 
 /// The number of a context, a carrier, a baggage, or a builder and its span.
 pub type Slot = u8;
@@ -55,7 +60,7 @@ pub enum Kind {
 }
 
 /// The status of a span.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Status {
     /// No status was set.
     Unset,
@@ -66,7 +71,7 @@ pub enum Status {
 }
 
 /// An event of a span.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Event {
     /// The event's name.
     pub name: String,
@@ -75,7 +80,7 @@ pub struct Event {
 }
 
 /// A trace ID as two halves, because steps cannot hold a `u128`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct TraceBits {
     /// The first 64 bits.
     pub high: u64,
@@ -133,21 +138,20 @@ impl fmt::Display for FixedContext {
         let span = self.span.max(1);
         let sampled = self.sampled;
         let parent = if self.has_parent {
-            format!("Some(SpanId({FIXED_PARENT}))")
+            format!("parent_span_id: Some(0x{FIXED_PARENT:x}), ")
         } else {
-            "None".to_owned()
+            String::new()
         };
 
         write!(
             f,
-            "TraceContext {{ trace_id: TraceId(0x{trace:x}), span_id: SpanId(0x{span:x}), parent_span_id: {parent}, \
-             flags: TraceFlags::with_sampled({sampled}), trace_state: String::new() }}"
+            "TraceContext {{ trace_id: 0x{trace:x}, span_id: 0x{span:x}, {parent}flags: with_sampled({sampled}), .. }}"
         )
     }
 }
 
 /// The IDs of a context, in hexadecimal.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ids {
     /// The trace ID.
     pub trace: String,
@@ -158,7 +162,7 @@ pub struct Ids {
 }
 
 /// The part of a context that a `traceparent` header carries.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remote {
     /// The trace ID, in hexadecimal.
     pub trace: String,
@@ -187,7 +191,7 @@ impl fmt::Display for SamplerKind {
             Self::On => write!(f, "AlwaysOnSampler"),
             Self::Off => write!(f, "AlwaysOffSampler"),
             Self::Ratio(per_mille) => write!(f, "RatioSampler::new({:?})", ratio(*per_mille)),
-            Self::Scripted => write!(f, "scripted_sampler"),
+            Self::Scripted => write!(f, "test_sampler"),
         }
     }
 }
@@ -212,7 +216,7 @@ impl PropagatorKind {
 }
 
 /// A mistake in the timestamps of a span.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WrongTime {
     /// The span or its `end_time` is missing.
     NoEnd,
@@ -220,8 +224,8 @@ pub enum WrongTime {
     NotCurrent,
     /// `end_time` is later than the end of the span.
     LateEnd,
-    /// The timestamps do not reflect the time that passed between the calls.
-    TooClose,
+    /// The two fields with these names do not reflect the time that passed between their calls.
+    TooClose(String, String),
 }
 
 /// Calls on the script's tracer that may overlap with others.
@@ -261,7 +265,7 @@ impl fmt::Display for ExportCall {
 }
 
 /// The spans that a step ended, but that did not reach the exporter exactly once.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
     /// The number of spans that were never passed to `export`.
     pub lost: usize,
@@ -270,7 +274,7 @@ pub struct Tally {
 }
 
 /// The result of using a tracer during an export.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overlap {
     /// The lost and duplicated spans.
     pub tally: Tally,
@@ -294,10 +298,15 @@ fn composite_code(kinds: &[PropagatorKind]) -> String {
     for kind in kinds {
         propagators.push(match kind {
             PropagatorKind::W3C => "Arc::new(W3CTraceContextPropagator)".to_owned(),
-            PropagatorKind::Custom(_) => format!("propagator_with_header({:?})", kind.header()),
+            PropagatorKind::Custom(_) => format!("/* a propagator of the header {:?} */", kind.header()),
         });
     }
     format!("CompositePropagator::new(vec![{}])", propagators.join(", "))
+}
+
+/// Returns the Rust code that drops this many spans, and then flushes.
+fn drops_code(spans: u16) -> String {
+    format!("for _ in 0..{spans} {{ drop(tracer.span(..).start()); }}; tracer.flush();")
 }
 
 /// Returns the Rust code that creates a status.
@@ -330,14 +339,38 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
         declarations.push(steps::build(slot).to_string());
     }
     let declarations: Vec<&str> = declarations.iter().map(String::as_str).collect();
-    let objects = runner::default_setup(&calls, &declarations);
+    let mut objects = runner::default_setup(&calls, &declarations);
 
     // An implicit builder needs the tracer too.
     calls.extend(objects.clone());
     let default_tracer = steps::new_tracer(SamplerKind::On).to_string();
     let tracer = runner::default_setup(&calls, &[&default_tracer]);
 
+    // If the script creates the tracer, an implicit builder comes after that step.
+    for line in &mut objects {
+        if tracer.is_empty() && line.contains("tracer.span(") {
+            line.push_str(" // run just before its first use");
+        }
+    }
+    if restarts_a_span(script) {
+        objects.push("// Another `start` first drops the variable's span, and uses a new builder.".to_owned());
+    }
+
     [tracer, objects].concat()
+}
+
+/// Returns whether `script` starts two spans in one slot.
+fn restarts_a_span(script: &[Step]) -> bool {
+    let mut started = BTreeSet::new();
+    script.iter().any(|step| match step {
+        Step::start { span } => !started.insert(*span),
+        _ => false,
+    })
+}
+
+/// Returns the code that reads a `field` of the ended span in a slot.
+fn field_code(span: Slot, field: &str) -> String {
+    format!("data{span}.{field} // from `end`, or else exported by `flush`")
 }
 
 runner::protocol! {
@@ -349,9 +382,9 @@ runner::protocol! {
         /// Formats a span ID.
         fn span_to_hex(id: u64) -> String => "SpanId(0x{id:x}).to_hex()";
         /// Parses a trace ID.
-        fn trace_from_hex(text: String) -> Option<String> => "TraceId::from_hex({text:?})";
+        fn trace_from_hex(text: String) -> Option<String> => "TraceId::from_hex({text:?}) // in hexadecimal";
         /// Parses a span ID.
-        fn span_from_hex(text: String) -> Option<String> => "SpanId::from_hex({text:?})";
+        fn span_from_hex(text: String) -> Option<String> => "SpanId::from_hex({text:?}) // in hexadecimal";
         /// Generates `count` trace IDs on each of several threads.
         fn generate_traces(threads: u8, count: u16) -> Vec<TraceBits> =>
             "TraceId::generate() // {count} times on each of {threads} threads";
@@ -374,11 +407,11 @@ runner::protocol! {
         /// Sets the `trace_state` of a context.
         fn set_state(context: Slot, state: String) => "ctx{context}.trace_state = {state:?}.into();";
         /// Returns the IDs of a context.
-        fn ids(context: Slot) -> Ids => "(ctx{context}.trace_id, ctx{context}.span_id, ctx{context}.parent_span_id)";
+        fn ids(context: Slot) -> Ids => "ctx{context}";
         /// Returns the sampled flag of a context.
         fn sampled(context: Slot) -> bool => "ctx{context}.flags.is_sampled()";
         /// Returns the members of a context's `trace_state`.
-        fn state(context: Slot) -> Vec<String> => "ctx{context}.trace_state";
+        fn state(context: Slot) -> Vec<String> => "ctx{context}.trace_state // split at commas";
         /// Formats a context as a header.
         fn format_traceparent(context: Slot) -> String => "ctx{context}.to_traceparent()";
         /// Parses a header.
@@ -389,7 +422,7 @@ runner::protocol! {
         /// Returns a header of a carrier.
         fn get_header(carrier: Slot, key: String) -> Option<String> => "headers{carrier}.get({key:?})";
         /// Returns the members of a carrier's `tracestate` header.
-        fn header_state(carrier: Slot) -> Vec<String> => "headers{carrier}.get(\"tracestate\") // members";
+        fn header_state(carrier: Slot) -> Vec<String> => "headers{carrier}.get(\"tracestate\") // split at commas";
         /// Writes a context into a carrier.
         fn inject(carrier: Slot, context: Slot) =>
             "W3CTraceContextPropagator.inject(&ctx{context}, &mut headers{carrier});";
@@ -397,7 +430,7 @@ runner::protocol! {
         fn extract(carrier: Slot) -> Option<Remote> => "W3CTraceContextPropagator.extract(&headers{carrier})";
         /// Returns the members of the extracted context's `trace_state`.
         fn extract_state(carrier: Slot) -> Option<Vec<String>> =>
-            "W3CTraceContextPropagator.extract(&headers{carrier}).map(|ctx| ctx.trace_state) // members";
+            "W3CTraceContextPropagator.extract(&headers{carrier}).map(|ctx| ctx.trace_state) // split at commas";
         /// Puts the context of a carrier into a slot, if the carrier has a context.
         fn receive(context: Slot, carrier: Slot) =>
             "let ctx{context} = W3CTraceContextPropagator.extract(&headers{carrier}).unwrap();";
@@ -407,21 +440,21 @@ runner::protocol! {
         };
         /// Returns the context that a composite extracts, and the members of its `trace_state`.
         fn composite_extract(carrier: Slot, kinds: Vec<PropagatorKind>) -> Option<(Remote, Vec<String>)> => {
-            format!("{}.extract(&headers{carrier})", composite_code(kinds))
+            format!("{}.extract(&headers{carrier}) // with its `trace_state`", composite_code(kinds))
         };
 
         /// Sets an item of a baggage.
-        fn set_item(bag: Slot, key: String, value: String) => "bag{bag}.set({key:?}, {value:?});";
+        fn set_item(bag: Slot, key: String, value: String) => "baggage{bag}.set({key:?}, {value:?});";
         /// Returns the value of an item.
-        fn get_item(bag: Slot, key: String) -> Option<String> => "bag{bag}.get({key:?})";
+        fn get_item(bag: Slot, key: String) -> Option<String> => "baggage{bag}.get({key:?})";
         /// Removes an item.
-        fn remove_item(bag: Slot, key: String) => "bag{bag}.remove({key:?});";
+        fn remove_item(bag: Slot, key: String) => "baggage{bag}.remove({key:?});";
         /// Returns all keys and values, sorted.
-        fn items(bag: Slot) -> Vec<(String, String)> => "bag{bag}.iter()";
+        fn items(bag: Slot) -> Vec<(String, String)> => "baggage{bag}.iter() // sorted";
 
         /// Replaces the tracer and its exporter, and forgets all builders and spans.
         fn new_tracer(sampler: SamplerKind) =>
-            "let tracer = Tracer::new(\"service\", Arc::new({sampler}), exporter.clone());";
+            "let tracer = Tracer::new(\"service\", Arc::new({sampler}), exporter);";
         /// Drops the tracer, but not its spans.
         fn drop_tracer() => "drop(tracer);";
         /// Creates a builder with the tracer.
@@ -450,7 +483,7 @@ runner::protocol! {
         fn add_event(span: Slot, event: String) => "span{span}.add_event({event:?});";
         /// Adds an event with attributes to a span.
         fn add_event_with(span: Slot, event: String, attributes: Attributes) =>
-            "span{span}.add_event_with_attrs({event:?}, HashMap::from({attributes:?}));";
+            "span{span}.add_event_with_attrs({event:?}, {attributes:?});";
         /// Sets the status of a span.
         fn set_status(span: Slot, status: Status) => { format!("span{span}.set_status({});", status_code(status)) };
         /// Gives a span an error status.
@@ -462,25 +495,37 @@ runner::protocol! {
         /// Drops a span during a panic.
         fn panic_with(span: Slot) => "catch_unwind(move || {{ let _span = span{span}; panic!() }});";
         /// Flushes, and returns the sorted names of all spans that were ever exported.
-        fn flush() -> Vec<String> => "tracer.flush(); exported.names()";
+        fn flush() -> Vec<String> => "tracer.flush(); // all spans exported so far";
 
         /// Returns the kind of a span. This step and the next five read the data that `end`
         /// returned, or else flush and read the exported span.
-        fn kind(span: Slot) -> Option<Kind> => "data{span}.kind // or that of the exported span";
+        fn kind(span: Slot) -> Option<Kind> => {
+            field_code(*span, "kind")
+        };
         /// Returns the attributes of a span.
-        fn attributes(span: Slot) -> Option<Attributes> => "data{span}.attributes // or those of the exported span";
+        fn attributes(span: Slot) -> Option<Attributes> => {
+            field_code(*span, "attributes")
+        };
         /// Returns the events of a span.
-        fn events(span: Slot) -> Option<Vec<Event>> => "data{span}.events // or those of the exported span";
+        fn events(span: Slot) -> Option<Vec<Event>> => {
+            field_code(*span, "events")
+        };
         /// Returns the status of a span.
-        fn status(span: Slot) -> Option<Status> => "data{span}.status // or that of the exported span";
+        fn status(span: Slot) -> Option<Status> => {
+            field_code(*span, "status")
+        };
         /// Returns the context and `trace_state` of each link of a span.
-        fn links(span: Slot) -> Option<Vec<(Remote, String)>> => "data{span}.links // or those of the exported span; sorted";
+        fn links(span: Slot) -> Option<Vec<(Remote, String)>> =>
+            "data{span}.links // as exported: each context and its `trace_state`, sorted";
         /// Returns the IDs of a span.
-        fn span_ids(span: Slot) -> Option<Ids> => "data{span}.context // or that of the exported span";
+        fn span_ids(span: Slot) -> Option<Ids> => {
+            field_code(*span, "context")
+        };
         /// Lets a span with two events last a while, and returns the mistake in its timestamps.
         fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> => {
-            let ending = if *is_dropped { "a drop" } else { "`end`" };
-            format!("(span.start_time, event.timestamp, span.end_time) // of a span that {ending} ends")
+            let events = "span.add_event(..); span.add_event_with_attrs(..);";
+            let ending = if *is_dropped { "drop(span); tracer.flush();" } else { "span.end();" };
+            format!("let mut span = tracer.span(..).start(); {events} {ending} // calls 1 ms apart; any wrong time")
         };
 
         /// Asks a new sampler about a span.
@@ -489,33 +534,44 @@ runner::protocol! {
         /// Counts the traces that a ratio samples, among `count` traces that depend on `seed`.
         fn count_sampled(per_mille: i16, seed: u64, count: u16) -> u32 => {
             let sampler = SamplerKind::Ratio(*per_mille);
-            format!("{sampler}.should_sample(&ctx, \"any\") // on {count} random traces, number {seed}")
+            format!("{sampler}.should_sample(&ctx, \"any\") // how many of {count} random traces")
         };
         /// Sets the answer of the scripted sampler.
-        fn set_decision(decision: bool) => "scripted_sampler.answer_with({decision});";
+        fn set_decision(decision: bool) => "// From here on, `test_sampler.should_sample` returns {decision}.";
 
         /// Sets whether exports succeed from now on.
-        fn exporter_works(works: bool) => "exporter.works({works});";
+        fn exporter_works(works: bool) => {
+            let result = if *works { "Ok(())" } else { "Err(..)" };
+            format!("// From here on, `exporter.export` returns {result}.")
+        };
         /// Makes calls on two threads. A thread that flushes returns the names exported by then.
         fn race_exports(first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> =>
-            "race(|| {first}, || {second}) // exported.names() after each flush";
+            "race(|| {first}, || {second}) // the spans exported when each `flush` returns";
 
         /// Drops `spans` spans and flushes, in three rounds. Returns the fewest calls of `export` in a
         /// round. This step and all later ones have tracers of their own.
-        fn count_exports(spans: u16) -> u32 =>
-            "tracer.span(\"any\").start(); // {spans} times, then tracer.flush(); the fewest export calls in any of 3 rounds";
+        fn count_exports(spans: u16) -> u32 => {
+            format!("{} // calls of `export`", drops_code(*spans))
+        };
         /// Drops `spans` spans and flushes. During the first export, another thread drops one more
         /// span. The last flush comes at once if `flushes`, and otherwise after the export.
         fn overlap(spans: u16, flushes: bool) -> Overlap => {
-            let moment = if *flushes { "during" } else { "after" };
-            format!("/* {spans} spans end */ tracer.flush(); // during the first `export`, another thread drops a span, and flushes {moment} that export")
+            let other_thread = if *flushes {
+                "// during the first `export`, another thread drops a span and calls `flush`"
+            } else {
+                "// during the first `export`, another thread drops a span; a last `flush` follows"
+            };
+            format!("{} {other_thread}", drops_code(*spans))
         };
         /// Drops `spans` spans, then flushes.
-        fn export_many(spans: u16) -> Tally =>
-            "for n in 0..{spans} {{ tracer.span(n.to_string()).start(); }} tracer.flush();";
+        fn export_many(spans: u16) -> Tally => {
+            drops_code(*spans)
+        };
         /// Returns the names that each of two tracers exports.
-        fn two_tracers() -> [Vec<String>; 2] =>
-            "tracer_a.span(\"a\").start(); tracer_b.span(\"b\").start(); /* flush both */ [exported_a.names(), exported_b.names()]";
+        fn two_tracers() -> [Vec<String>; 2] => {
+            let drops = r#"drop(tracer_a.span("a").start()); drop(tracer_b.span("b").start());"#;
+            format!("{drops} tracer_a.flush(); tracer_b.flush(); // the spans that each one exports")
+        };
     }
     setup = implicit_setup;
 }

@@ -88,7 +88,7 @@ fn test_child_context() {
     assert_ne!(child.span_id, parent.span_id);
 }
 
-/// R3: what is written as a header is read from it.
+/// R3: `from_traceparent` reads the header that `to_traceparent` writes.
 #[test]
 fn test_traceparent_roundtrip() {
     let original = TraceContext::new_root();
@@ -119,7 +119,7 @@ fn test_traceparent_rules() {
     assert!(TraceContext::from_traceparent("garbage").is_none());
 }
 
-/// R1: identifiers are 32 and 16 hexadecimal digits.
+/// R1: generated IDs differ, and `to_hex` and `from_hex` use 32 and 16 hexadecimal digits.
 #[test]
 fn test_ids_in_hexadecimal() {
     assert_eq!(TraceId(0xbeef).to_hex(), "0000000000000000000000000000beef");
@@ -185,7 +185,7 @@ fn test_ratio_sampler() {
     }
 }
 
-/// R8: what is not sampled is not exported, and its context says so.
+/// R8: an unsampled span is not exported, and `is_sampled` reports the sampler's decision.
 #[test]
 fn test_unsampled_spans() {
     assert!(TraceFlags::with_sampled(true).is_sampled());
@@ -220,7 +220,7 @@ fn test_sampler_gets_the_name() {
     assert_eq!(spans[0].name, "order");
 }
 
-/// R5: a context goes through a carrier.
+/// R5: `extract` finds the trace that `inject` wrote into a carrier.
 #[test]
 fn test_w3c_propagator() {
     let context = TraceContext::new_root();
@@ -269,7 +269,8 @@ fn test_span_events() {
     assert_eq!(spans[0].events[1].name, "event2");
 }
 
-/// R6, R10: `end` returns the span: links, error, kind.
+/// R6, R10: `end` returns the span with its name, kind, attributes, events, links, status and end
+/// time.
 #[test]
 fn test_end_returns_the_span() {
     let mut other = TraceContext::new_root();
@@ -306,7 +307,7 @@ fn test_exporters() {
     let _: Result<(), ExportError> = nobody_there.export(vec![SpanBuilder::new("sent").start().end()]);
 }
 
-/// R12: threads share a tracer.
+/// R12: each span of threads that share a tracer is exported once.
 #[test]
 fn test_threads_share_a_tracer() {
     let (tracer, exporter) = tracer_with(AlwaysOnSampler);

@@ -20,8 +20,8 @@ use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::proto::{CreateTaskRequest, Task, TaskEvent, TaskUpdate};
 use ex08::{GrpcServerBuilder, GrpcServerConfig};
 use ex08_protocol::{
-    Admitted, Balance, CODES, ChainCall, Code, Events, Extra, Health, HealthCall, Input, Method, Metrics, Policy,
-    RetriedCall, Services, Shutdown, Slot, State, TaskView, Validity,
+    Admitted, Balance, CODES, ChainCall, Code, Events, Extra, HealthCall, HealthResults, Input, Method, Metrics,
+    Policy, RetriedCall, Services, Shutdown, Slot, State, TaskView, Validity,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -390,8 +390,8 @@ impl Services for Driver {
         balancing::race_acquire(&self.runtime, strategy, schedule)
     }
 
-    fn health(&mut self, calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
-        self.runtime.block_on(health::run_calls(calls))
+    fn health(&mut self, calls: Vec<HealthCall>) -> HealthResults {
+        HealthResults(self.runtime.block_on(health::run_calls(calls)))
     }
 
     fn race_health(&mut self, schedule: Schedule) -> Raced<bool> {

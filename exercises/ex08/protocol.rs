@@ -6,11 +6,18 @@
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    pub(crate) mod text;
+}
+
+use self::protocol::text;
+
 /// The number of a task.
 pub type Slot = u16;
 
 /// A gRPC code, or the reason why there is none.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Code {
     /// Code 0.
     Ok,
@@ -108,7 +115,7 @@ impl State {
 }
 
 /// A returned task.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskView {
     /// The number of the task with this ID.
     pub task: Option<usize>,
@@ -123,7 +130,7 @@ pub struct TaskView {
 }
 
 /// The events that were read from a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Events {
     /// The task of each event.
     pub tasks: Vec<TaskView>,
@@ -132,7 +139,7 @@ pub struct Events {
 }
 
 /// The result that the test validator returns.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Validity {
     /// Claims that have not expired.
     Valid,
@@ -158,7 +165,7 @@ pub enum Balance {
 }
 
 /// The result of `call_with_retry`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// It succeeded.
     Success,
@@ -173,7 +180,7 @@ pub enum Outcome {
 }
 
 /// The result and timing of `call_with_retry`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetriedCall {
     /// The result of the call.
     pub outcome: Outcome,
@@ -184,7 +191,7 @@ pub struct RetriedCall {
 }
 
 /// A client's retry policy.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Policy {
     /// `max_retries`.
     pub max_retries: u32,
@@ -219,7 +226,7 @@ pub enum Extra {
 }
 
 /// A method of the task service.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Method {
     /// `CreateTask`.
     CreateTask,
@@ -259,8 +266,12 @@ pub enum HealthCall {
     WatchAndDrop(String),
 }
 
+/// The statuses that each [`HealthCall`] produced. Reports name the result of call 2 `r2`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HealthResults(pub Vec<Vec<Health>>);
+
 /// A call through a chain of interceptors.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChainCall {
     /// The interceptors that saw the request, in order.
     pub saw_request: Vec<u8>,
@@ -273,7 +284,7 @@ pub struct ChainCall {
 }
 
 /// The hooks called by a server with metrics.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Metrics {
     /// The calls of `record_request` and `completed`, sorted.
     pub recorded: Vec<(String, Code)>,
@@ -282,7 +293,7 @@ pub struct Metrics {
 }
 
 /// The behaviour of a server that shuts down during a call.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shutdown {
     /// Whether `serve_with_shutdown` returned before the call ended.
     pub returned_early: bool,
@@ -293,7 +304,7 @@ pub struct Shutdown {
 }
 
 /// The connections that a server with a limit serves.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Admitted {
     /// The number served up to the limit.
     pub within_limit: u8,
@@ -309,21 +320,23 @@ runner::protocol! {
     pub trait Services {
         /// Creates a task.
         fn create(title: String, description: String, metadata: Vec<(String, String)>) -> Result<TaskView, Code>
-            => "client.create_task({title:?}, {description:?}, {metadata:?})";
+            => { text::create(title, description, metadata) };
         /// Reads a task.
-        fn get(slot: Slot) -> Result<TaskView, Code> => "client.get_task(t{slot}.id)";
+        fn get(slot: Slot) -> Result<TaskView, Code> => "client.get_task(id{slot})";
         /// Lists all tasks, and sorts them by number.
         fn list() -> Result<Vec<TaskView>, Code> => "client.list_tasks() // read to the end, and sorted";
         /// Imports tasks. Returns the number of IDs.
-        fn import(titles: Vec<String>) -> Result<usize, Code> => "client.import_tasks({titles:?}) // number of IDs";
+        fn import(titles: Vec<String>) -> Result<usize, Code>
+            => "client.import_tasks(/* titles */ {titles:?}) // number of IDs";
         /// Sends updates, each after the response to the previous one.
-        fn update(changes: Vec<(Slot, State)>) -> Events => "client.stream_updates({changes:?}) // one by one";
+        fn update(changes: Vec<(Slot, State)>) -> Events
+            => { format!("client.stream_updates({}) // one by one", text::updates(changes)) };
         /// Sends updates without waiting. Returns the number of events.
         fn update_at_once(changes: Vec<(Slot, State)>) -> Result<usize, Code>
-            => "client.stream_updates({changes:?}) // all at once; number of events";
+            => { format!("client.stream_updates({}) // number of events", text::updates(changes)) };
         /// Watches a task and returns the first event.
         fn watch(watcher: u8, slot: Slot) -> Result<TaskView, Code>
-            => "let w{watcher} = client.watch_task(t{slot}.id); w{watcher}.message()";
+            => "let w{watcher} = client.watch_task(id{slot}); w{watcher}.message()";
         /// Reads up to `count` events.
         fn events(watcher: u8, count: u16) -> Events => "w{watcher}.message() // up to {count} times";
         /// Reads events up to the first with a final status, or to the end of the stream.
@@ -332,62 +345,78 @@ runner::protocol! {
         fn unwatch(watcher: u8) => "drop(w{watcher});";
         /// Watches a new task, changes it `count` times, the last time to `Completed`, and only
         /// then reads the watch to its end. Returns the changes read, or `None` if a call fails.
-        fn lag(count: u16) -> Option<(u16, Code)>
-            => "let w = client.watch_task(/* a new task */); /* change its status {count} times, then read w: (changes, end) */";
+        fn lag(count: u16) -> Option<(u16, Code)> => "let w = client.watch_task(/* a new task */); \
+                client.stream_updates(/* {count} changes of that task, while w is not read */); \
+                w.message() // to the end: (changes read, final code)";
         /// Lets time pass on tokio's clock. Later calls use a new connection.
         fn idle(seconds: u64) => "// {seconds} seconds pass on tokio's clock";
 
         /// Makes one call through `count` interceptors. The `rejecter` answers `ResourceExhausted`.
         fn chain(method: Method, count: u8, rejecter: Option<u8>) -> ChainCall
-            => "{method:?} through interceptors 0..{count} // rejected by: {rejecter:?}";
+            => { format!("{} client.{method:?}(..)", text::chain(*count, *rejecter, "intercept_request")) };
         /// Returns the response's `x-path`, to which three interceptors append their numbers.
-        fn response_path(method: Method, rejecter: Option<u8>) -> Result<String, Code>
-            => "{method:?} through interceptors 0..3, whose intercept_metadata adds their number to x-path // rejected by: {rejecter:?}";
+        fn response_path(method: Method, rejecter: Option<u8>) -> Result<String, Code> => {
+            let chain = text::chain(3, *rejecter, "intercept_metadata");
+            format!("{chain} client.{method:?}(..)?.metadata().get(\"x-path\")")
+        };
         /// Passes a request with this `authorization` header to the script's `AuthInterceptor`.
         fn auth(header: Option<String>, validity: Validity) -> Code
-            => "auth.intercept_request(/* authorization: {header:?} */) // validate gives {validity:?}";
+            => { format!("auth.intercept_request({}) // `validate` gives {validity:?}", text::header(header.as_deref())) };
         /// Returns whether the script's server with authentication serves a call with this header.
         fn authenticated_call(header: Option<String>, validity: Validity) -> bool
-            => "client.create_task(/* authorization: {header:?} */).is_ok() // validate gives {validity:?}";
+            => { format!("client.create_task({}).is_ok() // `validate` gives {validity:?}", text::header(header.as_deref())) };
         /// Returns whether a server with authentication and these services serves a call without a
         /// token.
         fn call_without_token(health: bool, reflection: bool) -> bool
-            => "client.create_task(..).is_ok() // no token; AuthInterceptor, enable_health_check: {health}, enable_reflection: {reflection}";
+            => "let config = GrpcServerConfig {{ enable_health_check: {health}, enable_reflection: {reflection}, .. }}; \
+                GrpcServerBuilder::new(config).with_interceptor(AuthInterceptor::new(..)).build()?.serve(); \
+                client.create_task(/* no token */).is_ok()";
         /// Calls a server with metrics.
-        fn metrics(calls: Vec<(Method, Input)>) -> Metrics => "CreateTask, then {calls:?} // with MetricsInterceptor";
+        fn metrics(calls: Vec<(Method, Input)>) -> Metrics => { text::measured_calls(calls) };
         /// Returns the active requests while a watch is open, and its metrics once it is dropped.
-        fn abandon_watch() -> (i64, Metrics) => "let w = client.watch_task(..); drop(w); // active requests before the drop, metrics after it";
+        fn abandon_watch() -> (i64, Metrics)
+            => "let w = client.watch_task(..); drop(w); collector // (active requests before the drop, records after the drop)";
 
         /// Calls one client twice. Attempts fail with `codes`, then succeed.
-        fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall>
-            => "client.call_with_retry(..) // twice; {policy:?}; attempts give {codes:?}, then Ok";
+        fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> => { text::retry(policy, codes) };
         /// Returns the chosen servers. Connection i is held for `held[i % held.len()]` choices.
         fn balance(strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
-            => "client.acquire() // {count} times; {strategy:?}, {servers} servers, pool size 2; held in turn for {held:?} more choices";
+            => "let client = GrpcClient::connect(/* {strategy:?}, {servers} endpoints, pool size 2 */); \
+                let c = client.acquire() /* {count} times, kept in turn during {held:?} later calls */; \
+                c.endpoint() // index in `endpoints`";
         /// Returns how many calls each of two servers received through connections that name it.
-        fn spread(calls: u8) -> Vec<u32> => "client.acquire().channel() // {calls} calls, RoundRobin; calls received by each of 2 servers";
+        fn spread(calls: u8) -> Vec<u32> => "let client = GrpcClient::connect(/* RoundRobin, 2 endpoints */); \
+                let c = client.acquire() /* {calls} times */; \
+                TaskServiceClient::new(c.channel()).create_task(..) // for each server, the calls that reach `c.endpoint()`";
         /// Acquires two connections at once from a new client. Returns their servers.
         fn race_acquire(strategy: Balance, schedule: Schedule) -> Raced<Option<usize>>
-            => "race(|| client.acquire(), || client.acquire()) // {strategy:?}, 2 servers";
+            => "let client = GrpcClient::connect(/* {strategy:?}, 2 endpoints */); \
+                race(|| client.acquire(), || client.acquire()) // index in `endpoints`";
 
         /// Returns the statuses that each call produced.
-        fn health(calls: Vec<HealthCall>) -> Vec<Vec<Health>> => "HealthCheckService::new() // then {calls:?}";
+        fn health(calls: Vec<HealthCall>) -> HealthResults => { text::health_calls(calls) };
         /// Sets two statuses at once. Each result tells whether a watcher ends with the current status.
-        fn race_health(schedule: Schedule) -> Raced<bool>
-            => "race(set_status(Serving), set_status(NotServing)) // whether a watcher's last status is that of get_status";
+        fn race_health(schedule: Schedule) -> Raced<bool> => "let w = health.watch(\"a\"); \
+                race(|| health.set_status(\"a\", Serving), || health.set_status(\"a\", NotServing)); \
+                /* the last status that w receives */ == health.get_status(\"a\")";
         /// Returns whether the `asked` service answers on a server with the `enabled` services.
-        fn extras(asked: Extra, enabled: Vec<Extra>) -> bool
-            => "{asked:?} answers for TaskService // enabled in the configuration and the builder: {enabled:?}";
+        fn extras(asked: Extra, enabled: Vec<Extra>) -> bool => { text::extras(*asked, enabled) };
 
         /// Returns whether a call with a message of about `size` bytes succeeds.
         fn message(limit: u32, size: u32) -> bool
-            => "client.create_task(/* {size} bytes */).is_ok() // max_message_size: {limit}";
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ max_message_size: {limit}, .. }}).build()?.serve(); \
+                client.create_task(/* {size} bytes */).is_ok()";
         /// Returns whether a stalled call fails, and not before its timeout.
         fn timeout(timeout_ms: u64) -> bool
-            => "client.import_tasks(/* never ends */) // fails once request_timeout_ms: {timeout_ms} has passed";
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ request_timeout_ms: {timeout_ms}, .. }}).build()?.serve(); \
+                client.import_tasks(/* an endless stream */).is_err() // and not too early";
         /// Shuts down during an import.
-        fn shutdown() -> Shutdown => "server.serve_with_shutdown(..) // before the last of 4 items of ImportTasks";
+        fn shutdown() -> Shutdown => "spawn(server.serve_with_shutdown(shutdown)); \
+                client.import_tasks(/* 4 tasks, and `shutdown` completes before the last */) // number of IDs";
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
-        fn limit_connections(limit: u8) -> Vec<Admitted> => "connect until refused, close one connection, repeat // max_concurrent_connections: {limit}";
+        fn limit_connections(limit: u8) -> Vec<Admitted>
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ max_concurrent_connections: {limit}, .. }}).build()?.serve(); \
+                client.create_task(..) // connections served at once: at first, and after one has closed";
     }
+    setup = text::setup;
 }

@@ -15,7 +15,7 @@ use tokio::time::timeout;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
 
-/// R14: the default server configuration.
+/// R14: `GrpcServerConfig::default` has the values of the statement.
 #[tokio::test]
 async fn test_server_config_default() {
     let config = GrpcServerConfig::default();
@@ -23,7 +23,7 @@ async fn test_server_config_default() {
     assert!(config.enable_reflection && config.enable_health_check);
 }
 
-/// R14: the default retry policy.
+/// R14: `RetryPolicy::default` has the values of the statement.
 #[tokio::test]
 async fn test_retry_policy_default() {
     let policy = RetryPolicy::default();
@@ -31,7 +31,7 @@ async fn test_retry_policy_default() {
     assert!(policy.retryable_codes.contains(&Code::Unavailable));
 }
 
-/// R8: a status can be set, read and watched.
+/// R8: `get_status` and `watch` report the status that `set_status` sets.
 #[tokio::test]
 async fn test_health_check_service() {
     let health = HealthCheckService::new();
@@ -44,7 +44,7 @@ async fn test_health_check_service() {
     assert!(heard.is_ok());
 }
 
-/// R14: there are four strategies.
+/// R14: `LoadBalancingStrategy` has four variants.
 #[test]
 fn test_load_balancing_strategies() {
     let strategies = [
@@ -79,7 +79,7 @@ impl TokenValidator for OneToken {
     }
 }
 
-/// R14: errors of authentication have texts.
+/// R14: each `AuthError` has a message.
 #[test]
 fn test_auth_error_display() {
     let errors = [
@@ -93,20 +93,21 @@ fn test_auth_error_display() {
     }
 }
 
-/// R14: server errors display their reason.
+/// R14: the message of `BindError` contains its reason.
 #[test]
 fn test_server_error_display() {
     let error = ServerError::BindError("address in use".to_string());
     assert!(error.to_string().contains("address in use"));
 }
 
-/// R14: the text of `RetriesExhausted` mentions retries.
+/// R14: the message of `RetriesExhausted` contains the word `retries`.
 #[test]
 fn test_client_error_display() {
     assert!(ClientError::RetriesExhausted.to_string().contains("retries"));
 }
 
-/// R14: the other errors display their reason too.
+/// R14: the messages of `TransportError`, `ConfigError` and `ConnectionFailed` contain their
+/// reason.
 #[test]
 fn test_errors_display_their_reason() {
     let reason = || "no route".to_string();
@@ -136,7 +137,7 @@ impl Interceptor for Counting {
     }
 }
 
-/// R14: an interceptor is called.
+/// R14: a type with the three methods of the statement implements `Interceptor`.
 #[tokio::test]
 async fn test_interceptor_chain() {
     let calls = Arc::new(AtomicU32::new(0));
@@ -149,7 +150,7 @@ async fn test_interceptor_chain() {
     assert_eq!(calls.load(Ordering::SeqCst), 1);
 }
 
-/// R14: claims have a subject and roles.
+/// R14: `Claims` has a subject and roles.
 #[tokio::test]
 async fn test_claims_structure() {
     let claims = Claims {
@@ -176,7 +177,7 @@ fn client_config(endpoints: Vec<String>) -> GrpcClientConfig {
     }
 }
 
-/// R14: the configuration of a client.
+/// R14: `GrpcClientConfig` has the fields of the statement.
 #[tokio::test]
 async fn test_grpc_client_config() {
     let config = client_config(vec!["http://localhost:50051".to_string()]);
@@ -242,7 +243,7 @@ fn test_completion_is_declared() {
     let _: Option<TaskServiceClient<Channel>> = None;
 }
 
-/// R1: a task is created and read through a server.
+/// R1: through a server, `get_task` reads the task that `create_task` has created.
 #[tokio::test]
 async fn test_unary_calls() {
     let mut client = serve(|builder| builder).await;
@@ -277,7 +278,7 @@ async fn test_streaming_calls() {
     }
 }
 
-/// R7: a server with `AuthInterceptor` serves a call only with a token.
+/// R7: a server with `AuthInterceptor` rejects a call without a token, and serves a valid token.
 #[tokio::test]
 async fn test_authentication() {
     let mut client = serve(|builder| builder.with_interceptor(AuthInterceptor::new(Arc::new(OneToken)))).await;
@@ -305,7 +306,7 @@ impl MetricsCollector for Reports {
     fn decrement_active_requests(&self) {}
 }
 
-/// R6: logging and metrics let a call pass, and the collector is told of the call.
+/// R6: `LoggingInterceptor` and `MetricsInterceptor` let a call pass, and the collector is told.
 #[tokio::test]
 async fn test_logging_and_metrics() {
     let reports = Arc::new(Reports::default());
@@ -317,7 +318,7 @@ async fn test_logging_and_metrics() {
     assert!(reports.0.load(Ordering::SeqCst) > 0, "the collector was not called");
 }
 
-/// R14: the library's interceptors have names for logs.
+/// R14: the `name` of each of the three interceptors is not empty.
 #[tokio::test]
 async fn test_interceptor_names() {
     assert!(!LoggingInterceptor::new().name().is_empty());
@@ -325,7 +326,7 @@ async fn test_interceptor_names() {
     assert!(!MetricsInterceptor::new(Arc::new(Reports::default())).name().is_empty());
 }
 
-/// R8: the health service is `Send + Sync`.
+/// R8: `HealthCheckService` is `Send + Sync`.
 #[tokio::test]
 async fn test_health_is_send_and_sync() {
     let _: Box<dyn Send + Sync> = Box::new(HealthCheckService::new());
@@ -340,7 +341,7 @@ async fn test_address_in_use() {
     }
 }
 
-/// R12: a call that never gets a response ends with an error, but not before `request_timeout_ms`.
+/// R12: without a response, `call_with_retry` fails, but not before `request_timeout_ms`.
 #[tokio::test]
 async fn test_request_timeout() {
     let (_listener, endpoint) = listening();
@@ -356,7 +357,7 @@ async fn test_request_timeout() {
     assert!(start.elapsed() > Duration::from_millis(450), "the call ends too early");
 }
 
-/// R12: a call is tried again after Unavailable.
+/// R12: `call_with_retry` retries after `Unavailable`, and returns the first success.
 #[tokio::test]
 async fn test_call_with_retry() {
     let (_listener, endpoint) = listening();

@@ -25,9 +25,9 @@ use std::time::Duration;
 
 use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHandle};
 use ex09_protocol::{
-    Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, Lifetime,
-    Moment, NO_LEASE, Operation, Order, Probe, Registry, Relation, Reply, ResponseRevisions, Servers, Service, Slot,
-    Status, StatusFilter, Waited, Wanted, rewritten_value,
+    Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, LeaseName,
+    Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Registry, Relation, Reply, ResponseRevisions, RevisionName,
+    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -182,8 +182,8 @@ impl Registry for Driver {
         transactions::commit(self, compare, success, failure)
     }
 
-    fn current_revision(&mut self) -> Moment {
-        self.handles.moment(self.wait(self.registry.current_revision()))
+    fn current_revision(&mut self) -> RevisionName {
+        RevisionName(self.handles.moment(self.wait(self.registry.current_revision())))
     }
 
     fn revisions(&mut self) -> Vec<u64> {
@@ -194,12 +194,12 @@ impl Registry for Driver {
         keys::version(self, &key)
     }
 
-    fn created(&mut self, key: String) -> Result<Moment, ErrorKind> {
-        keys::created(self, &key)
+    fn created(&mut self, key: String) -> Result<RevisionName, ErrorKind> {
+        keys::created(self, &key).map(RevisionName)
     }
 
-    fn modified(&mut self, key: String) -> Result<Moment, ErrorKind> {
-        keys::modified(self, &key)
+    fn modified(&mut self, key: String) -> Result<RevisionName, ErrorKind> {
+        keys::modified(self, &key).map(RevisionName)
     }
 
     fn read_at(&mut self, key: String, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> {
@@ -339,8 +339,8 @@ impl Registry for Driver {
         Ok(())
     }
 
-    fn lease_of(&mut self, key: String) -> Result<Option<Slot>, ErrorKind> {
-        keys::lease(self, &key)
+    fn lease_of(&mut self, key: String) -> Result<Option<LeaseName>, ErrorKind> {
+        Ok(keys::lease(self, &key)?.map(LeaseName))
     }
 
     fn unknown_lease(&mut self, slot: Slot) {

@@ -66,7 +66,7 @@ fn write(key: &str, value: &str) -> TxnOp {
     }
 }
 
-/// R1: a value that was put can be read.
+/// R1: `get` returns the value that `put` has written.
 #[tokio::test]
 async fn test_basic_put_get() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -112,7 +112,7 @@ async fn test_prefix_query() {
     assert_eq!(response.kvs.len(), 2);
 }
 
-/// R1: a deleted key is gone.
+/// R1: `delete` counts the deleted key, for which `get` then gives `KeyNotFound`.
 #[tokio::test]
 async fn test_delete_key() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -129,7 +129,7 @@ async fn test_delete_key() {
     assert!(matches!(get, Err(RegistryError::KeyNotFound(_))));
 }
 
-/// R10: a lease lists its key, and revoking the lease deletes the key.
+/// R10: `lease_info` lists the key of a lease, and `lease_revoke` deletes that key.
 #[tokio::test]
 async fn test_lease_lifecycle() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -194,7 +194,7 @@ async fn test_watch_events() {
     assert!(matches!(response.events[0], WatchEvent::Put(_)));
 }
 
-/// R7: a transaction whose comparison holds takes the success branch.
+/// R7: `txn` runs `success` if its comparison holds.
 #[tokio::test]
 async fn test_transaction_success() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -225,7 +225,7 @@ async fn test_transaction_success() {
     assert_eq!(get.kvs[0].value, b"1");
 }
 
-/// R11: a registered service is found by its name and namespace.
+/// R11: `register_service` returns a lease above 0, and `discover` then finds the service.
 #[tokio::test]
 async fn test_service_registration() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -252,7 +252,7 @@ async fn test_service_registration() {
     assert_eq!(services[0].id, "api-1");
 }
 
-/// R11: only services with the tag asked for are found.
+/// R11: `discover_with_filters` keeps exactly the services that have the requested tag.
 #[tokio::test]
 async fn test_service_discovery_with_tags() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
@@ -344,7 +344,7 @@ fn test_compare_target_variants() {
     }
 }
 
-/// R7: a comparison of a version, a revision or a value looks at that field.
+/// R7: `txn` compares the field that `CompareTarget` names.
 #[tokio::test]
 async fn test_comparisons() {
     let registry = registry();
@@ -390,7 +390,7 @@ async fn test_versions() {
     assert_eq!(read(&registry, "/k").await.version, first + 2);
 }
 
-/// R10: a lease can be renewed.
+/// R10: `lease_keepalive` renews a lease and reports its ID.
 #[tokio::test]
 async fn test_lease_keepalive() {
     let registry = registry();
@@ -398,7 +398,7 @@ async fn test_lease_keepalive() {
     assert_eq!(registry.lease_keepalive(lease).await.unwrap().id, lease);
 }
 
-/// R5: compaction refuses older revisions and keeps later ones.
+/// R5: after `compact`, `get` refuses older revisions and still reads later revisions.
 #[tokio::test]
 async fn test_compaction() {
     let registry = registry();
@@ -417,7 +417,7 @@ async fn test_compaction() {
     assert_eq!(registry.get("/b", at(third)).await.unwrap().kvs[0].value, b"1");
 }
 
-/// R12: no increment of many tasks is lost.
+/// R12: `txn` is atomic, so tasks that increment a counter lose no increment.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn test_concurrent_increments() {
     let registry = Arc::new(registry());
@@ -450,7 +450,7 @@ async fn increment(registry: Arc<ServiceRegistry>, times: u32) {
     }
 }
 
-/// R1: the items that no other check needs are declared as in the course text.
+/// R1: `Internal`, `Grpc`, `compact_revision` and `ignore_lease` are declared as in the API.
 #[test]
 fn test_remaining_items_are_declared() {
     let _ = RegistryError::Internal(String::new());

@@ -10,8 +10,8 @@ mod symptoms;
 
 use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
 use ex10_protocol::{
-    Action, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Pair, Plan, Reading, Report, Sent,
-    Symptom,
+    Action, AffectedPair, BlockedLink, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan,
+    Reading, Report, Sent, Symptom,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -245,7 +245,12 @@ impl Chaos for Driver {
 
     fn partition(&mut self, a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) {
         // Partitions here can be one-way and overlap, which `trace::partition` cannot show.
-        trace::note(format_args!("{kind:?} {a:?} | {b:?}, {life:?}"));
+        let names = |group: &[Node]| Vec::from_iter(group.iter().copied().map(network::name)).join(", ");
+        trace::note(format_args!(
+            "{kind:?} [{}] | [{}], duration: {life:?}",
+            names(&a),
+            names(&b)
+        ));
 
         self.partition_end = match life {
             Lifetime::Millis(millis) => Instant::now().checked_add(Duration::from_millis(millis)),
@@ -265,7 +270,7 @@ impl Chaos for Driver {
         self.runtime.block_on(self.network.heal_expired());
     }
 
-    fn blocked_links(&mut self) -> Vec<(Node, Node)> {
+    fn blocked_links(&mut self) -> Vec<BlockedLink> {
         network::blocked_links(self)
     }
 
@@ -312,7 +317,7 @@ impl Chaos for Driver {
     }
 
     fn set_skew(&mut self, node: Node, millis: i64) {
-        trace::local(format_args!("n{node}"), format_args!("skew {millis} ms"));
+        trace::local(format_args!("n{node}"), format_args!("set_clock_skew({millis})"));
         self.runtime
             .block_on(self.clock().set_clock_skew(&network::name(node), millis));
     }
@@ -352,7 +357,7 @@ impl Chaos for Driver {
         waited >= millis(time) / 2
     }
 
-    fn run_watched(&mut self, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<Pair>>> {
+    fn run_watched(&mut self, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>> {
         symptoms::run_watched(self, symptom, plan)
     }
 

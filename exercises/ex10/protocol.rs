@@ -7,14 +7,25 @@ use std::fmt;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    pub(crate) mod text;
+}
+
+use self::protocol::text;
+
 /// The number of a node: node 2 is called `n2`.
 pub type Node = u8;
 
 /// The number of nodes, from node 0 on, whose links `blocked_links` tests.
 pub const NODES: Node = 5;
 
+/// The sender and the receiver of a link for which `can_communicate` is false.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BlockedLink(pub Node, pub Node);
+
 /// Mirrors `FailpointAction`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
     /// Nothing.
     Off,
@@ -33,7 +44,7 @@ pub enum Action {
 }
 
 /// Mirrors `FailpointCondition`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Condition {
     /// `Always`.
     Always,
@@ -65,7 +76,7 @@ pub enum Window {
 }
 
 /// The result of hitting a failpoint.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// `Ok`.
     Passed,
@@ -87,7 +98,7 @@ pub enum Kind {
 }
 
 /// How long a partition lasts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Lifetime {
     /// `None`.
     Forever,
@@ -100,7 +111,7 @@ pub enum Lifetime {
 }
 
 /// A distribution of latencies, in microseconds.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Delay {
     /// `Fixed`.
     Fixed(u32),
@@ -113,7 +124,7 @@ pub enum Delay {
 }
 
 /// The result of sending a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Sent {
     /// It arrived as it was sent.
     Arrived,
@@ -130,7 +141,7 @@ pub enum Sent {
 }
 
 /// Mirrors `FaultType`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fault {
     /// `NetworkPartition`.
     NetworkPartition(Kind),
@@ -153,6 +164,10 @@ pub enum Fault {
 /// The number of a pair of nodes: pair `p` has the nodes `2p + 1` and `2p + 2`.
 pub type Pair = u8;
 
+/// A pair that has a [`Symptom`]. Reports show its nodes.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AffectedPair(pub Pair);
+
 /// The number of pairs that `run_watched` observes.
 pub const PAIRS: Pair = 3;
 
@@ -160,7 +175,7 @@ pub const PAIRS: Pair = 3;
 pub const WATCH: &str = "watch";
 
 /// Mirrors `FaultTarget`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Target {
     /// `Node`, with the first node of a pair.
     FirstOfPair(Pair),
@@ -184,7 +199,7 @@ pub enum Symptom {
 }
 
 /// Mirrors `FaultSpec`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Injection {
     /// The number in the fault's ID: fault 2 is called `fault2`.
     pub id: u32,
@@ -199,7 +214,7 @@ pub struct Injection {
 }
 
 /// A step of a scenario.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Plan {
     /// `Wait`, in minutes.
     Wait(u32),
@@ -239,7 +254,7 @@ pub enum EventKind {
 }
 
 /// Mirrors `ChaosEvent`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
     /// The event's type.
     pub kind: EventKind,
@@ -248,7 +263,7 @@ pub struct Event {
 }
 
 /// A clock reading compared with the expected range.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reading {
     /// Below the range.
     Behind,
@@ -259,7 +274,7 @@ pub enum Reading {
 }
 
 /// The report of a run.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     /// The name of the scenario.
     pub name: String,
@@ -293,9 +308,9 @@ impl fmt::Display for Op {
         match self {
             Self::Check => f.write_str("registry.maybe_fail(\"disk\")"),
             Self::Disable => f.write_str("registry.disable(\"disk\")"),
-            Self::Separate(node) => write!(f, "network.partition(/* n0 from n{node}, Bidirectional */)"),
+            Self::Separate(node) => write!(f, "network.partition(group_a: [n0], group_b: [n{node}], Bidirectional)"),
             Self::HealExpired => f.write_str("network.heal_expired()"),
-            Self::Send(node) => write!(f, "network.send(&n0, &n{node}, message)"),
+            Self::Send(node) => write!(f, "network.send(n0, n{node}, message)"),
         }
     }
 }
@@ -304,101 +319,130 @@ runner::protocol! {
     /// A registry of failpoints, a network, a clock and a runner over them.
     pub trait Chaos {
         /// Adds a failpoint.
-        fn register(name: String, action: Action, condition: Option<Condition>, count: Option<u32>) => "registry.register(Failpoint {{ name: {name:?}.into(), action: /* {action:?} */, condition: /* {condition:?} */, count: {count:?} }}).await;";
+        fn register(name: String, action: Action, condition: Option<Condition>, count: Option<u32>)
+            => { text::register(name, action, condition.as_ref(), *count) };
         /// Changes a failpoint's action.
-        fn set(name: String, action: Action) => "registry.set({name:?}, /* {action:?} */).await;";
+        fn set(name: String, action: Action) => "registry.set({name:?}, {action:?}).await;";
         /// Disables a failpoint.
         fn disable(name: String) => "registry.disable({name:?}).await;";
         /// Hits a failpoint with `check`.
         fn check(name: String) -> Outcome => "registry.check({name:?}).await";
         /// Registers and hits a `Panic` action. Returns whether it panics or gives the error `Panic`.
-        fn hit_panic() -> bool => "registry.register(/* Panic */).await; registry.maybe_fail(name).await /* a panic, or Err(Panic)? */";
+        fn hit_panic() -> bool
+            => "registry.register(Failpoint {{ name: \"crash\", action: Panic(\"crash\"), .. }}).await; \
+                registry.maybe_fail(\"crash\").await // a panic, or Err(Panic)?";
         /// Hits a failpoint with `maybe_fail`.
         fn maybe_fail(name: String) -> Outcome => "registry.maybe_fail({name:?}).await";
         /// Hits a failpoint. Returns the virtual milliseconds taken, or `None` if more than `most`.
-        fn time_check(name: String, most: u32) -> Option<u64> => "timeout(Duration::from_millis({most}), registry.maybe_fail({name:?})).await /* elapsed ms */";
+        fn time_check(name: String, most: u32) -> Option<u64>
+            => "timeout({most}ms, registry.maybe_fail({name:?})).await.ok() // elapsed ms";
         /// Hits another failpoint while `sleeper` sleeps. Returns `None` if that blocks.
-        fn check_beside(sleeper: String, name: String) -> Option<Outcome> => "/* while a task awaits */ registry.maybe_fail({sleeper:?}) /* run */ registry.maybe_fail({name:?}).await";
+        fn check_beside(sleeper: String, name: String) -> Option<Outcome>
+            => "spawn(registry.maybe_fail({sleeper:?})); timeout(1s, registry.maybe_fail({name:?})).await.ok()";
         /// Hits a failpoint on a new thread with this name.
-        fn check_on(thread: Option<String>, name: String) -> Outcome => "/* on a thread named {thread:?} */ registry.maybe_fail({name:?}).await";
+        fn check_on(thread: Option<String>, name: String) -> Outcome
+            => "registry.maybe_fail({name:?}).await // on a thread named {thread:?}";
         /// Hits a failpoint from concurrent tasks.
-        fn check_together(name: String, tasks: u8) -> u32 => "/* errors of {tasks} tasks at once */ registry.maybe_fail({name:?}).await";
+        fn check_together(name: String, tasks: u8) -> u32
+            => "registry.maybe_fail({name:?}).await // number of errors of {tasks} tasks at once";
         /// Lets real time and tokio's time pass.
-        fn idle(millis: u32) => "std::thread::sleep(Duration::from_millis({millis})); tokio::time::sleep(Duration::from_millis({millis})).await;";
+        fn idle(millis: u32) => "// {millis} ms pass";
         /// Hits a failpoint repeatedly and counts the errors.
-        fn count_errors(name: String, times: u16) -> u32 => "/* errors in {times} calls of */ registry.maybe_fail({name:?}).await";
+        fn count_errors(name: String, times: u16) -> u32
+            => "registry.maybe_fail({name:?}).await // number of errors in {times} calls";
         /// Returns the hit count.
         fn hit_count(name: String) -> u64 => "registry.hit_count({name:?}).await";
         /// Sets all hits to zero.
         fn reset_counts() => "registry.reset_counts().await;";
         /// Returns how often all callbacks together were called.
-        fn callback_calls() -> u64 => "/* calls of all callbacks so far */ calls.load(Ordering::Relaxed)";
+        fn callback_calls() -> u64 => "calls // how often the callbacks have run so far";
 
         /// Replaces the network, the clock and the runner. `latency` and `jitter` are in microseconds.
-        fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32) => "let network = NetworkSimulator::new(NetworkConfig {{ base_drop_rate: {loss} as f64 / 100.0, base_latency: Duration::from_micros({latency}), jitter: Duration::from_micros({jitter}), bandwidth: None }}, Some({seed}));";
+        fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32)
+            => { text::new_network(*seed, *loss, *latency, *jitter) };
         /// Adds a partition.
-        fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => "network.partition(/* group_a: {a:?}, group_b: {b:?}, {kind:?}, duration: {life:?} */).await;";
+        fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => {
+            let [a, b] = [a, b].map(|group| text::nodes(group));
+            format!("network.partition(group_a: {a}, group_b: {b}, {kind:?}, duration: {life:?}).await;")
+        };
         /// Removes all partitions.
         fn heal_all() => "network.heal_all().await;";
         /// Removes expired partitions.
         fn heal_expired() => "network.heal_expired().await;";
         /// Returns the blocked links `(from, to)` among nodes 0 to 4.
-        fn blocked_links() -> Vec<(Node, Node)> => "/* all (from, to) with */ !network.can_communicate(&from, &to).await";
+        fn blocked_links() -> Vec<BlockedLink> => "!network.can_communicate(from, to).await // all such (from, to)";
         /// Sends a message across the latest partition, whose lifetime is in milliseconds. Returns
         /// `None` if the host was so slow that the partition may have ended.
-        fn send_before_expiry(from: Node, to: Node) -> Option<Sent> => "/* before the partition ends */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
+        fn send_before_expiry(from: Node, to: Node) -> Option<Sent>
+            => "network.send(n{from}, n{to}, message).await // before the partition ends";
         /// Adds a latency rule.
-        fn add_latency(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
+        fn add_latency(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8)
+            => { text::latency_rule(*from, *to, *delay, *percent) };
         /// Adds a loss rule.
-        fn add_drop_rule(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) => "network.add_drop_rule(DropRule {{ from: /* {from:?} */, to: /* {to:?} */, drop_rate: {dropped} as f64 / 100.0, corrupt_rate: {corrupted} as f64 / 100.0 }}).await;";
+        fn add_drop_rule(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8)
+            => { text::drop_rule(*from, *to, *dropped, *corrupted) };
         /// Draws latencies, in microseconds.
-        fn latencies(from: Node, to: Node, times: u16) -> Vec<u64> => "/* {times} times */ network.get_latency(&\"n{from}\".into(), &\"n{to}\".into()).await";
+        fn latencies(from: Node, to: Node, times: u16) -> Vec<u64>
+            => { format!("network.get_latency(n{from}, n{to}).await.as_micros(){}", text::repetitions(*times)) };
         /// Sends messages.
-        fn send(from: Node, to: Node, times: u16) -> Vec<Sent> => "/* {times} times */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
+        fn send(from: Node, to: Node, times: u16) -> Vec<Sent>
+            => { format!("network.send(n{from}, n{to}, message).await{}", text::repetitions(*times)) };
 
         /// Advances the clock, and compares the change of `now` with `millis`.
-        fn advance(millis: u32) -> Reading => "clock.advance(Duration::from_millis({millis})).await; clock.now().await";
+        fn advance(millis: u32) -> Reading => "let before = clock.now().await; clock.advance({millis}ms).await; \
+                (clock.now().await - before).cmp({millis}ms)";
         /// Sleeps on the clock. Returns whether that much simulated or real time has passed.
-        fn sleep(millis: u32) -> bool => "clock.sleep(Duration::from_millis({millis})).await /* has that time passed? */";
+        fn sleep(millis: u32) -> bool => "clock.sleep({millis}ms).await // has that time passed?";
         /// Returns the whole hours on the clock since the first such step.
         fn hours_passed() -> u64 => "clock.now().await /* hours since the first reading */";
         /// Advances the clock by an hour on each of two threads.
         fn race_advances(schedule: Schedule) -> Raced<()> => "race(|| clock.advance(HOUR), || clock.advance(HOUR))";
         /// Sets a node's skew.
-        fn set_skew(node: Node, millis: i64) => "clock.set_clock_skew(&\"n{node}\".into(), {millis}).await;";
+        fn set_skew(node: Node, millis: i64) => "clock.set_clock_skew(n{node}, {millis}).await;";
         /// Compares a node's clock with `now` plus `millis`.
-        fn compare_skew(node: Node, millis: i64) -> Reading => "clock.now_for_node(&\"n{node}\".into()).await /* compared with now() + {millis} ms */";
+        fn compare_skew(node: Node, millis: i64) -> Reading
+            => "(clock.now_for_node(n{node}).await - clock.now().await).cmp({millis}ms)";
 
         /// Replaces the runner by a runner without `enable_tracing`.
         fn turn_tracing_off() => "let runner = ChaosRunner::new(ChaosConfig {{ enable_tracing: false, .. }}, ..);";
         /// Runs a simulated wait, and compares the change of `now` with `millis`.
-        fn wait_simulated(millis: u32) -> Reading => "runner.run(/* Wait({millis} ms) */).await; clock.now().await";
+        fn wait_simulated(millis: u32) -> Reading
+            => "let before = clock.now().await; runner.run(steps: [Wait({millis}ms)]).await; \
+                (clock.now().await - before).cmp({millis}ms)";
         /// Runs a wait in `RealTime` mode. Returns whether the run took that long.
-        fn wait_in_real_time(millis: u32) -> bool => "/* in RealTime mode */ runner.run(/* Wait({millis} ms) */).await /* has it waited? */";
+        fn wait_in_real_time(millis: u32) -> bool
+            => "let runner = ChaosRunner::new(ChaosConfig {{ mode: RealTime, .. }}, ..); \
+                runner.run(steps: [Wait({millis}ms)]).await // has that time passed?";
         /// Runs a scenario. Returns the pairs that have `symptom` at each check of [`WATCH`].
-        fn run_watched(symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<Pair>>> => "runner.run(/* {plan:?}, in minutes */).await? /* the pairs of nodes with {symptom:?} at each check */";
+        fn run_watched(symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>>
+            => { text::watched_run(*symptom, plan) };
         /// Builds a scenario with `ScenarioBuilder` and runs it.
-        fn run_built(plan: Vec<Plan>) -> Option<Report> => "runner.run(ScenarioBuilder::new(\"scenario\") /* {plan:?} */ .build()).await?";
+        fn run_built(plan: Vec<Plan>) -> Option<Report>
+            => { format!("runner.run(ScenarioBuilder::new(..){}.build()).await.ok()", text::builder_calls(plan)) };
 
         /// Registers an invariant that gives `answers` in order and then repeats the last.
-        fn register_invariant(name: String, answers: Vec<bool>) => "runner.register_invariant({name:?}, /* holds on successive calls: {answers:?} */).await;";
+        fn register_invariant(name: String, answers: Vec<bool>) => { text::invariant(name, answers) };
         /// Checks all invariants.
         fn check_all() -> bool => "runner.check_all_invariants().await.is_ok()";
         /// Runs a scenario.
-        fn run(plan: Vec<Plan>) -> Option<Report> => "runner.run(ChaosScenario {{ name: \"scenario\".into(), steps: /* {plan:?} */ }}).await?";
+        fn run(plan: Vec<Plan>) -> Option<Report> => { text::run(plan) };
         /// Runs a scenario on a new runner with this seed.
-        fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report> => "/* a new runner with seed {seed} */ runner.run(/* {plan:?} */).await?";
+        fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report>
+            => { format!("let runner = ChaosRunner::new(ChaosConfig {{ seed: Some({seed}), .. }}, ..); {}", text::run(plan)) };
         /// Returns the runner's log.
         fn event_log() -> Vec<Event> => "runner.event_log().await";
         /// Builds a scenario and returns an outline of its steps.
-        fn build(plan: Vec<Plan>) -> Vec<String> => "ScenarioBuilder::new(\"scenario\") /* {plan:?} */ .build().steps";
+        fn build(plan: Vec<Plan>) -> Vec<String> => {
+            let calls = text::builder_calls(plan);
+            format!("ScenarioBuilder::new(\"scenario\"){calls}.build() // name and steps, with loops unrolled")
+        };
         /// Runs two calls on two threads. Returns whether each gave an error.
-        fn race(a: Op, b: Op, schedule: Schedule) -> Raced<bool> => "race(|| {a}, || {b}) /* is_err() of each */";
+        fn race(a: Op, b: Op, schedule: Schedule) -> Raced<bool> => "race(|| {a}, || {b}) // does each call fail?";
     }
     setup = |script| runner::default_setup(script, &[
         "let registry = FailpointRegistry::new();",
         "let network = NetworkSimulator::new(/* no loss, latency or jitter */, Some(1));",
         "let clock = ClockSimulator::new(1.0);",
-        "let runner = ChaosRunner::new(/* seed 1, Simulated, tracing and invariants on */, network, clock, registry);",
+        "let runner = ChaosRunner::new(ChaosConfig { mode: Simulated, .. }, ..);",
     ]);
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::RwLock;
 
-/// R1: a registered error is returned, and no longer once it is disabled.
+/// R1: `maybe_fail` gives the error of a registered `Return`, and `Ok` after `disable`.
 #[tokio::test]
 async fn test_failpoint_basic() {
     let registry = FailpointRegistry::new();
@@ -33,7 +33,7 @@ async fn test_failpoint_basic() {
     assert!(result.is_ok());
 }
 
-/// R2: an action of 50 % happens in about half of the cases.
+/// R2: a `Probability` of 50 percent runs its action at about half of the hits.
 #[tokio::test]
 async fn test_failpoint_probability() {
     let registry = FailpointRegistry::new();
@@ -61,7 +61,8 @@ async fn test_failpoint_probability() {
     assert!(failures > 20 && failures < 80);
 }
 
-/// R4: a partition blocks both directions between its groups until it is healed.
+/// R4: until `heal_all`, `Bidirectional` blocks both directions between its groups, and nothing
+/// else.
 #[tokio::test]
 async fn test_network_partition() {
     let sim = NetworkSimulator::new(NetworkConfig::default(), Some(42));
@@ -86,7 +87,7 @@ async fn test_network_partition() {
     assert!(sim.can_communicate(&"node1".to_string(), &"node2".to_string()).await);
 }
 
-/// R4: an asymmetric partition cuts one direction.
+/// R4: `AsymmetricAtoB` blocks only the direction from `group_a` to `group_b`.
 #[tokio::test]
 async fn test_asymmetric_partition() {
     let sim = NetworkSimulator::new(NetworkConfig::default(), Some(42));
@@ -113,7 +114,7 @@ async fn test_asymmetric_partition() {
     );
 }
 
-/// R5: the latency of a message is at least that of the `Fixed` rule that concerns it.
+/// R5: `get_latency` gives at least the latency of a matching `Fixed` rule.
 #[tokio::test]
 async fn test_latency_injection() {
     let sim = NetworkSimulator::new(NetworkConfig::default(), Some(42));
@@ -130,7 +131,7 @@ async fn test_latency_injection() {
     assert!(latency >= Duration::from_millis(100));
 }
 
-/// R8: `advance` moves the clock forward.
+/// R8: `advance` adds its duration to `now`.
 #[tokio::test]
 async fn test_clock_simulation() {
     let clock = ClockSimulator::new(1.0);
@@ -142,7 +143,7 @@ async fn test_clock_simulation() {
     assert!(t2 - t1 >= Duration::from_secs(10));
 }
 
-/// R8: a node's clock is ahead with a positive skew, and behind with a negative one.
+/// R8: `now_for_node` is ahead with a positive skew, and behind with a negative skew.
 #[tokio::test]
 async fn test_clock_skew() {
     let clock = ClockSimulator::new(1.0);
@@ -160,7 +161,7 @@ async fn test_clock_skew() {
     assert!(slow < base);
 }
 
-/// R9: the builder keeps name and steps.
+/// R9: `ScenarioBuilder` keeps the name and the steps.
 #[tokio::test]
 async fn test_scenario_builder() {
     let scenario = ScenarioBuilder::new("test_scenario")
@@ -180,7 +181,7 @@ async fn test_scenario_builder() {
     assert_eq!(scenario.steps.len(), 4);
 }
 
-/// R7: the same seed gives the same losses.
+/// R7: with the same seed, `send` gives the same losses.
 #[tokio::test]
 async fn test_deterministic_simulation() {
     // The same seed, the same results.
@@ -210,7 +211,7 @@ async fn test_deterministic_simulation() {
     assert_eq!(drops1, drops2, "Same seed should produce same results");
 }
 
-/// R11: a blocking invariant is checked, and its violation is returned.
+/// R11: `check_all_invariants` lets `check` block its thread, and returns its result.
 #[tokio::test]
 async fn test_chaos_runner_invariant() {
     struct ConsistencyInvariant {
@@ -276,7 +277,7 @@ async fn test_chaos_runner_invariant() {
     assert!(result.is_err());
 }
 
-/// R12: all kinds of faults can be made.
+/// R12: `FaultType` has the variants of the starter.
 #[test]
 fn test_fault_types() {
     let faults = vec![
@@ -295,7 +296,7 @@ fn test_fault_types() {
     assert_eq!(faults.len(), 10);
 }
 
-/// R10: all kinds of events can be made.
+/// R10: `ChaosEventType` has the variants of the starter.
 #[test]
 fn test_chaos_event_types() {
     let events = [
@@ -311,7 +312,7 @@ fn test_chaos_event_types() {
     assert_eq!(events.len(), 7);
 }
 
-/// R10: a run logs events, whose timestamps never decrease.
+/// R10: `run` logs events, whose timestamps never decrease.
 #[tokio::test(start_paused = true)]
 async fn test_events_are_in_order() {
     let config = ChaosConfig {

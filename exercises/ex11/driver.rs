@@ -111,7 +111,10 @@ impl Systems for Driver {
         let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
         let result = answer.map(|_| ()).map_err(|_| Refusal::Refused);
 
-        trace::local(name_of(node), format_args!("write {key} = {value}: {result:?}"));
+        trace::local(
+            name_of(node),
+            format_args!("write({key:?}, {:?}): {result:?}", bytes_of(value)),
+        );
         result
     }
 
@@ -126,7 +129,7 @@ impl Systems for Driver {
         let answer = self.runtime.block_on(system.read(&key, level_of(level)));
         let result = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
 
-        trace::local(name_of(node), format_args!("read {key}: {result:?}"));
+        trace::local(name_of(node), format_args!("read({key:?}, {level:?}): {result:?}"));
         result
     }
 
@@ -159,10 +162,10 @@ impl Systems for Driver {
             return String::new();
         };
         let text = match system.pacelc() {
-            PacelcBehavior::PC_EC => "PC/EC",
-            PacelcBehavior::PA_EL => "PA/EL",
-            PacelcBehavior::PC_EL => "PC/EL",
-            PacelcBehavior::PA_EC => "PA/EC",
+            PacelcBehavior::PC_EC => "PC_EC",
+            PacelcBehavior::PA_EL => "PA_EL",
+            PacelcBehavior::PC_EL => "PC_EL",
+            PacelcBehavior::PA_EC => "PA_EC",
         };
         text.to_owned()
     }

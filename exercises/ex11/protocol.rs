@@ -3,6 +3,8 @@
 //! Nodes are numbered from 1. Each read and write first connects the client to a node, so no step
 //! depends on the side on which a partition leaves the client.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 /// Mirrors `CapClassification`.
@@ -32,7 +34,7 @@ pub enum Level {
 }
 
 /// The reason why an operation failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// The call has returned an error.
     Refused,
@@ -40,11 +42,20 @@ pub enum Refusal {
     NotCreated,
 }
 
+impl fmt::Debug for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Refused => "..",
+            Self::NotCreated => "/* not called */",
+        })
+    }
+}
+
 /// The result of a read.
 pub type Found = Result<Option<Vec<u8>>, Refusal>;
 
 /// Mirrors `QuorumConfig`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quorums {
     /// The number of nodes.
     pub n: u32,
@@ -52,6 +63,13 @@ pub struct Quorums {
     pub w: u32,
     /// The size of a read quorum.
     pub r: u32,
+}
+
+impl fmt::Debug for Quorums {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { n, w, r } = self;
+        write!(f, "QuorumConfig {{ n: {n}, w: {w}, r: {r} }}")
+    }
 }
 
 /// Mirrors `SessionGuarantees`.
@@ -84,24 +102,20 @@ pub fn is_side(nodes: &[u32], size: u32) -> bool {
     listed == nodes.len() && (1..size as usize).contains(&listed)
 }
 
-/// Formats node names as Rust expressions.
-fn names(nodes: &[u32]) -> String {
-    let mut expressions = Vec::new();
-    for node in nodes {
-        expressions.push(format!("{:?}.into()", name_of(*node)));
-    }
-    expressions.join(", ")
-}
-
 runner::protocol! {
     /// Operations on a simulator. Steps are skipped until it has been created.
     pub trait Systems {
         /// Creates a simulator with explicit quorums.
-        fn simulate(kind: Kind, n: u32, w: u32, r: u32) => "let mut sim = CapSimulator::new({n}, CapClassification::{kind:?}).with_quorum(QuorumConfig {{ n: {n}, w: {w}, r: {r} }});";
+        fn simulate(kind: Kind, n: u32, w: u32, r: u32) =>
+            "let mut sim = CapSimulator::new({n}, {kind:?}); \
+            sim = sim.with_quorum(QuorumConfig {{ n: {n}, w: {w}, r: {r} }});";
         /// Creates a simulator with default quorums.
-        fn simulate_plain(kind: Kind, n: u32) => "let mut sim = CapSimulator::new({n}, CapClassification::{kind:?});";
+        fn simulate_plain(kind: Kind, n: u32) => "let mut sim = CapSimulator::new({n}, {kind:?});";
         /// Separates `nodes` from the rest. Skipped unless [`is_side`].
-        fn partition(nodes: Vec<u32>) => { format!("sim.create_partition(vec![{}]).await;", names(nodes)) };
+        fn partition(nodes: Vec<u32>) => {
+            let names: Vec<String> = nodes.iter().copied().map(name_of).collect();
+            format!("sim.create_partition(vec!{names:?}).await;")
+        };
         /// Heals the partition. Skipped if there is none.
         fn heal() => "sim.heal_partition().await;";
         /// Writes the [`bytes_of`] a value through a node.
@@ -109,10 +123,11 @@ runner::protocol! {
         /// Writes `count` times through a node, under a key that no step reads.
         fn write_many(node: u32, count: u16) => "sim.connect(\"node-{node}\"); for _ in 0..{count} {{ sim.write(\"busy\", vec![0]).await; }}";
         /// Reads a value through a node.
-        fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
+        fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, {level:?}).await.map(|r| r.value)";
         /// Reads a key through each node, so that reads may repair the replicas, and then returns
         /// the answer of each node when it is isolated. Skipped during a partition.
-        fn survey(key: String) -> Vec<Found> => "// read {key:?} through each node; then isolate each node in turn, read {key:?} there and heal";
+        fn survey(key: String) -> Vec<Found> =>
+            "sim.read({key:?}, Eventual).await // each node's copy, after strong reads";
         /// Returns whether all replicas agree on a key.
         fn is_consistent(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";
         /// Returns the PACELC class.
@@ -123,7 +138,7 @@ runner::protocol! {
         /// Writes through the session.
         fn session_write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); session.write(&mut sim, {key:?}, vec![{value}]).await";
         /// Reads through the session.
-        fn session_read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); session.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
+        fn session_read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); session.read(&mut sim, {key:?}, {level:?}).await.map(|r| r.value)";
 
         /// Returns whether the quorums overlap.
         fn overlaps(n: u32, w: u32, r: u32) -> bool => "QuorumConfig {{ n: {n}, w: {w}, r: {r} }}.is_strongly_consistent()";

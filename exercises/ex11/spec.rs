@@ -1,9 +1,9 @@
-//! The public checks of EX11: the course's own tests, and further examples.
+//! The public tests of EX11.
 
 use ex11::SessionGuarantees;
 use ex11::{CapClassification, CapError, CapSimulator, ClientSession, ConsistencyLevel, PacelcBehavior, QuorumConfig};
 
-/// R1: quorums overlap if `w + r > n`.
+/// R1: `is_strongly_consistent` is true exactly when `w + r > n`.
 #[test]
 fn test_quorum_strong_consistency() {
     let strong = QuorumConfig { n: 3, w: 2, r: 2 };
@@ -12,7 +12,7 @@ fn test_quorum_strong_consistency() {
     assert!(!weak.is_strongly_consistent());
 }
 
-/// R3: a partitioned CP system refuses writes.
+/// R3: just after `node-1` of three is cut off, `write` in a CP system gives `QuorumNotMet`.
 #[tokio::test]
 async fn test_cp_rejects_during_partition() {
     let mut sim = CapSimulator::new(3, CapClassification::CP).with_quorum(QuorumConfig::strong(3));
@@ -36,7 +36,7 @@ fn test_consistency_ordering() {
     assert!(ConsistencyLevel::Eventual < ConsistencyLevel::Linearizable);
 }
 
-/// R2: the items of the completion are declared.
+/// R2: `connect`, `ReadResult::value` and `ConsistencyCheck::consistent` are declared.
 #[test]
 fn test_completion_is_declared() {
     let _: fn(&mut CapSimulator, &str) = |sim, node| sim.connect(node);
@@ -44,7 +44,7 @@ fn test_completion_is_declared() {
     let _: fn(ex11::ConsistencyCheck) -> bool = |check| check.consistent;
 }
 
-/// R1: the enums have the variants of the text, the levels are ordered, and a simulator can be
+/// R1: the enums have the variants of the API, the levels are ordered, and a simulator can be
 /// created.
 #[tokio::test]
 async fn test_public_types() {
@@ -67,7 +67,7 @@ async fn test_quorum_error_counts_the_nodes() {
     assert!(matches!(result, Err(CapError::QuorumNotMet { needed: 3, got: 2 })));
 }
 
-/// R5: a write reaches the other side only after healing.
+/// R5: a write reaches the other side after `heal_partition`, and not before.
 #[tokio::test]
 async fn test_ap_converges() {
     let mut sim = CapSimulator::new(2, CapClassification::AP);

@@ -8,8 +8,8 @@ mod messages;
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{
-    AcceptorSet, Decision, Events, Number, Paxos, Proposal, Reply, RoleIndex, ValueId, Vote, cluster_size,
-    proposal_under,
+    AcceptorSet, Decision, Events, Named, Number, Offer, Paxos, Prepared, Reply, RivalVote, RoleIndex, ValueId, Vote,
+    cluster_size, proposal_under,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -33,7 +33,7 @@ impl Driver {
     /// Runs `action` on the cluster, if there is one, and returns the events that `action` causes.
     fn on_cluster(&mut self, action: impl FnOnce(&mut Cluster)) -> Events {
         let Some(cluster) = &mut self.cluster else {
-            return Events::new();
+            return Events::default();
         };
         action(cluster);
         cluster.take_events()
@@ -113,12 +113,12 @@ impl Paxos for Driver {
         encode::vote(&vote)
     }
 
-    fn prepare(&mut self, id: u64) -> Option<Number> {
+    fn prepare(&mut self, id: u64) -> Prepared {
         let Phase1Message::Prepare { proposal } = self.proposer(id).prepare() else {
-            return None;
+            return Prepared(None);
         };
         self.issued.entry(id).or_default().push(proposal);
-        Some(encode::number(proposal))
+        Prepared(Some(encode::number(proposal)))
     }
 
     fn promise(&mut self, id: u64, from: RoleIndex, age: usize, accepted: Option<Number>) {
@@ -144,9 +144,9 @@ impl Paxos for Driver {
         self.proposer(id).has_promise_quorum(total)
     }
 
-    fn accept(&mut self, id: u64, own: ValueId, total: usize) -> Option<Proposal> {
+    fn accept(&mut self, id: u64, own: ValueId, total: usize) -> Option<Offer> {
         match self.proposer(id).accept(decode::value(own), total)? {
-            Phase2Message::Accept { proposal, value } => Some(encode::proposal(proposal, &value)),
+            Phase2Message::Accept { proposal, value } => Some(Offer(encode::proposal(proposal, &value))),
             _ => None,
         }
     }
@@ -156,21 +156,26 @@ impl Paxos for Driver {
         self.learner().learn(decode::number(number), value, from as u64);
     }
 
-    fn learned(&mut self, total: usize) -> Option<ValueId> {
+    fn learned(&mut self, total: usize) -> Option<Named> {
         let learned = self.learner().learned_value(total)?;
-        Some(encode::value(&learned))
+        Some(Named(encode::value(&learned)))
     }
 
     fn instance(&mut self, proposer: u64, acceptors: usize, learners: usize) {
         self.instance = Some(PaxosInstance::new(proposer, acceptors, learners));
     }
 
-    fn rival(&mut self, acceptor: RoleIndex, number: Number) -> Option<Vote> {
-        let acceptor = self.instance.as_mut()?.acceptor_for_checks(acceptor)?;
+    fn rival(&mut self, acceptor: RoleIndex, number: Number) -> RivalVote {
+        let Some(instance) = self.instance.as_mut() else {
+            return RivalVote(None);
+        };
+        let Some(acceptor) = instance.acceptor_for_checks(acceptor) else {
+            return RivalVote(None);
+        };
         let (number, value) = decode::proposal(proposal_under(number));
 
         acceptor.receive_prepare(number);
-        Some(encode::vote(&acceptor.receive_accept(number, value)))
+        RivalVote(Some(encode::vote(&acceptor.receive_accept(number, value))))
     }
 
     fn fail(&mut self, acceptor: RoleIndex) {
@@ -203,9 +208,9 @@ impl Paxos for Driver {
         encode::decision(result)
     }
 
-    fn log(&mut self) -> Vec<ValueId> {
+    fn log(&mut self) -> Vec<Named> {
         match &mut self.log {
-            Some(log) => log.log().iter().map(encode::value).collect(),
+            Some(log) => log.log().iter().map(encode::value).map(Named).collect(),
             None => Vec::new(),
         }
     }

@@ -21,11 +21,11 @@ use std::time::Duration;
 
 use ex13::{MemStorage, RaftNode, Request};
 use ex13_protocol::{
-    AppliedState, Completed, Contents, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record, Reply, Slot,
+    AppliedState, Contents, History, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record, Reply, Slot,
     StoredVote, TimedAction, valid_voters,
 };
 use openraft::Config;
-use runner::aio::{Call, Flavor, Runtime};
+use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
 
@@ -164,14 +164,14 @@ impl Node for Driver {
     }
 
     fn set(&mut self, key: String, value: Vec<u8>) -> Reply {
-        let label = format!("Set {key} = {value:?}");
+        let label = format!("Set({key:?}, {value:?})");
         let request = Request::Set { key, value };
         let reply = self.in_cluster(async |cluster| cluster.write_at_leader(request).await);
         traced("leader", &label, reply)
     }
 
     fn delete(&mut self, key: String) -> Reply {
-        let label = format!("Delete {key}");
+        let label = format!("Delete({key:?})");
         let request = Request::Delete { key };
         let reply = self.in_cluster(async |cluster| cluster.write_at_leader(request).await);
         traced("leader", &label, reply)
@@ -179,7 +179,7 @@ impl Node for Driver {
 
     fn get(&mut self, key: String) -> Reply {
         let reply = self.in_cluster(async |cluster| cluster.read_at_leader(&key).await);
-        traced("leader", &format!("Get {key}"), reply)
+        traced("leader", &format!("client_read({key:?})"), reply)
     }
 
     fn fill(&mut self, count: u8) -> u8 {
@@ -213,25 +213,25 @@ impl Node for Driver {
 
     fn get_isolated(&mut self, key: String) -> Reply {
         let reply = self.in_cluster(async |cluster| cluster.read_at_isolated(&key).await);
-        traced("isolated", &format!("Get {key}"), reply)
+        traced("isolated", &format!("client_read({key:?})"), reply)
     }
 
     fn set_isolated(&mut self, key: String, value: Vec<u8>) -> Reply {
-        let label = format!("Set {key} = {value:?}");
+        let label = format!("Set({key:?}, {value:?})");
         let request = Request::Set { key, value };
         let reply = self.in_cluster(async |cluster| cluster.write_at_isolated(request).await);
         traced("isolated", &label, reply)
     }
 
     fn delete_isolated(&mut self, key: String) -> Reply {
-        let label = format!("Delete {key}");
+        let label = format!("Delete({key:?})");
         let request = Request::Delete { key };
         let reply = self.in_cluster(async |cluster| cluster.write_at_isolated(request).await);
         traced("isolated", &label, reply)
     }
 
     fn set_at_follower(&mut self, key: String, value: Vec<u8>) -> Reply {
-        let label = format!("Set {key} = {value:?}");
+        let label = format!("Set({key:?}, {value:?})");
         let request = Request::Set { key, value };
         let reply = self.in_cluster(async |cluster| cluster.write_at_follower(request).await);
         traced("follower", &label, reply)
@@ -239,7 +239,7 @@ impl Node for Driver {
 
     fn get_at_follower(&mut self, key: String) -> Reply {
         let reply = self.in_cluster(async |cluster| cluster.read_at_follower(&key).await);
-        traced("follower", &format!("Get {key}"), reply)
+        traced("follower", &format!("client_read({key:?})"), reply)
     }
 
     fn change(&mut self, voters: Vec<u8>) -> Reply {
@@ -263,12 +263,12 @@ impl Node for Driver {
         self.in_cluster(async |cluster| cluster.isolated_metrics().await)
     }
 
-    fn together(&mut self, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
-        concurrency::together(self, programs)
+    fn together(&mut self, programs: Vec<Vec<TimedAction>>) -> History {
+        History(concurrency::together(self, programs))
     }
 
     fn delete_at_follower(&mut self, key: String) -> Reply {
-        let label = format!("Delete {key}");
+        let label = format!("Delete({key:?})");
         let request = Request::Delete { key };
         let reply = self.in_cluster(async |cluster| cluster.write_at_follower(request).await);
         traced("follower", &label, reply)
@@ -280,7 +280,7 @@ impl Node for Driver {
 
     fn get_at_new_leader(&mut self, writes: u8) -> Reply {
         let reply = self.runtime.block_on(takeover::get_at_new_leader(writes));
-        traced("n1", "Get a", reply)
+        traced("n1", "client_read(\"a\")", reply)
     }
 
     fn start_at_zero(&mut self) {
@@ -313,12 +313,12 @@ impl Node for Driver {
 
     fn get_stopped(&mut self, key: String) -> Reply {
         let reply = self.in_cluster(async |cluster| cluster.read_at_stopped(&key).await);
-        traced("stopped", &format!("Get {key}"), reply)
+        traced("stopped", &format!("client_read({key:?})"), reply)
     }
 
     fn get_after_restart(&mut self, key: String) -> Reply {
         trace::note("all nodes restart");
         let reply = self.in_cluster(async |cluster| cluster.read_after_restart(&key).await);
-        traced("leader", &format!("Get {key}"), reply)
+        traced("leader", &format!("client_read({key:?})"), reply)
     }
 }

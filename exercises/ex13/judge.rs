@@ -50,11 +50,3 @@ fn check_each_response(
     }
     Ok(())
 }
-
-/// Returns `property`, changed so that its violations name the requirement and the text of `rule`.
-fn with_rule(
-    rule: &'static str,
-    property: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> + Copy {
-    move |case| property(case).map_err(|violation| violation.rule(rule))
-}

@@ -8,6 +8,11 @@ use runner::aio::Call;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    mod display;
+}
+
 /// The number of a state machine or of a snapshot.
 pub type Slot = u8;
 
@@ -25,7 +30,7 @@ pub const UNREACHABLE: u64 = 9;
 pub const FILLED_KEYS: u8 = 10;
 
 /// The ID of a log entry.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryId {
     /// The term.
     pub term: u64,
@@ -36,7 +41,7 @@ pub struct EntryId {
 }
 
 /// An entry of the log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// The entry's ID.
     pub id: EntryId,
@@ -45,7 +50,7 @@ pub struct Record {
 }
 
 /// A vote. Like openraft's votes, these are ordered by term and then by node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct StoredVote {
     /// The term.
     pub term: u64,
@@ -56,7 +61,7 @@ pub struct StoredVote {
 }
 
 /// The contents of a snapshot of a machine whose only key is `a`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contents {
     /// The index of the last entry that the snapshot claims to cover.
     pub last_index: Option<u64>,
@@ -65,7 +70,7 @@ pub struct Contents {
 }
 
 /// The payload of an entry.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Op {
     /// Gives a key a value.
     Set(String, Vec<u8>),
@@ -87,12 +92,14 @@ pub enum Op {
 }
 
 /// The result of an operation.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
     /// `Response::Ok`, or an empty success.
     Ok,
-    /// A value, or that there is none.
+    /// `Response::Value`.
     Value(Option<Vec<u8>>),
+    /// The result of a successful `client_read`.
+    Read(Option<Vec<u8>>),
     /// `Response::Error`.
     Error,
     /// `NotLeader` with the id of the node that leads.
@@ -112,17 +119,17 @@ pub enum Reply {
 impl Reply {
     /// Whether the call returned `Ok`, even if that holds a `Response::Error`.
     pub fn is_success(&self) -> bool {
-        matches!(self, Self::Ok | Self::Value(_) | Self::Error)
+        matches!(self, Self::Ok | Self::Value(_) | Self::Read(_) | Self::Error)
     }
 
     /// Whether the node reports that it has carried out the request.
     pub fn is_acknowledged(&self) -> bool {
-        matches!(self, Self::Ok | Self::Value(_))
+        matches!(self, Self::Ok | Self::Value(_) | Self::Read(_))
     }
 }
 
 /// The result of `get_log_state`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogEnds {
     /// The last purged entry.
     pub purged: Option<EntryId>,
@@ -131,7 +138,7 @@ pub struct LogEnds {
 }
 
 /// The last entry and the membership of a state machine or snapshot.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppliedState {
     /// The last applied entry.
     pub last: Option<EntryId>,
@@ -155,7 +162,7 @@ pub enum Role {
 }
 
 /// The metrics of a node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Metrics {
     /// The node's ID.
     pub id: u64,
@@ -189,7 +196,7 @@ pub struct TimedAction {
 }
 
 /// An action of a concurrent task.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
     /// Writes a key.
     Set(String, u8),
@@ -211,6 +218,10 @@ pub struct Completed {
     /// The result; `None` after an error or timeout, which leaves the outcome unknown.
     pub reply: Option<Reply>,
 }
+
+/// The calls of concurrent tasks.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct History(pub Vec<Call<Completed>>);
 
 /// Assigns valid IDs to the entries that a script appends and removes.
 #[derive(Debug, Clone, Default)]
@@ -331,7 +342,7 @@ fn snapshot_policy(interval: u8) -> String {
 fn node_name(node: u8) -> String {
     match node {
         LEADER => "leader".to_owned(),
-        _ => node.to_string(),
+        _ => format!("n{node}"),
     }
 }
 
@@ -339,24 +350,24 @@ runner::protocol! {
     /// A storage, state machines and clusters.
     pub trait Node {
         /// Appends entries.
-        fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "RaftLogStorageExt::blocking_append(&mut storage, entries(/* term */ {term}, /* node */ {node}, {ops:?})).await";
+        fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "storage.append({ops:?}, ..).await.is_ok() /* from node {node}, term {term} or later */";
         /// Removes the last `count` entries.
-        fn truncate(count: u8) -> bool => "RaftLogStorage::truncate(&mut storage, id_from_end({count})).await";
+        fn truncate(count: u8) -> bool => "storage.truncate(/* drops the last {count} entries */).await.is_ok()";
         /// Purges the first `count` entries.
-        fn purge(count: u8) -> bool => "RaftLogStorage::purge(&mut storage, id_from_start({count})).await";
+        fn purge(count: u8) -> bool => "storage.purge(/* drops the first {count} entries */).await.is_ok()";
         /// The ends of the log.
-        fn ends() -> LogEnds => "RaftLogStorage::get_log_state(&mut storage).await";
+        fn ends() -> LogEnds => "storage.get_log_state().await";
         /// Reads entries.
-        fn read(from: u64, to: u64) -> Vec<Record> => "RaftLogReader::try_get_log_entries(&mut storage, {from}..={to}).await";
+        fn read(from: u64, to: u64) -> Vec<Record> => { format!("storage.try_get_log_entries({from}..={}).await", to.max(from)) };
         /// Reads entries through the reader that replication uses.
         fn read_with_reader(from: u64) -> Vec<Record> => "storage.get_log_reader().await.try_get_log_entries({from}..).await";
         /// Saves a vote.
-        fn save_vote(vote: StoredVote) -> bool => "storage.save_vote(&{vote:?}).await";
+        fn save_vote(vote: StoredVote) -> bool => "storage.save_vote(&{vote:?}).await.is_ok()";
         /// The vote last saved.
         fn read_vote() -> Option<StoredVote> => "storage.read_vote().await";
 
         /// Appends entries to the machine's storage, and applies them.
-        fn apply(machine: Slot, ops: Vec<Op>) -> Vec<Reply> => "m{machine}.apply(entries({ops:?})).await";
+        fn apply(machine: Slot, ops: Vec<Op>) -> Vec<Reply> => "m{machine}.apply({ops:?}).await";
         /// Reads a key of a machine.
         fn value(machine: Slot, key: String) -> Option<Vec<u8>> => "m{machine}.get({key:?}).await";
         /// Returns the machine's applied state.
@@ -364,90 +375,97 @@ runner::protocol! {
         /// Builds a snapshot, if anything was applied.
         fn build_snapshot(machine: Slot, snapshot: Slot) -> AppliedState => "let s{snapshot} = m{machine}.get_snapshot_builder().await.build_snapshot().await;";
         /// Installs a snapshot that was built before, unless the machine is further.
-        fn install_snapshot(machine: Slot, snapshot: Slot) -> bool => "m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await";
+        fn install_snapshot(machine: Slot, snapshot: Slot) -> bool => "m{machine}.install_snapshot(&s{snapshot}.meta, ..).await /* was the call made? */";
         /// Purges the entries of a snapshot that the machine has just installed, as openraft does.
         fn purge_installed(machine: Slot) => "storage_of_m{machine}.purge(/* up to the installed snapshot */).await;";
         /// Like `install_snapshot`, but a build that began before the installation ends after it.
-        fn install_during_build(machine: Slot, snapshot: Slot) -> bool => "let mut builder = m{machine}.get_snapshot_builder().await; m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await; builder.build_snapshot().await";
+        fn install_during_build(machine: Slot, snapshot: Slot) -> bool => "let mut builder = m{machine}.get_snapshot_builder().await; m{machine}.install_snapshot(&s{snapshot}.meta, s{snapshot}.snapshot).await; builder.build_snapshot().await";
         /// Begins to receive a snapshot that never arrives.
         fn abandon_transfer(machine: Slot) => "drop(m{machine}.begin_receiving_snapshot().await);";
         /// Opens a machine again on its storage, and applies the entries that the machine lacks.
-        fn reopen(machine: Slot) -> AppliedState => "m{machine} = KvStateMachine::open(&storage_of_m{machine}).await; m{machine}.apply(later entries)";
+        fn reopen(machine: Slot) -> AppliedState => "m{machine} = KvStateMachine::open(&storage_of_m{machine}).await?; m{machine}.apply(/* missing entries after the snapshot */).await?; m{machine}.applied_state().await";
 
         /// Makes the nodes of later clusters take a snapshot every `interval` entries, unless that is
         /// [`NO_SNAPSHOTS`]. openraft then builds and sends snapshots, and purges, in the background.
         fn set_snapshot_policy(interval: u8) => { format!("config.snapshot_policy = {};", snapshot_policy(*interval)) };
         /// Starts a cluster of nodes 1 to `size`. By default, the nodes take no snapshots.
-        fn start_cluster(size: u8) => "let cluster = start_cluster(/* nodes */ 1..={size}, config).await;";
+        fn start_cluster(size: u8) => "for id in 1..={size} {{ RaftNode::start(id, config, &router, ..).await? }}; n1.initialize((1..={size}).collect()).await?;";
         /// Creates a node with `new`, and returns whether a write succeeds after 500 ms and `extra_ms`.
-        fn lone(id: u8, extra_ms: u16) -> bool => "let node = RaftNode::new({id}, Config::default()).await?; sleep(500 ms + {extra_ms} ms); node.client_write(set(\"a\", [1])).await.is_ok()";
+        fn lone(id: u8, extra_ms: u16) -> bool => { format!("let node = RaftNode::new({id}, Config::default()).await?; sleep({} ms).await; node.client_write(Set(\"a\", [1])).await.is_ok()", 500 + u32::from(*extra_ms)) };
 
         /// A client writes, at the leader.
-        fn set(key: String, value: Vec<u8>) -> Reply => "leader.client_write(set({key:?}, {value:?})).await";
+        fn set(key: String, value: Vec<u8>) -> Reply => "leader.client_write(Set({key:?}, {value:?})).await";
         /// A client deletes, at the leader.
-        fn delete(key: String) -> Reply => "leader.client_write(delete({key:?})).await";
+        fn delete(key: String) -> Reply => "leader.client_write(Delete({key:?})).await";
         /// A client reads, at the leader.
         fn get(key: String) -> Reply => "leader.client_read({key:?}).await";
         /// Writes to ten keys in turn and returns the number of acknowledged writes.
-        fn fill(count: u8) -> u8 => "for n in 0..{count} {{ leader.client_write(set(n % 10, n)).await }}";
+        fn fill(count: u8) -> u8 => "for i in 0..{count} {{ leader.client_write(Set(\"k{{i % 10}}\", [i])).await? }}";
         /// Isolates a node or the [`LEADER`], and waits until the others have a leader.
-        fn isolate(node: u8) -> bool => { format!("router.isolate({}); others_elect_a_leader()", node_name(*node)) };
+        fn isolate(node: u8) -> bool => { format!("router.isolate({}) /* it alone; do the others have a leader? */", node_name(*node)) };
         /// Stops a node or the [`LEADER`], and waits until the others have a leader.
-        fn stop(node: u8) -> bool => { format!("nodes[{}].shutdown().await; others_elect_a_leader()", node_name(*node)) };
+        fn stop(node: u8) -> bool => { format!("{}.shutdown().await /* it alone; do the others have a leader? */", node_name(*node)) };
         /// Brings the node that is away back and waits until it follows.
-        fn rejoin() -> bool => "reconnect_or_restart(absent_node); cluster_has_a_leader()";
+        fn rejoin() -> bool => "router.reconnect(..) /* or `start` if stopped; is there a leader? */";
         /// Stops all nodes and starts them again on their storages.
-        fn reboot() -> bool => "for node in cluster {{ shutdown(node); start(node, its_storage) }}";
+        fn reboot() -> bool => "for node in nodes {{ node.shutdown().await }}; for id in ids {{ RaftNode::start(id, .., same_storage).await? }} /* is there a leader? */";
         /// Lets time pass without a request.
         fn idle(millis: u16) => "sleep(Duration::from_millis({millis})).await;";
         /// A read at the isolated node.
         fn get_isolated(key: String) -> Reply => "isolated.client_read({key:?}).await";
         /// A write at the isolated node.
-        fn set_isolated(key: String, value: Vec<u8>) -> Reply => "isolated.client_write(set({key:?}, {value:?})).await";
+        fn set_isolated(key: String, value: Vec<u8>) -> Reply => "isolated.client_write(Set({key:?}, {value:?})).await";
         /// A deletion at the isolated node.
-        fn delete_isolated(key: String) -> Reply => "isolated.client_write(delete({key:?})).await";
+        fn delete_isolated(key: String) -> Reply => "isolated.client_write(Delete({key:?})).await";
         /// A write at a node that follows.
-        fn set_at_follower(key: String, value: Vec<u8>) -> Reply => "follower.client_write(set({key:?}, {value:?})).await";
+        fn set_at_follower(key: String, value: Vec<u8>) -> Reply => "follower.client_write(Set({key:?}, {value:?})).await";
         /// A read at a node that follows.
         fn get_at_follower(key: String) -> Reply => "follower.client_read({key:?}).await";
         /// Changes the voters, and isolates the nodes that were removed.
-        fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?} /* + {ID_STEP} for each earlier removal of a node */).await", valid_voters(voters)) };
+        fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?}).await /* ID + {ID_STEP} if once removed */", valid_voters(voters)) };
         /// Asks a node that follows to change the voters to the nodes there are.
         fn change_at_follower() -> Reply => "follower.change_membership(members).await";
         /// Whether each node's log was purged.
-        fn purged() -> Vec<bool> => "for storage in cluster {{ storage.get_log_state().await?.last_purged_log_id.is_some() }}";
+        fn purged() -> Vec<bool> => "storages.map(|s| s.get_log_state().await?.last_purged_log_id.is_some())";
         /// Returns the metrics of the reachable nodes once the cluster is idle.
-        fn node_metrics() -> Vec<Metrics> => "for node in cluster {{ node.metrics() }}";
+        fn node_metrics() -> Vec<Metrics> => "nodes.map(|node| node.metrics()) /* once the cluster is idle */";
         /// Returns the metrics of the isolated node after three seconds.
         fn isolated_metrics() -> Option<Metrics> => "sleep(3 s); isolated.metrics()";
         /// Runs tasks at the same time, in a cluster of three of their own.
-        fn together(programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> => "run_at_the_same_time({programs:?});";
+        fn together(programs: Vec<Vec<TimedAction>>) -> History => { format!("/* {} clients call `client_write` and `client_read` at once, while nodes are isolated in turn */", programs.len().saturating_sub(1)) };
         /// A deletion at a follower.
-        fn delete_at_follower(key: String) -> Reply => "follower.client_write(delete({key:?})).await";
+        fn delete_at_follower(key: String) -> Reply => "follower.client_write(Delete({key:?})).await";
         /// Whether each running node's metrics give the last index in its storage.
-        fn last_index_matches() -> bool => "nodes.all(|node| node.metrics().last_log_index == last_index(its_storage))";
+        fn last_index_matches() -> bool => "nodes.all(|node| node.metrics().last_log_index == /* the last index of its log */)";
         /// Reads at a new leader that holds `writes` entries of its predecessor but has not applied
         /// them.
-        fn get_at_new_leader(writes: u8) -> Reply => "storage1.append(/* from leader 3, which then fails: a = [1] to [{writes}] */); start(node2); start(node1); wait_until_node1_leads(); node1.client_read(\"a\").await";
+        fn get_at_new_leader(writes: u8) -> Reply => "storage1.append([Set(\"a\", [1]), .., Set(\"a\", [{writes}])], ..) /* from the leader n3, which then fails */; let n2 = RaftNode::start(2, .., MemStorage::new()).await?; let n1 = RaftNode::start(1, .., storage1).await?; n1.client_read(\"a\").await /* just elected, before it applies these entries */";
 
         /// Makes 0 the index of the first entry.
         fn start_at_zero() => "// The log starts at index 0.";
         /// Purges beyond the last entry, as openraft does after installing a snapshot.
-        fn purge_beyond(gap: u64) -> bool => "RaftLogStorage::purge(&mut storage, id_after_end({gap})).await";
+        fn purge_beyond(gap: u64) -> bool => "storage.purge(/* last index + {gap}, in the next term */).await.is_ok()";
         /// Keeps the machine's current snapshot, if any, for a later installation.
         fn fetch_snapshot(machine: Slot, snapshot: Slot) -> Option<AppliedState> => "let s{snapshot} = m{machine}.get_current_snapshot().await;";
         /// Applies an entry between creating a builder and using it. Returns the snapshot's index
         /// and its value of `a`.
-        fn build_after_apply() -> Contents => "m.apply(1: a = [1]); let builder = m.get_snapshot_builder(); m.apply(2: a = [2]); builder.build_snapshot()";
+        fn build_after_apply() -> Contents => "m.apply([Set(\"a\", [1])]).await?; let builder = m.get_snapshot_builder().await; m.apply([Set(\"a\", [2])]).await?; builder.build_snapshot().await /* read through `install_snapshot` */";
         /// Builds a snapshot while an entry is applied. The first result describes the snapshot.
-        fn build_during_apply(schedule: Schedule) -> Raced<Option<Contents>> => "m.apply(1: a = [1]); let builder = m.get_snapshot_builder(); race(|| builder.build_snapshot(), || m.apply(2: a = [2]))";
+        fn build_during_apply(schedule: Schedule) -> Raced<Option<Contents>> => "m.apply([Set(\"a\", [1])]).await?; let builder = m.get_snapshot_builder().await; race(|| builder.build_snapshot(), || m.apply([Set(\"a\", [2])]))";
         /// The sorted voters in the leader's metrics.
         fn reported_voters() -> Vec<u64> => "leader.metrics().membership";
         /// Asks to add a voter that runs but is isolated.
-        fn add_unreachable() -> Reply => "start(node{UNREACHABLE}); router.isolate({UNREACHABLE}); leader.change_membership(voters + [{UNREACHABLE}]).await";
+        fn add_unreachable() -> Reply => "RaftNode::start({UNREACHABLE}, ..).await?; router.isolate({UNREACHABLE}); leader.change_membership(voters + [{UNREACHABLE}]).await";
         /// A read at the node that `stop` has shut down.
         fn get_stopped(key: String) -> Reply => "stopped.client_read({key:?}).await";
         /// Stops all nodes, starts them 10 ms apart with the leader first, and reads there once.
-        fn get_after_restart(key: String) -> Reply => "shutdown_all(); start_10_ms_apart(/* leader first */); leader.client_read({key:?}).await";
+        fn get_after_restart(key: String) -> Reply => "for node in nodes {{ node.shutdown().await }}; for id in ids {{ RaftNode::start(id, .., same_storage).await? }} /* leader first, 10 ms apart */; leader.client_read({key:?}).await";
     }
+    setup = |script| runner::default_setup(script, &[
+        "let mut storage = MemStorage::new();",
+        "let mut m = KvStateMachine::open(..).await?;",
+        "let mut m0 = KvStateMachine::open(&storage_of_m0).await?;",
+        "let mut m1 = KvStateMachine::open(&storage_of_m1).await?;",
+        "let mut m2 = KvStateMachine::open(&storage_of_m2).await?;",
+    ]);
 }

@@ -102,7 +102,7 @@ async fn leader_of(storage: &MemStorage) -> usize {
     vote.expect("no vote is stored").leader_id.node_id as usize - 1
 }
 
-/// R1: the items of the completion are declared.
+/// R1: `Router`, `start`, `initialize` and the storage have the signatures of the API.
 #[test]
 fn test_completion_is_declared() {
     let _: fn() -> Router = Router::new;
@@ -122,7 +122,7 @@ fn test_completion_is_declared() {
     };
 }
 
-/// R1: a node on its own becomes leader.
+/// R1: `is_leader` is true 500 ms after `RaftNode::new`.
 #[tokio::test(start_paused = true)]
 async fn test_single_node_becomes_leader() {
     let node = lone(0).await;
@@ -130,7 +130,7 @@ async fn test_single_node_becomes_leader() {
     assert!(node.is_leader());
 }
 
-/// R2: the leader acknowledges a write.
+/// R2: on the leader, `client_write` of a new key returns `Response::Ok`.
 #[tokio::test(start_paused = true)]
 async fn test_client_write() {
     let node = lone(0).await;
@@ -139,7 +139,7 @@ async fn test_client_write() {
     assert!(matches!(response, Response::Ok));
 }
 
-/// R3: a read shows what was written.
+/// R3: `client_read` returns the value that `client_write` has written.
 #[tokio::test(start_paused = true)]
 async fn test_client_read() {
     let node = lone(0).await;
@@ -149,21 +149,21 @@ async fn test_client_read() {
     assert_eq!(value, Some(b"value".to_vec()));
 }
 
-/// R10: the metrics hold the node's ID.
+/// R10: `metrics` reports the node's ID.
 #[tokio::test(start_paused = true)]
 async fn test_metrics() {
     let node = lone(42).await;
     assert_eq!(node.metrics().id, 42);
 }
 
-/// R10: there are three roles.
+/// R10: `RaftState` has three roles.
 #[test]
 fn test_raft_states() {
     let states = [RaftState::Follower, RaftState::Candidate, RaftState::Leader];
     assert_eq!(states.len(), 3);
 }
 
-/// R4: an appended entry becomes the last entry of the log.
+/// R4: after `append_to_log`, `get_log_state` reports the new entry as the last.
 #[tokio::test(start_paused = true)]
 async fn test_storage_append() {
     let mut storage = MemStorage::new();
@@ -179,7 +179,7 @@ async fn test_storage_append() {
     assert_eq!(state.last_log_id.expect("the log is empty").index, 1);
 }
 
-/// R4, R5: the log keeps the entries before a truncation, and the vote is kept.
+/// R4, R5: `truncate` keeps exactly the earlier entries, and `read_vote` returns the saved vote.
 #[tokio::test(start_paused = true)]
 async fn test_storage_truncates_and_reads() {
     let mut storage = MemStorage::new();
@@ -200,7 +200,7 @@ async fn test_storage_truncates_and_reads() {
     assert_eq!(RaftLogStorage::read_vote(&mut storage).await.unwrap(), Some(vote));
 }
 
-/// R4: a purged log still knows its last entry.
+/// R4: after `purge`, `get_log_state` still reports the last entry.
 #[tokio::test(start_paused = true)]
 async fn test_storage_purges() {
     let mut storage = MemStorage::new();
@@ -212,7 +212,7 @@ async fn test_storage_purges() {
     assert_eq!(state.last_log_id, Some(log_id(1)));
 }
 
-/// R6: entries take effect in order, each with its response.
+/// R6: `apply` executes the entries in order, each with its response.
 #[tokio::test(start_paused = true)]
 async fn test_state_machine_applies() {
     let mut machine = KvStateMachine::open(&MemStorage::new()).await.expect("open fails");
@@ -230,7 +230,7 @@ async fn test_state_machine_applies() {
     assert_eq!(last, Some(log_id(3)));
 }
 
-/// R7: a snapshot replaces the map of the machine that installs it.
+/// R7: `build_snapshot` keeps its snapshot, and `install_snapshot` replaces the whole map.
 #[tokio::test(start_paused = true)]
 async fn test_snapshot_round_trip() {
     let first = committed(1, set("a", b"1"));
@@ -281,7 +281,7 @@ async fn test_failover_keeps_writes() {
     assert_eq!(read(&nodes[leader], "k").await, Some(b"after".to_vec()));
 }
 
-/// R9: nodes join with all that was written, and others leave.
+/// R9: `change_membership` adds nodes, which receive all earlier writes, and removes others.
 #[tokio::test(start_paused = true)]
 async fn test_membership_grows_and_shrinks() {
     let router = Router::new();

@@ -7,7 +7,7 @@ use runner::aio::{Flavor, Runtime};
 
 runner::workloads! { append }
 
-/// Appends `size` entries to a new log, reading its state after each. Sums the last indices.
+/// Appends `size` entries to a new log, reading its state after each.
 fn append(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::CurrentThread);
     runner::work(move || {

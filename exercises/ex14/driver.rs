@@ -7,7 +7,7 @@ mod transport;
 
 use conversions::{contact, from_api, ids, member, sorted_ids, to_api};
 use ex14::{Dht, KBucket, KademliaNode, NodeId, RoutingTable};
-use ex14_protocol::{ErrorKind, Found, Id, K, Kademlia, Message, Stored, node_id};
+use ex14_protocol::{Distance, ErrorKind, Found, Id, K, Kademlia, Message, Stored, node_id};
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::sync::{Arc, Mutex};
@@ -48,8 +48,8 @@ impl Drop for Driver {
 }
 
 impl Kademlia for Driver {
-    fn xor(&mut self, id: Id, other: Id) -> Id {
-        Id(NodeId(id.0).xor_distance(&NodeId(other.0)).0)
+    fn xor(&mut self, id: Id, other: Id) -> Distance {
+        Distance(NodeId(id.0).xor_distance(&NodeId(other.0)).0)
     }
 
     fn common_prefix(&mut self, id: Id, other: Id) -> usize {

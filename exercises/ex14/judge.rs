@@ -24,5 +24,7 @@ use ex14_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
-const VALUE_RULE: &str = "R11: `get` finds a value that was put, as long as a node that stores it is alive.";
-const FAILURE_RULE: &str = "R9: the next closest nodes take the place of those that do not answer.";
+const VALUE_RULE: &str =
+    "R11: `get` returns the value of `put` while a replica is alive, and `None` for an unknown key.";
+const FAILURE_RULE: &str =
+    "R9: `find_node` returns the live nodes closest to the target, even if others do not answer.";

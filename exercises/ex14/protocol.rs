@@ -20,25 +20,78 @@ pub const REQUESTER: u16 = 200;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Id(pub [u8; 32]);
 
+impl Id {
+    /// Returns the number of the node that has this ID, if there is one.
+    fn node_number(self) -> Option<u16> {
+        let Id([first_byte, .., last_byte]) = self;
+        let number_if_ordinary = u16::from(first_byte.reverse_bits());
+        let number_if_similar = FIRST_SIMILAR + u16::from(last_byte);
+        [number_if_ordinary, number_if_similar]
+            .into_iter()
+            .find(|number| self == node_id(*number))
+    }
+
+    /// Returns the first and the last digits. Contacts of a table start with repeats of one byte,
+    /// so the digits after those repeats are kept.
+    fn abbreviate(self) -> String {
+        let Id(bytes) = self;
+        let repeats = bytes.iter().take_while(|byte| **byte == bytes[0]).count();
+        match repeats {
+            0..29 => format!("0x{}..{:02x}", hex(&bytes[..repeats + 2]), bytes[31]),
+            32 => format!("[{:#04x}; 32]", bytes[0]),
+            _ => format!("0x{}", hex(&bytes)),
+        }
+    }
+
+    /// Returns the text of the `Key` with these bytes.
+    fn key_text(self) -> String {
+        let digits = self.abbreviate();
+        match self.node_number() {
+            Some(number) if number < FIRST_SIMILAR => format!("Key({digits} /* n{number}.id */)"),
+            _ => format!("Key({digits})"),
+        }
+    }
+}
+
 impl fmt::Debug for Id {
     /// Formats a node of a network by its number, and any other ID by its digits.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Id([first_byte, .., last_byte]) = *self;
-        let number_if_ordinary = u16::from(first_byte.reverse_bits());
-        let number_if_similar = FIRST_SIMILAR + u16::from(last_byte);
-        for number in [number_if_ordinary, number_if_similar] {
-            if *self == node_id(number) {
-                return write!(f, "n{number}");
-            }
+        match self.node_number() {
+            Some(number) => write!(f, "n{number}"),
+            None => f.write_str(&self.abbreviate()),
         }
+    }
+}
 
-        let digits: String = self.0.iter().map(|byte| format!("{byte:02x}")).collect();
-        write!(f, "id(\"{digits}\")")
+/// The result of `xor_distance`, which is shown with all its digits.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Distance(pub [u8; 32]);
+
+impl fmt::Debug for Distance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "0x{}", hex(&self.0))
+    }
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// Returns the text of `bytes`, with long repetitions written like `[1; 70000]`.
+#[must_use]
+pub fn bytes_text(bytes: &[u8]) -> String {
+    let runs = bytes.chunk_by(|left, right| left == right);
+    let runs: Vec<String> = runs.map(|run| format!("[{}; {}]", run[0], run.len())).collect();
+    let is_long = bytes.len() > 8;
+    match runs.len() {
+        1 if is_long => runs.concat(),
+        2..=4 if is_long => format!("[{}].concat()", runs.join(", ")),
+        _ => format!("{bytes:?}"),
     }
 }
 
 /// The results of `Dht::store`, and of a `fetch` of the returned key.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stored {
     /// The key that `store` returned.
     pub key: Id,
@@ -46,8 +99,18 @@ pub struct Stored {
     pub fetched: Result<Vec<u8>, ErrorKind>,
 }
 
+impl fmt::Debug for Stored {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let key = self.key.key_text();
+        match &self.fetched {
+            Ok(data) => write!(f, "({key}, Ok({}))", bytes_text(data)),
+            Err(error) => write!(f, "({key}, Err({error:?}))"),
+        }
+    }
+}
+
 /// A `KademliaMessage` without the addresses of its contacts.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
     /// `Ping`.
     Ping,
@@ -69,8 +132,24 @@ pub enum Message {
     ValueNotFound(Vec<Id>),
 }
 
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Ping => f.write_str("Ping"),
+            Self::Pong => f.write_str("Pong"),
+            Self::FindNode(target) => write!(f, "FindNode {{ target: {target:?} }}"),
+            Self::NodesFound(nodes) => write!(f, "NodesFound {{ nodes: {nodes:?} }}"),
+            Self::Store(key, value) => write!(f, "Store {{ key: {}, value: {value:?} }}", key.key_text()),
+            Self::StoreAck => f.write_str("StoreAck"),
+            Self::FindValue(key) => write!(f, "FindValue {{ key: {} }}", key.key_text()),
+            Self::ValueFound(value) => write!(f, "ValueFound {{ value: {value:?} }}"),
+            Self::ValueNotFound(nodes) => write!(f, "ValueNotFound {{ closer_nodes: {nodes:?} }}"),
+        }
+    }
+}
+
 /// The kind of an error.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorKind {
     /// `NotFound`.
     NotFound,
@@ -78,8 +157,17 @@ pub enum ErrorKind {
     Other,
 }
 
+impl fmt::Debug for ErrorKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::NotFound => "NotFound",
+            Self::Other => "/* other than NotFound */",
+        })
+    }
+}
+
 /// The result and the requests of a lookup.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
     /// The returned nodes, in order.
     pub nodes: Vec<Id>,
@@ -87,6 +175,16 @@ pub struct Found {
     pub requests: usize,
     /// The most requests in flight at once.
     pub max_in_flight: usize,
+}
+
+impl fmt::Debug for Found {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{:?} /* requests: {}, at most {} at a time */",
+            self.nodes, self.requests, self.max_in_flight
+        )
+    }
 }
 
 /// Returns the addresses of a node. Nothing listens there.
@@ -129,19 +227,46 @@ pub fn node_id(number: u16) -> Id {
     Id(bytes)
 }
 
+/// Returns the lines that a counterexample shows before `script`.
+fn setup_lines(script: &[Step]) -> Vec<String> {
+    let mut lines = vec![
+        "let mut bucket = KBucket::new(20);",
+        "let mut table = RoutingTable::new([0; 32], 20);",
+        "let mut dht = Dht::new(..).await?;",
+    ];
+
+    let has_similar_nodes = script.iter().any(|step| match step {
+        Step::table_add { id } | Step::handle { from: id, .. } => id.node_number() >= Some(FIRST_SIMILAR),
+        _ => false,
+    });
+    if has_similar_nodes {
+        lines.push("// the IDs of n256, n257, ... differ only in their last byte: 0, 1, ...");
+    }
+    runner::default_setup(script, &lines)
+}
+
 runner::protocol! {
     /// The operations of EX14.
     pub trait Kademlia {
         /// Calls `xor_distance`.
-        fn xor(id: Id, other: Id) -> Id => "{id:?}.xor_distance(&{other:?})";
+        fn xor(id: Id, other: Id) -> Distance => {
+            format!("let a = 0x{}; let b = 0x{}; a.xor_distance(&b)", hex(&id.0), hex(&other.0))
+        };
         /// Calls `common_prefix_length`.
-        fn common_prefix(id: Id, other: Id) -> usize => "{id:?}.common_prefix_length(&{other:?})";
+        fn common_prefix(id: Id, other: Id) -> usize => {
+            format!("let a = 0x{}; let b = 0x{}; a.common_prefix_length(&b)", hex(&id.0), hex(&other.0))
+        };
         /// Calls `bit_at`.
-        fn bit(id: Id, pos: u8) -> bool => "{id:?}.bit_at({pos})";
+        fn bit(id: Id, pos: u8) -> bool => {
+            let index = usize::from(*pos / 8);
+            format!("let a = 0x{}; a.bit_at({pos}) // a.0[{index}] = {:#010b}", hex(&id.0), id.0[index])
+        };
         /// Calls `NodeId::random` `count` times.
         fn random(count: u16) -> Vec<Id> => "(0..{count}).map(|_| NodeId::random())";
         /// Calls `NodeId::from_public_key`.
-        fn public_key_id(key: Vec<u8>) -> Id => "NodeId::from_public_key(&{key:?})";
+        fn public_key_id(key: Vec<u8>) -> Id => {
+            format!("NodeId::from_public_key(&{})", bytes_text(key))
+        };
 
         /// Replaces the bucket with an empty one.
         fn bucket(k: u16) => "let mut bucket = KBucket::new({k});";
@@ -167,7 +292,7 @@ runner::protocol! {
         fn receive(from: u16, message: Message) -> Option<Message> => "n0.handle_message(n{from}, {message:?})";
 
         /// Makes a network of nodes that know each other as well as their buckets allow.
-        fn network(size: u16) => "// a network of {size} nodes, each pinged by up to 20 others of every prefix length";
+        fn network(size: u16) => "// a network of {size} nodes, whose buckets were filled by Ping";
         /// Bootstraps a node. Nodes are created on first use.
         fn join(node: u16, through: u16) -> Result<(), ErrorKind> => "n{node}.bootstrap(n{through}).await";
         /// Makes requests to a node fail.
@@ -181,19 +306,24 @@ runner::protocol! {
         /// Calls `find_node`.
         fn find(node: u16, target: Id) -> Found => "n{node}.find_node({target:?}).await";
         /// Calls `put`. Returns the nodes that a `Store` has reached, sorted.
-        fn put(node: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> => "n{node}.put(Key({key:?}), vec!{value:?}).await /* the recipients of Store */";
+        fn put(node: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> => {
+            format!("n{node}.put({}, vec!{value:?}).await /* the recipients of Store */", key.key_text())
+        };
         /// Gets a value.
-        fn get(node: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => "n{node}.get(&Key({key:?})).await";
+        fn get(node: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => {
+            format!("n{node}.get(&{}).await", key.key_text())
+        };
 
         /// Stores and fetches data with a `Dht`. Returns `None` if `store` refuses.
-        fn dht(data: Vec<u8>) -> Option<Stored> => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
+        fn dht(data: Vec<u8>) -> Option<Stored> => {
+            format!("let key = dht.store(&{}).await.ok()?; Some((key, dht.fetch(&key).await))", bytes_text(data))
+        };
         /// Fetches a key from the `Dht`.
-        fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => "dht.fetch(&Key({key:?})).await";
+        fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => {
+            format!("dht.fetch(&{}).await", key.key_text())
+        };
         /// Calls `known_peers`.
         fn dht_peers() -> usize => "dht.known_peers()";
     }
-    setup = |script| runner::default_setup(script, &[
-        "let mut bucket = KBucket::new(20);",
-        "let mut table = RoutingTable::new(NodeId([0; 32]), 20);",
-    ]);
+    setup = setup_lines;
 }

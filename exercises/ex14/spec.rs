@@ -14,7 +14,7 @@ fn addr(last: u8) -> NodeAddr {
     }
 }
 
-/// R1: the XOR distance.
+/// R1: `xor_distance` is the XOR of all 256 bits.
 #[test]
 fn test_xor_distance() {
     let id1 = NodeId([0; 32]);
@@ -22,7 +22,7 @@ fn test_xor_distance() {
     assert_eq!(id1.xor_distance(&id2).0[31], 0b1111);
 }
 
-/// R1: the common prefix is counted in bits.
+/// R1: `common_prefix_length` counts the common leading bits.
 #[test]
 fn test_common_prefix() {
     let id1 = NodeId([0xFF; 32]);
@@ -32,7 +32,7 @@ fn test_common_prefix() {
     assert_eq!(id1.common_prefix_length(&id2), 7);
 }
 
-/// R3: a bucket holds at most k contacts.
+/// R3: `KBucket::add` fills a bucket up to `k` contacts.
 #[test]
 fn test_kbucket_add() {
     let mut bucket = KBucket::new(3);
@@ -59,7 +59,7 @@ fn test_routing_table_closest() {
     assert_eq!(closest.len(), 3);
 }
 
-/// R2: equal data have equal keys.
+/// R2: `Key::from_bytes` gives equal keys for equal data.
 #[test]
 fn test_key_from_bytes() {
     let key = Key::from_bytes(b"hello world");
@@ -139,7 +139,7 @@ fn take(nodes: &Nodes, i: u8) -> KademliaNode {
         .expect("the node should exist")
 }
 
-/// R7: a node finds all others through its only contact.
+/// R7: `find_node` finds all other nodes through a single contact.
 #[tokio::test(start_paused = true)]
 async fn test_find_node_over_network() {
     let nodes = network();
@@ -153,7 +153,7 @@ async fn test_find_node_over_network() {
     }
 }
 
-/// R11, R9: a value is found from another node, also when others are gone.
+/// R11, R9: `get` finds a value that another node has put, even if some nodes are gone.
 #[tokio::test(start_paused = true)]
 async fn test_put_get_over_network() {
     let nodes = network();
@@ -167,7 +167,7 @@ async fn test_put_get_over_network() {
     assert_eq!(reader.get(&key).await.expect("the call should succeed"), Some(vec![42]));
 }
 
-/// R2: the key and the errors behave as the course text prints them.
+/// R2: `to_node_id` keeps the bytes of the key, and a `DhtError` has a message.
 #[test]
 fn test_printed_items() {
     assert_eq!(Key([7; 32]).to_node_id(), NodeId([7; 32]));

@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 
 use cluster::Cluster;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
-use ex15_protocol::{Algorithm, Answer, Clusters, Crash, Health, Message, Move, Outcome, Outgoing, Slot, State};
+use ex15_protocol::{
+    Algorithm, Answer, Clusters, Crash, Health, Message, Move, Node, Outcome, Outgoing, Phi, Slot, State,
+};
 use manager::Manager;
 use messages::{new_node, to_node_ids, to_outgoing};
 use runner::collections::VecMap;
@@ -69,8 +71,8 @@ fn millis(millis: u32) -> Duration {
     Duration::from_millis(u64::from(millis))
 }
 
-fn unless_nan(phi: f64) -> Option<f64> {
-    (!phi.is_nan()).then_some(phi)
+fn to_phi(phi: f64) -> Phi {
+    Phi((!phi.is_nan()).then_some(phi))
 }
 
 impl Driver {
@@ -144,10 +146,10 @@ impl Clusters for Driver {
         }
     }
 
-    fn phi(&mut self, slot: Slot, silence_ms: u32) -> Option<f64> {
+    fn phi(&mut self, slot: Slot, silence_ms: u32) -> Phi {
         let monitor = self.monitor(slot);
         let now = monitor.last_heartbeat + millis(silence_ms);
-        unless_nan(monitor.detector.phi(now, monitor.last_heartbeat))
+        to_phi(monitor.detector.phi(now, monitor.last_heartbeat))
     }
 
     fn suspects(&mut self, slot: Slot, silence_ms: u32) -> bool {
@@ -166,7 +168,7 @@ impl Clusters for Driver {
     }
 
     fn start(&mut self) -> Vec<Outgoing> {
-        trace::local(self.node_name(), "start");
+        trace::local(self.node_name(), "start_election");
 
         let sent = to_outgoing(self.current_node().start_election());
         self.trace_sent(&sent);
@@ -185,16 +187,16 @@ impl Clusters for Driver {
     }
 
     fn timeout(&mut self) -> Vec<Outgoing> {
-        trace::local(self.node_name(), "timeout");
+        trace::local(self.node_name(), "on_timeout");
 
         let sent = to_outgoing(self.current_node().on_timeout());
         self.trace_sent(&sent);
         sent
     }
 
-    fn leader(&mut self) -> Option<u64> {
+    fn leader(&mut self) -> Option<Node> {
         let leader: Option<NodeId> = self.current_node().leader();
-        leader.map(|leader| leader.0)
+        leader.map(|leader| Node(leader.0))
     }
 
     fn is_leader(&mut self) -> bool {
@@ -243,13 +245,13 @@ impl Clusters for Driver {
         moves
     }
 
-    fn owners(&mut self) -> Vec<Option<u64>> {
+    fn owners(&mut self) -> Vec<Option<Node>> {
         let Shards { manager, count } = self.current_shards();
 
         let mut owners = Vec::new();
         for shard in 0..*count {
             let owner = manager.get_owner(ShardId(shard));
-            owners.push(owner.map(|owner| owner.0));
+            owners.push(owner.map(|owner| Node(owner.0)));
         }
         owners
     }
@@ -277,16 +279,16 @@ impl Clusters for Driver {
         }
     }
 
-    fn check(&mut self) -> Vec<(u64, State)> {
+    fn check(&mut self) -> Vec<(Node, State)> {
         self.current_manager().check()
     }
 
-    fn published(&mut self) -> Vec<u64> {
-        self.current_manager().published()
+    fn published(&mut self) -> Vec<Node> {
+        self.current_manager().published().into_iter().map(Node).collect()
     }
 
-    fn trigger_election(&mut self) -> Option<u64> {
-        self.current_manager().elect()
+    fn trigger_election(&mut self) -> Option<Node> {
+        self.current_manager().elect().map(Node)
     }
 
     fn probe(&mut self, live: Answer, ready: Answer) -> Health {

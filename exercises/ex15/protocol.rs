@@ -3,6 +3,8 @@
 //! Scripts supply the time, so only probes wait. The driver simulates whole elections and reports
 //! their outcome. Lists whose order is unspecified are sorted.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 /// The number of a detector.
@@ -20,7 +22,7 @@ pub enum Algorithm {
 }
 
 /// An `ElectionMessage` of the bully algorithm.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
     /// `Election`, with its `from`.
     Election(u64),
@@ -30,30 +32,71 @@ pub enum Message {
     Coordinator(u64),
 }
 
-impl Message {
-    /// Returns the message as a Rust expression.
-    fn text(&self) -> String {
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Election(from) => format!("Election {{ from: NodeId({from}) }}"),
-            Self::Ok(from) => format!("Ok {{ from: NodeId({from}) }}"),
-            Self::Coordinator(leader) => format!("Coordinator {{ leader: NodeId({leader}) }}"),
+            Self::Election(from) => write!(f, "Election {{ from: n{from} }}"),
+            Self::Ok(from) => write!(f, "Ok {{ from: n{from} }}"),
+            Self::Coordinator(leader) => write!(f, "Coordinator {{ leader: n{leader} }}"),
         }
     }
 }
 
-/// Returns a list of nodes as a Rust expression.
-fn nodes_text(ids: &[u64]) -> String {
-    let names: Vec<String> = ids.iter().map(|id| format!("NodeId({id})")).collect();
-    format!("vec![{}]", names.join(", "))
+/// A `NodeId`, which is shown as a variable such as `n3`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Node(pub u64);
+
+impl fmt::Debug for Node {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "n{}", self.0)
+    }
+}
+
+/// Returns the text of a list of nodes, such as `[n1, n2]`. The middle of a long list is left out.
+#[must_use]
+pub fn nodes_text(ids: &[u64]) -> String {
+    let nodes: Vec<Node> = ids.iter().copied().map(Node).collect();
+    match nodes[..] {
+        [first, second, .., last] if nodes.len() > 12 => format!("[{first:?}, {second:?}, .., {last:?}]"),
+        _ => format!("{nodes:?}"),
+    }
+}
+
+/// Returns the text of a list of intervals, such as `[800, 500 (x24)]`.
+fn intervals_text(intervals_ms: &[u32]) -> String {
+    let mut runs = Vec::new();
+    for run in intervals_ms.chunk_by(|left, right| left == right) {
+        runs.push(match run.len() {
+            1 => run[0].to_string(),
+            count => format!("{} (x{count})", run[0]),
+        });
+    }
+    format!("[{}]", runs.join(", "))
+}
+
+/// A value of phi. `None` stands for NaN, which would differ from itself.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Phi(pub Option<f64>);
+
+impl fmt::Debug for Phi {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.0.unwrap_or(f64::NAN))
+    }
 }
 
 /// An outgoing message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outgoing {
     /// The receiver.
     pub to: u64,
     /// The message.
     pub message: Message,
+}
+
+impl fmt::Debug for Outgoing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "(n{}, {:?})", self.to, self.message)
+    }
 }
 
 /// The way in which a node of the simulated cluster crashes.
@@ -69,7 +112,7 @@ pub enum Crash {
 pub const MAX_DELIVERIES: usize = 5000;
 
 /// The result of an election in the simulated cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
     /// Each running node and its `leader()`.
     pub leaders: Vec<(u64, Option<u64>)>,
@@ -79,8 +122,23 @@ pub struct Outcome {
     pub is_quiet: bool,
 }
 
+impl fmt::Debug for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let leaders = self.leaders.iter().map(|&(id, leader)| (Node(id), leader.map(Node)));
+        f.debug_map().entries(leaders).finish()?;
+
+        if !self.winners.is_empty() {
+            write!(f, " /* won by {} */", nodes_text(&self.winners))?;
+        }
+        if !self.is_quiet {
+            f.write_str(" /* the messages never stop */")?;
+        }
+        Ok(())
+    }
+}
+
 /// A shard that moved.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
     /// The shard.
     pub shard: u32,
@@ -90,8 +148,15 @@ pub struct Move {
     pub to: u64,
 }
 
+impl fmt::Debug for Move {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { shard, from, to } = self;
+        write!(f, "ShardMove {{ shard: {shard}, from: n{from}, to: n{to} }}")
+    }
+}
+
 /// The kind of a `NodeState`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum State {
     /// `Joining` or `Healthy`.
     Trusted,
@@ -101,8 +166,18 @@ pub enum State {
     Gone,
 }
 
+impl fmt::Debug for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Trusted => "Joining | Healthy",
+            Self::Suspected => "Suspected | Unreachable",
+            Self::Gone => "Leaving | Left",
+        })
+    }
+}
+
 /// How a server answers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     /// With a status.
     Status(u16),
@@ -112,8 +187,18 @@ pub enum Answer {
     Closes,
 }
 
+impl fmt::Debug for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Status(status) => write!(f, "{status}"),
+            Self::NotHttp => f.write_str("text that is not HTTP"),
+            Self::Closes => f.write_str("connection closed"),
+        }
+    }
+}
+
 /// A `HealthProbes` without its time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Health {
     /// Whether the liveness probe has passed.
     pub liveness: bool,
@@ -121,101 +206,123 @@ pub struct Health {
     pub readiness: bool,
 }
 
+impl fmt::Debug for Health {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { liveness, readiness } = self;
+        write!(f, "HealthProbes {{ liveness: {liveness}, readiness: {readiness}, .. }}")
+    }
+}
+
 runner::protocol! {
     /// The steps. Objects that a script does not create have defaults: a detector with threshold 8
     /// and 10 samples, bully node 3 of 1 to 5, a cluster of 5, 16 shards, and manager 5.
     pub trait Clusters {
         /// Creates a detector whose threshold is given in `tenths`.
-        fn detector(slot: Slot, tenths: u16, samples: u16) =>
-            "let mut d{slot} = PhiAccrualDetector::new({tenths} as f64 / 10.0, {samples});";
+        fn detector(slot: Slot, tenths: u16, samples: u16) => {
+            let threshold = f64::from(*tenths) / 10.0;
+            format!("let mut d{slot} = PhiAccrualDetector::new({threshold:.1}, {samples});")
+        };
         /// Records heartbeats at these intervals. A detector's first heartbeat is at time zero.
-        fn beats(slot: Slot, millis: Vec<u32>) =>
-            "for ms in {millis:?} {{ t{slot} += millis(ms); d{slot}.heartbeat_at(t{slot}); }}";
-        /// Returns phi after a silence, or `None` for NaN.
-        fn phi(slot: Slot, millis: u32) -> Option<f64> => "d{slot}.phi(t{slot} + millis({millis}), t{slot})";
+        fn beats(slot: Slot, millis: Vec<u32>) => {
+            format!("d{slot}.heartbeat_at(..); // at intervals of {} ms", intervals_text(millis))
+        };
+        /// Returns phi after a silence.
+        fn phi(slot: Slot, millis: u32) -> Phi => "d{slot}.phi(last_beat + millis({millis}), last_beat)";
         /// Returns whether a silence is suspicious.
-        fn suspects(slot: Slot, millis: u32) -> bool => "d{slot}.is_suspected(t{slot} + millis({millis}), t{slot})";
+        fn suspects(slot: Slot, millis: u32) -> bool => "d{slot}.is_suspected(last_beat + millis({millis}), last_beat)";
 
         /// Creates a single node that knows its peers.
         fn node(id: u64, algorithm: Algorithm, peers: Vec<u64>) => {
-            let arguments = format!("NodeId({id}), LeaderElectionAlgorithm::{algorithm:?}");
-            format!("let mut node = LeaderElection::new({arguments}); node.set_peers(&{});", nodes_text(peers))
+            format!("let mut node = LeaderElection::new(n{id}, {algorithm:?}); node.set_peers(&{});", nodes_text(peers))
         };
         /// Calls `set_peers`.
         fn set_peers(peers: Vec<u64>) => { format!("node.set_peers(&{});", nodes_text(peers)) };
         /// Starts an election. Returns the messages.
         fn start() -> Vec<Outgoing> => "node.start_election()";
         /// Delivers a message. Returns the messages.
-        fn receive(from: u64, message: Message) -> Vec<Outgoing> => {
-            format!("node.handle_message(NodeId({from}), ElectionMessage::{})", message.text())
-        };
+        fn receive(from: u64, message: Message) -> Vec<Outgoing> => "node.handle_message(n{from}, {message:?})";
         /// Calls `on_timeout`. Returns the messages.
         fn timeout() -> Vec<Outgoing> => "node.on_timeout()";
         /// Returns the node's leader.
-        fn leader() -> Option<u64> => "node.leader()";
+        fn leader() -> Option<Node> => "node.leader()";
         /// Returns whether the node leads.
         fn is_leader() -> bool => "node.is_leader()";
 
         /// Creates a cluster of these nodes.
-        fn cluster(algorithm: Algorithm, ids: Vec<u64>) =>
-            "// a cluster of {ids:?}, all of which know each other: LeaderElectionAlgorithm::{algorithm:?}";
+        fn cluster(algorithm: Algorithm, ids: Vec<u64>) => {
+            format!("let nodes = {}.map(|id| LeaderElection::new(id, {algorithm:?})); // then set_peers", nodes_text(ids))
+        };
         /// Stops a node.
         fn crash(id: u64, kind: Crash) => {
             match kind {
-                Crash::Announced => format!("// node {id} stops; set_peers on the others"),
-                Crash::Silent => format!("// node {id} stops; nobody notices"),
+                Crash::Announced => format!("// n{id} stops; set_peers on the others"),
+                Crash::Silent => format!("// n{id} stops; nobody notices"),
             }
         };
         /// Starts or restarts a node with no state, and calls `set_peers` on all nodes.
-        fn revive(id: u64) => "// node {id} comes up, as a new LeaderElection; set_peers on all";
+        fn revive(id: u64) => "// n{id} comes up, as a new LeaderElection; set_peers on all";
         /// Starts elections, and delivers all messages in an order seeded by `order`.
-        fn elect(starters: Vec<u64>, order: u16) -> Outcome =>
-            "// start_election on {starters:?}; deliver all messages (order {order})";
+        fn elect(starters: Vec<u64>, order: u16) -> Outcome => {
+            let starters = nodes_text(starters);
+            format!("{starters}.map(start_election); nodes.map(leader) // after handle_message on all messages")
+        };
         /// Calls `on_timeout` from the highest node down, and delivers all messages after each
         /// call.
         fn time_out_all(order: u16) -> Outcome =>
-            "// on_timeout on each, from the highest; deliver all messages each time (order {order})";
+            "nodes.rev().map(on_timeout); nodes.map(leader) // after handle_message on all messages";
 
         /// Creates a `ShardManager`.
-        fn shards(count: u16) => "let count = {count}; let shards = ShardManager::new(count);";
+        fn shards(count: u16) => "let shards = ShardManager::new({count});";
         /// Calls `assign`.
         fn assign(ids: Vec<u64>) => { format!("shards.assign(&{});", nodes_text(ids)) };
         /// Calls `rebalance`. Returns the moves, sorted by shard.
         fn rebalance(ids: Vec<u64>) -> Vec<Move> => { format!("shards.rebalance(&{})", nodes_text(ids)) };
         /// Returns the owner of each shard.
-        fn owners() -> Vec<Option<u64>> => "(0..count).map(|shard| shards.get_owner(ShardId(shard)))";
+        fn owners() -> Vec<Option<Node>> => "all_shards.map(|shard| shards.get_owner(shard))";
 
         /// Creates a `ClusterManager`.
-        fn manager(id: u64) => "let manager = ClusterManager::new(NodeId({id}), ClusterConfig::default());";
+        fn manager(id: u64) => "let manager = ClusterManager::new(n{id}, ..); // 1 s, phi_threshold: 8.0, Bully";
         /// Returns the silence in milliseconds after which a manager with this threshold, in
         /// tenths, suspects an irregular node.
         fn detection_delay(tenths: u16) -> Option<u32> => {
             let threshold = f64::from(*tenths) / 10.0;
             format!(
-                "// phi_threshold: {threshold:.1}; a node is heard after 500 ms and 1500 ms in turn, then no more: \
-                silence in ms at the first check that finds it"
+                "let manager = ClusterManager::new(n5, /* phi_threshold: {threshold:.1} */); \
+                manager.on_heartbeat_at(n1, /* after 500 ms and 1500 ms in turn */); \
+                manager.check_members_at(..) // ms of silence until n1 is suspected"
             )
         };
         /// Advances the manager's clock.
         fn pass(millis: u32) => "now += millis({millis});";
         /// Delivers a heartbeat of each node every second, this many `times`.
-        fn beat_regularly(ids: Vec<u64>, times: u8) =>
-            "for _ in 0..{times} {{ now += secs(1); for id in {ids:?} {{ manager.on_heartbeat_at(NodeId(id), now); }} }}";
+        fn beat_regularly(ids: Vec<u64>, times: u8) => {
+            format!("manager.on_heartbeat_at(.., now); // from {}, each second for {times} s", nodes_text(ids))
+        };
         /// Checks the members. Returns the ID and the state of each member, sorted.
-        fn check() -> Vec<(u64, State)> => "manager.check_members_at(now); manager.members() // id, state";
+        fn check() -> Vec<(Node, State)> => "manager.check_members_at(now); manager.members().map(|m| (m.id, m.state))";
         /// Returns the IDs that a new subscriber sees, sorted.
-        fn published() -> Vec<u64> => "manager.subscribe().borrow()";
+        fn published() -> Vec<Node> => "manager.subscribe().borrow()";
         /// Holds an election. Returns the manager's leader.
-        fn trigger_election() -> Option<u64> => "manager.trigger_election().await; manager.leader()";
+        fn trigger_election() -> Option<Node> => "manager.trigger_election().await; manager.leader()";
 
         /// Probes a server with these responses. Other paths give 404.
         fn probe(live: Answer, ready: Answer) -> Health =>
-            "check(server).await // /live: {live:?}, /ready: {ready:?}, other paths: 404";
+            "checker.check(&member).await // Healthy; /live gives {live:?}; /ready gives {ready:?}";
         /// Probes a `Joining` node whose server is alive but not ready.
-        fn probe_joining() -> Health => "check(node).await // state: Joining, /live: 200, /ready: 503";
+        fn probe_joining() -> Health => "checker.check(&member).await // Joining; /live gives 200; /ready gives 503";
         /// Probes a server that never answers.
-        fn probe_unanswered(interval_ms: u32) -> Health => "check(server).await // interval: {interval_ms} ms; no answer";
+        fn probe_unanswered(interval_ms: u32) -> Health =>
+            "checker.check(&member).await // interval of {interval_ms} ms; the server never answers";
         /// Probes an `Unreachable` node whose port refuses connections.
-        fn probe_closed_port() -> Health => "check(server).await // state: Unreachable, connections are refused";
+        fn probe_closed_port() -> Health => "checker.check(&member).await // Unreachable; connections are refused";
     }
+    setup = |script| runner::default_setup(script, &[
+        "let checker = HealthChecker::new(..).with_liveness(\"/live\").with_readiness(\"/ready\");",
+        "let mut d0 = PhiAccrualDetector::new(8.0, 10);",
+        "let mut d1 = PhiAccrualDetector::new(8.0, 10);",
+        "let mut node = LeaderElection::new(n3, Bully); node.set_peers(&[n1, n2, n4, n5]);",
+        "let nodes = [n1, n2, n3, n4, n5].map(|id| LeaderElection::new(id, Bully)); // then set_peers",
+        "let shards = ShardManager::new(16);",
+        "let manager = ClusterManager::new(n5, ..);",
+    ]);
 }

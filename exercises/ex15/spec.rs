@@ -25,7 +25,7 @@ fn test_phi_accrual_detector() {
     assert!(detector.phi(now, last) < 8.0);
 }
 
-/// R1: the methods of the completion are declared.
+/// R1: `heartbeat_at`, `set_peers`, `on_heartbeat_at` and `check_members_at` are declared.
 #[test]
 fn test_completion_is_declared() {
     let _: fn(&mut PhiAccrualDetector, Instant) = PhiAccrualDetector::heartbeat_at;
@@ -34,7 +34,8 @@ fn test_completion_is_declared() {
     let _: fn(&ClusterManager, Instant) -> Vec<NodeId> = ClusterManager::check_members_at;
 }
 
-/// R1: suspicion grows with the silence since the given heartbeat, and reaches the threshold.
+/// R1: `phi` grows with the silence since the given heartbeat, and passes the threshold after a
+/// long silence.
 #[test]
 fn test_phi_grows_with_silence() {
     let mut detector = PhiAccrualDetector::new(8.0, 100);
@@ -63,7 +64,7 @@ fn test_heartbeat_uses_the_current_time() {
     assert!(detector.is_suspected(after(last, 86_400), last));
 }
 
-/// R3: a node that started an election follows the higher node that answers and wins.
+/// R3: `start_election` returns a message, and the node then follows a higher node that wins.
 #[test]
 fn test_bully_election() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
@@ -74,7 +75,7 @@ fn test_bully_election() {
     assert_eq!(election.leader(), Some(NodeId(7)));
 }
 
-/// R3: each higher peer gets an `Election`.
+/// R3: `start_election` sends an `Election` to each higher peer, and to no other.
 #[test]
 fn test_bully_asks_the_higher() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
@@ -83,7 +84,7 @@ fn test_bully_asks_the_higher() {
     assert_eq!(asked, HashSet::from([NodeId(7), NodeId(9)]));
 }
 
-/// R3: a node without a higher peer leads once it has stood.
+/// R3: `is_leader` is false at first, and true after `start_election` on the highest node.
 #[test]
 fn test_is_leader() {
     let mut highest = LeaderElection::new(NodeId(9), LeaderElectionAlgorithm::Bully);
@@ -137,13 +138,13 @@ fn test_ring_cluster() {
     assert_eq!(leaders, [leaders[0]; 5]);
 }
 
-/// R5: a sole candidate wins.
+/// R5: with `RaftBased`, all nodes follow a sole candidate.
 #[test]
 fn test_raft_based_cluster() {
     assert_eq!(elected(LeaderElectionAlgorithm::RaftBased), [Some(NodeId(1)); 5]);
 }
 
-/// R9: each shard has an owner.
+/// R9: after `assign`, each shard has an owner.
 #[test]
 fn test_shard_assignment() {
     let manager = ShardManager::new(16);
@@ -154,7 +155,7 @@ fn test_shard_assignment() {
     }
 }
 
-/// R9: shards are also assigned once there is a coordinator.
+/// R9: `assign` also works after `set_coordinator`.
 #[test]
 fn test_set_coordinator() {
     let mut manager = ShardManager::new(1);
@@ -163,7 +164,7 @@ fn test_set_coordinator() {
     assert_eq!(manager.get_owner(ShardId(0)), Some(NodeId(4)));
 }
 
-/// R10: shards move when a third node comes.
+/// R10: `rebalance` moves shards when a third node comes.
 #[test]
 fn test_shard_rebalance() {
     let manager = ShardManager::new(8);
@@ -172,7 +173,7 @@ fn test_shard_rebalance() {
     assert!(!moves.is_empty());
 }
 
-/// R7: the settings have the defaults that the statement lists.
+/// R7: `ClusterConfig::default` has the values that the statement lists.
 #[test]
 fn test_cluster_config_default() {
     let config = ClusterConfig::default();
@@ -230,7 +231,7 @@ fn is_trusted(manager: &ClusterManager, id: NodeId) -> bool {
 }
 
 /// Calls `join` with a seed that accepts connections and closes them. Returns whether the call has
-/// succeeded: the course text has no protocol for joining, so it need not.
+/// succeeded: the statement has no protocol for joining, so it need not.
 async fn try_to_join(manager: &ClusterManager) -> bool {
     let seed = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let address = seed.local_addr().expect("it is bound").to_string();
@@ -261,7 +262,7 @@ async fn test_join_heartbeat_leave() {
     }
 }
 
-/// R6: a member is trusted just after its heartbeats, and no longer an hour later.
+/// R6: `check_members` trusts a member just after its heartbeats, and no longer an hour later.
 #[tokio::test]
 async fn test_silent_member() {
     let manager = ClusterManager::new(NodeId(1), ClusterConfig::default());
@@ -291,7 +292,7 @@ async fn after_election(local: NodeId, other: NodeId, config: ClusterConfig) -> 
 /// An ID above any that a manager may make up for its seed.
 const HIGHEST: NodeId = NodeId(u64::MAX - 1000);
 
-/// R8: the highest member wins its election.
+/// R8: `trigger_election` on the highest member makes that member the leader.
 #[tokio::test]
 async fn test_trigger_election() {
     for local in [HIGHEST, NodeId(HIGHEST.0 - 1)] {
@@ -300,7 +301,7 @@ async fn test_trigger_election() {
     }
 }
 
-/// R8: once there is a leader, the local node has a part of the shards.
+/// R8: once the local node leads, `my_shards` returns its part of the `num_shards` shards.
 #[tokio::test]
 async fn test_my_shards() {
     let manager = after_election(HIGHEST, NodeId(2), ClusterConfig::default()).await;
@@ -326,7 +327,7 @@ fn test_health_probes() {
     assert!(probes.readiness);
 }
 
-/// R14: a timeout after an `Ok` restarts the election, and a timeout without an `Ok` wins it.
+/// R14: `on_timeout` restarts the election after an `Ok`, and wins the election without an `Ok`.
 #[test]
 fn test_bully_timeout() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);

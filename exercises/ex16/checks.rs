@@ -4,18 +4,18 @@ use ex16::{Code, Request, Response, Status};
 
 /// R1: `get_ref` and `into_inner` return the message given to `new`.
 #[check(cases = 16, message = short_texts())]
-fn get_ref_and_into_inner_return_the_message(message: String) -> Vec<String> {
+fn get_ref_and_into_inner_return_the_message(message: String) -> Vec<(String, String)> {
     let request = Request::new(message.clone());
     let response = Response::new(message);
     vec![
-        request.get_ref().clone(),
-        request.into_inner(),
-        response.get_ref().clone(),
-        response.into_inner(),
+        ("Request::get_ref".to_owned(), request.get_ref().clone()),
+        ("Request::into_inner".to_owned(), request.into_inner()),
+        ("Response::get_ref".to_owned(), response.get_ref().clone()),
+        ("Response::into_inner".to_owned(), response.into_inner()),
     ]
 }
 
-/// R3: the twelve codes of the course text have the numbers of gRPC.
+/// R3: the twelve variants of `Code` have the numbers that the API lists.
 #[check]
 fn status_codes_have_their_grpc_numbers() -> Vec<i32> {
     vec![
@@ -34,23 +34,28 @@ fn status_codes_have_their_grpc_numbers() -> Vec<i32> {
     ]
 }
 
-/// R3: a status keeps its code and message, and each shortcut uses the code that it is named after.
+/// R3: each constructor of `Status` sets the code that it names, shown as a number, and keeps the
+/// message.
 #[check(cases = 128, message = short_texts())]
-fn status_keeps_its_code_and_message(message: &str) -> Vec<(i32, String)> {
+fn status_keeps_its_code_and_message(message: &str) -> Vec<(String, i32, String)> {
     let statuses = [
-        Status::new(Code::Ok, message).clone(),
-        Status::new(Code::Unknown, message).clone(),
-        Status::new(Code::Unavailable, message).clone(),
-        Status::not_found(message),
-        Status::invalid_argument(message),
-        Status::internal(message),
-        Status::already_exists(message),
-        Status::unauthenticated(message),
+        ("new(Ok)", Status::new(Code::Ok, message).clone()),
+        ("new(Unknown)", Status::new(Code::Unknown, message).clone()),
+        ("new(Unavailable)", Status::new(Code::Unavailable, message).clone()),
+        ("not_found", Status::not_found(message)),
+        ("invalid_argument", Status::invalid_argument(message)),
+        ("internal", Status::internal(message)),
+        ("already_exists", Status::already_exists(message)),
+        ("unauthenticated", Status::unauthenticated(message)),
     ];
 
     let mut codes_and_messages = Vec::new();
-    for status in statuses {
-        codes_and_messages.push((status.code() as i32, status.message().to_owned()));
+    for (constructor, status) in statuses {
+        codes_and_messages.push((
+            constructor.to_owned(),
+            status.code() as i32,
+            status.message().to_owned(),
+        ));
     }
     codes_and_messages
 }

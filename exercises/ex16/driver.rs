@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use calls::Ids;
 use ex16::{MetadataMap, UserServiceClient, UserServiceServer};
-use ex16_protocol::{Answer, Call, Grpc, Port, UserNumber};
+use ex16_protocol::{Call, Grpc, Port, Returned, UserNumber};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
@@ -108,33 +108,33 @@ impl Grpc for Driver {
         values.iter().map(ToString::to_string).collect()
     }
 
-    fn create(&mut self, user: UserNumber, name: String, email: String) -> Answer {
-        users::create(self, user, &name, &email)
+    fn create(&mut self, user: UserNumber, name: String, email: String) -> Returned {
+        Returned(users::create(self, user, &name, &email))
     }
 
-    fn get(&mut self, user: UserNumber) -> Answer {
+    fn get(&mut self, user: UserNumber) -> Returned {
         let id = self.ids.id_of(user);
-        users::get(self, &id)
+        Returned(users::get(self, &id))
     }
 
-    fn get_truncated(&mut self, user: UserNumber, cut: u8) -> Answer {
+    fn get_truncated(&mut self, user: UserNumber, cut: u8) -> Returned {
         let mut id = self.ids.id_of(user);
         for _ in 0..cut {
             id.pop();
         }
-        users::get(self, &id)
+        Returned(users::get(self, &id))
     }
 
-    fn get_elsewhere(&mut self, user: UserNumber) -> Answer {
-        users::get_elsewhere(self, user)
+    fn get_elsewhere(&mut self, user: UserNumber) -> Returned {
+        Returned(users::get_elsewhere(self, user))
     }
 
     fn census(&mut self, users: u16) -> bool {
         users::census(self, users)
     }
 
-    fn race(&mut self, first: Call, second: Call, schedule: Schedule) -> Raced<Answer> {
-        users::race(self, first, second, schedule)
+    fn race(&mut self, first: Call, second: Call, schedule: Schedule) -> Raced<Returned> {
+        users::race(self, first, second, schedule).map(Returned)
     }
 
     fn serve(&mut self, port: Port, users: Vec<UserNumber>) -> bool {
@@ -167,12 +167,12 @@ impl Grpc for Driver {
         clients::reconnect(self, port);
     }
 
-    fn client_get(&mut self, port: Port, user: UserNumber) -> Answer {
-        clients::get(self, port, user)
+    fn client_get(&mut self, port: Port, user: UserNumber) -> Returned {
+        Returned(clients::get(self, port, user))
     }
 
-    fn client_create(&mut self, port: Port, user: UserNumber, name: String) -> Answer {
-        clients::create(self, port, user, &name)
+    fn client_create(&mut self, port: Port, user: UserNumber, name: String) -> Returned {
+        Returned(clients::create(self, port, user, &name))
     }
 
     fn client_get_with_id(&mut self, port: Port, user: UserNumber, id: String) -> Option<String> {

@@ -9,14 +9,14 @@ mod model;
 mod users;
 
 use ex16_protocol::{Response, Script, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 
 judge::main!(crate::driver::Driver);
 
-/// R10: a file that does not exist cannot be compiled, but a valid file can.
+/// R10: `compile_protos` fails on a missing file, and accepts a valid file.
 fn compile_protos_fails_on_a_missing_file(property: &mut PropertyRunner<Script>) -> Verdict {
     let missing_file = vec![compile_missing("proto/missing.proto".to_owned())];
-    let verdict = property.every(shrink::by_steps([missing_file]), matches_reference);
+    let verdict = property.every([missing_file], matches_reference);
 
     let is_accepted = |response: &Response| *response == Response::compile(true);
     let progress = Progress::new(&[compile()], "a valid file is rejected", is_accepted);

@@ -27,7 +27,7 @@ pub fn email(user: UserNumber) -> String {
 }
 
 /// A returned user.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserView {
     /// The name.
     pub name: String,
@@ -35,6 +35,20 @@ pub struct UserView {
     pub email: String,
     /// Whether the ID is non-empty and, for `get_user`, the requested ID.
     pub has_id: bool,
+}
+
+impl fmt::Debug for UserView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { name, email, has_id } = self;
+        if *has_id {
+            write!(f, "User {{ name: {name:?}, email: {email:?}, .. }}")
+        } else {
+            write!(
+                f,
+                "User {{ id: /* empty or wrong */, name: {name:?}, email: {email:?} }}"
+            )
+        }
+    }
 }
 
 /// The code of an error status.
@@ -57,6 +71,20 @@ pub enum ErrorCode {
 /// The result of a call.
 pub type Answer = Result<UserView, ErrorCode>;
 
+/// An [`Answer`] as the response of a step, which is shown as the API has returned it.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Returned(pub Answer);
+
+impl fmt::Debug for Returned {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            Err(ErrorCode::ResponseWithoutUser) => f.write_str("Ok(GetUserResponse { user: None })"),
+            Err(ErrorCode::Other) => f.write_str("Err(/* another code */)"),
+            answer => write!(f, "{answer:?}"),
+        }
+    }
+}
+
 /// A call of the user service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Call {
@@ -75,6 +103,40 @@ impl fmt::Display for Call {
     }
 }
 
+/// Returns the statement that creates the service of `port` with these plain `users`.
+fn service_text(port: Port, users: &[UserNumber]) -> String {
+    let names: Vec<String> = users.iter().map(|user| format!("u{user}")).collect();
+    format!(
+        "let s{port} = UserServiceServer::new() /* then create_user for [{}] */;",
+        names.join(", ")
+    )
+}
+
+/// Returns a comment for each user that `script` looks up before any step has created the user.
+fn describe_unknown_users(script: &[Step]) -> Vec<String> {
+    let mut mentioned: Vec<UserNumber> = Vec::new();
+    let mut lines = Vec::new();
+    for step in script {
+        match step {
+            Step::create { user, .. } | Step::client_create { user, .. } => mentioned.push(*user),
+            Step::serve { users, .. } | Step::serve_among_others { users, .. } => mentioned.extend(users),
+            // The later lookups concern the users of the race.
+            Step::race { .. } => break,
+            Step::get { user }
+            | Step::get_truncated { user, .. }
+            | Step::get_elsewhere { user }
+            | Step::client_get { user, .. }
+                if !mentioned.contains(user) =>
+            {
+                mentioned.push(*user);
+                lines.push(format!("// u{user} has not been created, so its ID is unknown"));
+            }
+            _ => {}
+        }
+    }
+    lines
+}
+
 runner::protocol! {
     /// Operations on a metadata map, a service, and one client per port.
     pub trait Grpc {
@@ -88,33 +150,50 @@ runner::protocol! {
         fn values(key: String) -> Vec<String> => "metadata.get_all({key:?})";
 
         /// Creates a user in the service.
-        fn create(user: UserNumber, name: String, email: String) -> Answer => "let u{user} = service.create_user(/* {name:?}, {email:?} */).await";
+        fn create(user: UserNumber, name: String, email: String) -> Returned => "let u{user} = service.create_user(/* {name:?}, {email:?} */).await";
         /// Looks up a user's ID.
-        fn get(user: UserNumber) -> Answer => "service.get_user(/* u{user}.id */).await";
+        fn get(user: UserNumber) -> Returned => "service.get_user(/* u{user}.id */).await";
         /// Looks up the start of a user's ID.
-        fn get_truncated(user: UserNumber, cut: u8) -> Answer => "service.get_user(/* u{user}.id without its last {cut} characters */).await";
+        fn get_truncated(user: UserNumber, cut: u8) -> Returned => {
+            match *cut {
+                u8::MAX => "service.get_user(/* an empty ID */).await".to_owned(),
+                _ => format!("service.get_user(/* u{user}.id[..len - {cut}] */).await"),
+            }
+        };
         /// Looks up a user's ID in a new service.
-        fn get_elsewhere(user: UserNumber) -> Answer => "UserServiceServer::new().get_user(/* u{user}.id */).await";
+        fn get_elsewhere(user: UserNumber) -> Returned => "UserServiceServer::new().get_user(/* u{user}.id */).await";
         /// Creates many users. Returns whether each created user is then found.
-        fn census(users: u16) -> bool => "/* {users} times */ service.create_user(..).await; // whether get_user then finds each user";
+        fn census(users: u16) -> bool =>
+            "let users = (0..{users}).map(|_| service.create_user(..)); \
+            users.all(|user| service.get_user(/* user.id */) == user)";
         /// Makes two calls on two threads.
-        fn race(first: Call, second: Call, schedule: Schedule) -> Raced<Answer> => "race(service.{first}, service.{second})";
+        fn race(first: Call, second: Call, schedule: Schedule) -> Raced<Returned> => "race(service.{first}, service.{second})";
 
         /// Serves a new service that has these plain users. Returns false if `serve` fails.
-        fn serve(port: Port, users: Vec<UserNumber>) -> bool => "spawn(Server::builder().add_service(/* UserServiceServer with the users {users:?} */).serve(\"127.0.0.1:{port}\")) // false if it fails";
+        fn serve(port: Port, users: Vec<UserNumber>) -> bool => {
+            let service = service_text(*port, users);
+            format!("{service} Server::builder().add_service(s{port}).serve(\"127.0.0.1:{port}\") // started?")
+        };
         /// Serves such a service among others.
-        fn serve_among_others(port: Port, users: Vec<UserNumber>) -> bool => "spawn(Server::builder().add_service(1_u8).add_service(/* UserServiceServer with the users {users:?} */).add_service(\"text\").serve(\"127.0.0.1:{port}\"))";
+        fn serve_among_others(port: Port, users: Vec<UserNumber>) -> bool => {
+            let service = service_text(*port, users);
+            let builder = format!("Server::builder().add_service(1_u8).add_service(s{port}).add_service(\"text\")");
+            format!("{service} {builder}.serve(\"127.0.0.1:{port}\") // started?")
+        };
         /// Serves a value that is not a user service.
-        fn serve_others(port: Port) -> bool => "spawn(Server::builder().add_service(1_u8).serve(\"127.0.0.1:{port}\"))";
+        fn serve_others(port: Port) -> bool =>
+            "Server::builder().add_service(1_u8).serve(\"127.0.0.1:{port}\") // started?";
         /// Drops all clients, and lets time pass on tokio's clock.
         fn idle(seconds: u64) => "// all clients are dropped, and {seconds} seconds pass on tokio's clock";
 
         /// Makes a new client for a port. The other steps do so if there is no client.
         fn connect(port: Port) => "let client{port} = UserServiceClient::connect(\"http://127.0.0.1:{port}\").await?;";
         /// Like `get`, through a client.
-        fn client_get(port: Port, user: UserNumber) -> Answer => "client{port}.get_user(/* u{user}.id */).await";
+        fn client_get(port: Port, user: UserNumber) -> Returned => "client{port}.get_user(/* u{user}.id */).await";
         /// Creates a user with its plain e-mail through a client.
-        fn client_create(port: Port, user: UserNumber, name: String) -> Answer => "let u{user} = client{port}.create_user(/* {name:?} */).await";
+        fn client_create(port: Port, user: UserNumber, name: String) -> Returned => {
+            format!("let u{user} = client{port}.create_user(/* {name:?}, {:?} */).await", email(*user))
+        };
         /// Returns the `x-request-id` of a successful `get_user` through a client.
         fn client_get_with_id(port: Port, user: UserNumber, id: String) -> Option<String> => "client{port}.get_user(/* u{user}.id, x-request-id: {id:?} */).await.ok()?.metadata().get(\"x-request-id\")";
 
@@ -123,4 +202,5 @@ runner::protocol! {
         /// Returns whether a missing file is accepted.
         fn compile_missing(path: String) -> bool => "build::compile_protos({path:?}).is_ok()";
     }
+    setup = describe_unknown_users;
 }

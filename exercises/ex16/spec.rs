@@ -19,7 +19,7 @@ fn get_request(user_id: &str) -> Request<GetUserRequest> {
     })
 }
 
-/// R4: a user who was created is found.
+/// R4: `get_user` finds the user that `create_user` has returned.
 #[tokio::test]
 async fn test_create_and_get_user() {
     let server = UserServiceServer::new();
@@ -30,7 +30,7 @@ async fn test_create_and_get_user() {
     assert!(found.get_ref().user.is_some());
 }
 
-/// R5: an unknown ID gives `NotFound`.
+/// R5: `get_user` gives `NotFound` for an unknown ID.
 #[tokio::test]
 async fn test_user_not_found() {
     let server = UserServiceServer::new();
@@ -38,7 +38,7 @@ async fn test_user_not_found() {
     assert_eq!(status.code(), Code::NotFound);
 }
 
-/// R2: a request holds metadata as well as its message.
+/// R2: `Request::metadata` shows a value that was inserted through `metadata_mut`.
 #[test]
 fn test_metadata() {
     let mut request = get_request("1");
@@ -46,28 +46,28 @@ fn test_metadata() {
     assert_eq!(request.metadata().get("auth").unwrap(), "Bearer token");
 }
 
-/// R3: a status has a code.
+/// R3: `Status::not_found` and `Status::invalid_argument` have the codes that they are named after.
 #[test]
 fn test_status_codes() {
     assert_eq!(Status::not_found("x").code(), Code::NotFound);
     assert_eq!(Status::invalid_argument("y").code(), Code::InvalidArgument);
 }
 
-/// R7: `connect` succeeds without a server.
+/// R7: `connect` succeeds without a server, and keeps its `endpoint`.
 #[tokio::test]
 async fn test_client_connect() {
     let client = UserServiceClient::connect("http://localhost:50051").await.unwrap();
     assert!(!client.endpoint.is_empty());
 }
 
-/// R3: a status keeps its code and message.
+/// R3: `Status::new` keeps its code and message.
 #[test]
 fn test_status_message() {
     let status = Status::new(Code::Unavailable, "try again");
     assert_eq!((status.code(), status.message()), (Code::Unavailable, "try again"));
 }
 
-/// R5: a user needs a name.
+/// R5: `create_user` gives `InvalidArgument` for an empty name.
 #[tokio::test]
 async fn test_nameless_user() {
     let server = UserServiceServer::new();

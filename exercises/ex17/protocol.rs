@@ -1,10 +1,8 @@
 //! The protocol of EX17: clocks and replicas in numbered slots.
 //!
 //! A *slot* is the number of a variable. Each type has its own slots, and traces name a variable by
-//! a letter and its slot: `k` for clocks, `g` and `p` for counters, `s` for `GSet`, `o` for
-//! `Orswot`, `v` for registers, `m` for maps, `l` for lists, and `a` and `d` for documents. An
-//! unused slot holds a new value. Each slot has its own actors and the driver ignores writes to a
-//! copy, so two writers never share an actor.
+//! its type and its slot, as in `orswot0`. An unused slot holds a new value. Each slot has its own
+//! actors and the driver ignores writes to a copy, so two writers never share an actor.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -51,11 +49,11 @@ pub fn actor(slot: Slot, actor_index: u8) -> u64 {
     u64::from(slot) + 1
 }
 
-/// Renders, as Rust code, the merge of `other` into `slot`. `letter` starts the names of both
+/// Renders, as Rust code, the merge of `other` into `slot`. `prefix` starts the names of both
 /// variables. A variable that is merged into itself must be cloned first.
-fn render_merge(letter: char, slot: Slot, other: Slot) -> String {
+fn render_merge(prefix: &str, slot: Slot, other: Slot) -> String {
     let clone = if slot == other { ".clone()" } else { "" };
-    format!("{letter}{slot}.merge(&{letter}{other}{clone});")
+    format!("{prefix}{slot}.merge(&{prefix}{other}{clone});")
 }
 
 /// Turns pairs of an actor and a count into a clock. Sums the counts of each actor, up to
@@ -71,23 +69,23 @@ pub fn counts_of(counts: &[(u64, u64)]) -> BTreeMap<u64, u64> {
     sums
 }
 
-/// Returns the value that is written to a register with the clock `counts`, such as `"1: 2, 3: 1"`.
-/// The value is the text of the clock, so two different values never have the same clock.
+/// Returns the value that is written to a register with the clock `counts`, such as `"v(1: 2)"`.
+/// The value has the text of the clock, so two different values never have the same clock.
 pub fn written_value(counts: &[(u64, u64)]) -> String {
     let mut entries = Vec::new();
     for (actor, count) in counts_of(counts) {
         entries.push(format!("{actor}: {count}"));
     }
-    entries.join(", ")
+    format!("v({})", entries.join(", "))
 }
 
-/// The declaration of the function `clock`, which the code from [`render_clock`] calls.
-const CLOCK_FUNCTION: &str = "let clock = |counts: &[(ActorId, u64)]| { let mut clock = VectorClock::new(); \
-    for &(actor, count) in counts { for _ in 0..count { clock.inc(actor); } } clock };";
-
-/// Renders a clock as Rust code.
-fn render_clock(counts: &[(u64, u64)]) -> String {
-    format!("clock(&{:?})", Vec::from_iter(counts_of(counts)))
+/// Renders the calls that apply `numbers` to a new `MaxRegister`.
+fn render_max_apply(numbers: &[i64]) -> String {
+    let mut code = "let mut state = MaxRegister::initial(); ".to_owned();
+    for number in numbers {
+        code += &format!("MaxRegister::apply_op(&mut state, {number}); ");
+    }
+    code + "state"
 }
 
 /// Renders an element or key. The driver's key type gives two of them the same hash.
@@ -100,7 +98,7 @@ fn render_element(text: &str) -> String {
 fn declare_variables(script: &[Step]) -> Vec<String> {
     let calls: Vec<String> = script.iter().map(Step::to_string).collect();
 
-    let mut declarations = BTreeSet::from([CLOCK_FUNCTION.to_owned()]);
+    let mut declarations = BTreeSet::new();
     for call in &calls {
         for word in call.split(|character: char| !character.is_alphanumeric()) {
             if let Some(constructor) = constructor_of(word) {
@@ -109,28 +107,35 @@ fn declare_variables(script: &[Step]) -> Vec<String> {
         }
     }
 
-    let declarations: Vec<&str> = declarations.iter().map(String::as_str).collect();
+    let mut declarations: Vec<&str> = declarations.iter().map(String::as_str).collect();
+    if script.iter().any(|step| matches!(step, Step::mvreg_set { .. })) {
+        declarations.push("// clock(..) builds a VectorClock with `inc`, from pairs `actor: count`");
+    }
+    if script.iter().any(|step| matches!(step, Step::map_insert { .. })) {
+        declarations.push("// set(..) is a StateCrdt that merges by union");
+    }
     runner::default_setup(&calls, &declarations)
 }
 
-/// Returns the code that creates the variable `word`, such as `GCounter::new()` for `g0`. Returns
-/// `None` if `word` is not the letter of a type followed by a slot.
+/// Returns the code that creates the variable `word`, such as `GSet::new()` for `gset0`. Returns
+/// `None` if `word` is not the prefix of a type followed by a slot.
 fn constructor_of(word: &str) -> Option<&'static str> {
-    let (letter, number) = word.split_at_checked(1)?;
+    let first_digit = word.find(|character: char| character.is_ascii_digit())?;
+    let (prefix, number) = word.split_at(first_digit);
     let slot: Slot = number.parse().ok()?;
 
-    let constructor = match letter {
-        "k" => "VectorClock::new()",
-        "g" => "GCounter::new()",
-        "p" => "PNCounter::new()",
-        "s" => "GSet::new()",
-        "o" => "Orswot::new()",
-        "v" => "MVReg::new()",
-        "m" => "CrdtMap::new()",
-        "l" => "CrdtList::new()",
-        "a" if slot.is_multiple_of(2) => "AutoCommit::new()",
-        "a" => "AutoCommit::with_actor(\"somebody\")",
-        "d" => "Automerge::new()",
+    let constructor = match prefix {
+        "clock" => "VectorClock::new()",
+        "gcounter" => "GCounter::new()",
+        "pncounter" => "PNCounter::new()",
+        "gset" => "GSet::new()",
+        "orswot" => "Orswot::new()",
+        "mvreg" => "MVReg::new()",
+        "map" => "CrdtMap::new()",
+        "list" => "CrdtList::new()",
+        "autocommit" if slot.is_multiple_of(2) => "AutoCommit::new()",
+        "autocommit" => "AutoCommit::with_actor(\"somebody\")",
+        "doc" => "Automerge::new()",
         _ => return None,
     };
     Some(constructor)
@@ -140,147 +145,151 @@ runner::protocol! {
     /// Clocks and replicas by type and number.
     pub trait Library {
         /// Counts an event.
-        fn clock_inc(slot: Slot, actor: u64) => "k{slot}.inc({actor});";
+        fn clock_inc(slot: Slot, actor: u64) => "clock{slot}.inc(/* actor */ {actor});";
         /// Merges another clock.
-        fn clock_merge(slot: Slot, other: Slot) => { render_merge('k', *slot, *other) };
+        fn clock_merge(slot: Slot, other: Slot) => { render_merge("clock", *slot, *other) };
         /// A copy of a clock.
-        fn clock_copy(slot: Slot, copy: Slot) => "let mut k{copy} = k{slot}.clone();";
+        fn clock_copy(slot: Slot, copy: Slot) => "let mut clock{copy} = clock{slot}.clone();";
         /// The count of an actor.
-        fn clock_get(slot: Slot, actor: u64) -> u64 => "k{slot}.get(&{actor})";
+        fn clock_get(slot: Slot, actor: u64) -> u64 => "clock{slot}.get(/* actor */ &{actor})";
         /// Whether a clock is before another.
-        fn clock_happens_before(slot: Slot, other: Slot) -> bool => "k{slot}.happens_before(&k{other})";
+        fn clock_happens_before(slot: Slot, other: Slot) -> bool => "clock{slot}.happens_before(&clock{other})";
 
         /// Adds 1, as an actor of the slot.
-        fn gcounter_inc(slot: Slot, actor_index: u8) => { format!("g{slot}.inc({});", actor(*slot, *actor_index)) };
+        fn gcounter_inc(slot: Slot, actor_index: u8) => { format!("gcounter{slot}.inc(/* actor */ {});", actor(*slot, *actor_index)) };
         /// Applies the operation `(actor, count)`.
-        fn gcounter_apply(slot: Slot, actor: u64, count: u64) => "g{slot}.apply(({actor}, {count}));";
+        fn gcounter_apply(slot: Slot, actor: u64, count: u64) => "gcounter{slot}.apply((/* actor */ {actor}, {count}));";
         /// Merges the state in `other` into `slot`.
-        fn gcounter_merge(slot: Slot, other: Slot) => { render_merge('g', *slot, *other) };
+        fn gcounter_merge(slot: Slot, other: Slot) => { render_merge("gcounter", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn gcounter_copy(slot: Slot, copy: Slot) => "let mut g{copy} = g{slot}.clone();";
+        fn gcounter_copy(slot: Slot, copy: Slot) => "let mut gcounter{copy} = gcounter{slot}.clone();";
         /// Returns the total.
-        fn gcounter_read(slot: Slot) -> u64 => "g{slot}.read()";
+        fn gcounter_read(slot: Slot) -> u64 => "gcounter{slot}.read()";
 
         /// Adds 1, as an actor of the slot.
-        fn pncounter_inc(slot: Slot, actor_index: u8) => { format!("p{slot}.inc({});", actor(*slot, *actor_index)) };
+        fn pncounter_inc(slot: Slot, actor_index: u8) => { format!("pncounter{slot}.inc(/* actor */ {});", actor(*slot, *actor_index)) };
         /// Subtracts 1, as an actor of the slot.
-        fn pncounter_dec(slot: Slot, actor_index: u8) => { format!("p{slot}.dec({});", actor(*slot, *actor_index)) };
+        fn pncounter_dec(slot: Slot, actor_index: u8) => { format!("pncounter{slot}.dec(/* actor */ {});", actor(*slot, *actor_index)) };
         /// Merges the state in `other` into `slot`.
-        fn pncounter_merge(slot: Slot, other: Slot) => { render_merge('p', *slot, *other) };
+        fn pncounter_merge(slot: Slot, other: Slot) => { render_merge("pncounter", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn pncounter_copy(slot: Slot, copy: Slot) => "let mut p{copy} = p{slot}.clone();";
+        fn pncounter_copy(slot: Slot, copy: Slot) => "let mut pncounter{copy} = pncounter{slot}.clone();";
         /// Returns the total.
-        fn pncounter_read(slot: Slot) -> i64 => "p{slot}.read()";
+        fn pncounter_read(slot: Slot) -> i64 => "pncounter{slot}.read()";
 
         /// Adds an element.
-        fn gset_add(slot: Slot, value: String) => { format!("s{slot}.add({});", render_element(value)) };
+        fn gset_add(slot: Slot, value: String) => { format!("gset{slot}.add({});", render_element(value)) };
         /// Applies an addition as an operation.
-        fn gset_apply(slot: Slot, value: String) => { format!("s{slot}.apply({});", render_element(value)) };
+        fn gset_apply(slot: Slot, value: String) => { format!("gset{slot}.apply({});", render_element(value)) };
         /// Returns whether the set contains a value.
-        fn gset_contains(slot: Slot, value: String) -> bool => { format!("s{slot}.contains(&{})", render_element(value)) };
+        fn gset_contains(slot: Slot, value: String) -> bool => { format!("gset{slot}.contains(&{})", render_element(value)) };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn gset_values(slot: Slot) -> Vec<String> => "s{slot}.iter()";
+        fn gset_values(slot: Slot) -> Vec<String> => "gset{slot}.iter()";
         /// Returns the number of values.
-        fn gset_len(slot: Slot) -> u64 => "s{slot}.len()";
+        fn gset_len(slot: Slot) -> u64 => "gset{slot}.len()";
         /// Merges the state in `other` into `slot`.
-        fn gset_merge(slot: Slot, other: Slot) => { render_merge('s', *slot, *other) };
+        fn gset_merge(slot: Slot, other: Slot) => { render_merge("gset", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn gset_copy(slot: Slot, copy: Slot) => "let mut s{copy} = s{slot}.clone();";
+        fn gset_copy(slot: Slot, copy: Slot) => "let mut gset{copy} = gset{slot}.clone();";
 
         /// Adds, as an actor of the slot.
         fn orswot_add(slot: Slot, value: String, actor_index: u8) => {
-            format!("o{slot}.add({}, {});", render_element(value), actor(*slot, *actor_index))
+            format!("orswot{slot}.add({}, /* actor */ {});", render_element(value), actor(*slot, *actor_index))
         };
         /// Removes an element.
-        fn orswot_remove(slot: Slot, value: String) => { format!("o{slot}.remove(&{});", render_element(value)) };
+        fn orswot_remove(slot: Slot, value: String) => { format!("orswot{slot}.remove(&{});", render_element(value)) };
         /// Removes, and ignores a panic if the value is absent.
         fn orswot_try_remove(slot: Slot, value: String) => {
-            format!("o{slot}.remove(&{}); // may panic if absent", render_element(value))
+            format!("orswot{slot}.remove(&{});", render_element(value))
         };
         /// Returns whether the set contains a value.
-        fn orswot_contains(slot: Slot, value: String) -> bool => { format!("o{slot}.contains(&{})", render_element(value)) };
+        fn orswot_contains(slot: Slot, value: String) -> bool => { format!("orswot{slot}.contains(&{})", render_element(value)) };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn orswot_values(slot: Slot) -> Vec<String> => "o{slot}.iter()";
+        fn orswot_values(slot: Slot) -> Vec<String> => "orswot{slot}.iter()";
         /// Merges the state in `other` into `slot`.
-        fn orswot_merge(slot: Slot, other: Slot) => { render_merge('o', *slot, *other) };
+        fn orswot_merge(slot: Slot, other: Slot) => { render_merge("orswot", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn orswot_copy(slot: Slot, copy: Slot) => "let mut o{copy} = o{slot}.clone();";
+        fn orswot_copy(slot: Slot, copy: Slot) => "let mut orswot{copy} = orswot{slot}.clone();";
 
         /// Records the write with this clock.
         fn mvreg_set(slot: Slot, counts: Vec<(u64, u64)>) => {
-            format!("v{slot}.set({:?}.to_string(), {});", written_value(counts), render_clock(counts))
+            format!("mvreg{slot}.set({:?}, clock({:?}));", written_value(counts), counts_of(counts))
         };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn mvreg_read(slot: Slot) -> Vec<String> => "v{slot}.read()";
+        fn mvreg_read(slot: Slot) -> Vec<String> => "mvreg{slot}.read()";
         /// Merges the state in `other` into `slot`.
-        fn mvreg_merge(slot: Slot, other: Slot) => { render_merge('v', *slot, *other) };
+        fn mvreg_merge(slot: Slot, other: Slot) => { render_merge("mvreg", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn mvreg_copy(slot: Slot, copy: Slot) => "let mut v{copy} = v{slot}.clone();";
+        fn mvreg_copy(slot: Slot, copy: Slot) => "let mut mvreg{copy} = mvreg{slot}.clone();";
 
         /// Inserts a value of the driver's own type, a set of numbers that merges by union.
         fn map_insert(slot: Slot, key: String, note: u32) => {
-            format!("m{slot}.insert({}, Notes::from([{note}]));", render_element(key))
+            format!("map{slot}.insert({}, set([{note}]));", render_element(key))
         };
         /// Adds a number to a key's value through `get_mut`. Returns whether the key exists.
         fn map_note(slot: Slot, key: String, note: u32) -> bool =>
-            { format!("m{slot}.get_mut(&{}).map(|notes| notes.insert({note})).is_some()", render_element(key)) };
+            { format!("map{slot}.get_mut(&{}).map(|set| set.insert({note})).is_some()", render_element(key)) };
         /// The numbers under a key.
-        fn map_get(slot: Slot, key: String) -> Option<Vec<u32>> => { format!("m{slot}.get(&{})", render_element(key)) };
+        fn map_get(slot: Slot, key: String) -> Option<Vec<u32>> => { format!("map{slot}.get(&{})", render_element(key)) };
         /// Returns the keys. Sorted: the statement fixes no order.
-        fn map_keys(slot: Slot) -> Vec<String> => "m{slot}.keys()";
+        fn map_keys(slot: Slot) -> Vec<String> => "map{slot}.keys()";
         /// Merges the state in `other` into `slot`.
-        fn map_merge(slot: Slot, other: Slot) => { render_merge('m', *slot, *other) };
+        fn map_merge(slot: Slot, other: Slot) => { render_merge("map", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn map_copy(slot: Slot, copy: Slot) => "let mut m{copy} = m{slot}.clone();";
+        fn map_copy(slot: Slot, copy: Slot) => "let mut map{copy} = map{slot}.clone();";
 
         /// Inserts, as an actor of the slot.
         fn list_insert(slot: Slot, index: usize, value: u32, actor_index: u8) => {
-            format!("l{slot}.insert({index}, {value}, {});", actor(*slot, *actor_index))
+            format!("list{slot}.insert({index}, /* value */ {value}, /* actor */ {});", actor(*slot, *actor_index))
         };
         /// Deletes the element at an index.
-        fn list_delete(slot: Slot, index: usize) => "l{slot}.delete({index});";
+        fn list_delete(slot: Slot, index: usize) => "list{slot}.delete({index});";
         /// Returns the values, in order.
-        fn list_values(slot: Slot) -> Vec<u32> => "l{slot}.iter()";
+        fn list_values(slot: Slot) -> Vec<u32> => "list{slot}.iter()";
         /// Returns the number of values.
-        fn list_len(slot: Slot) -> u64 => "l{slot}.len()";
+        fn list_len(slot: Slot) -> u64 => "list{slot}.len()";
         /// Merges the state in `other` into `slot`.
-        fn list_merge(slot: Slot, other: Slot) => { render_merge('l', *slot, *other) };
+        fn list_merge(slot: Slot, other: Slot) => { render_merge("list", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn list_copy(slot: Slot, copy: Slot) => "let mut l{copy} = l{slot}.clone();";
+        fn list_copy(slot: Slot, copy: Slot) => "let mut list{copy} = list{slot}.clone();";
 
         /// Applies each number to the initial state, and returns the final state.
-        fn max_apply(numbers: Vec<i64>) -> i64 =>
-            "{numbers:?}.into_iter().fold(MaxRegister::initial(), |mut state, n| {{ MaxRegister::apply_op(&mut state, n); state }})";
+        fn max_apply(numbers: Vec<i64>) -> i64 => { render_max_apply(numbers) };
         /// Merges two states.
         fn max_merge(one: i64, other: i64) -> i64 => "MaxRegister::merge_states(&{one}, &{other})";
 
         /// Writes to an `AutoCommit`. Returns whether that succeeded.
-        fn commit_put(slot: Slot, key: String, value: i64) -> bool => "a{slot}.put({key:?}, Value::Int({value})).is_ok()";
+        fn commit_put(slot: Slot, key: String, value: i64) -> bool => "autocommit{slot}.put({key:?}, Value::Int({value})).is_ok()";
         /// Reads a key's integer. Any other kind of value gives `None`.
-        fn commit_get(slot: Slot, key: String) -> Option<i64> => "a{slot}.get({key:?})";
+        fn commit_get(slot: Slot, key: String) -> Option<i64> => "autocommit{slot}.get({key:?}) /* its Value::Int */";
         /// Returns the keys. Sorted: the statement fixes no order.
-        fn commit_keys(slot: Slot) -> Vec<String> => "a{slot}.keys()";
+        fn commit_keys(slot: Slot) -> Vec<String> => "autocommit{slot}.keys()";
 
         /// Writes an integer under a key.
-        fn document_put(slot: Slot, key: String, value: u32) => "d{slot}.put({key:?}, Value::Int({value}));";
+        fn document_put(slot: Slot, key: String, value: u32) => "doc{slot}.put({key:?}, Value::Int({value}));";
         /// Reads a key's integer. Any other kind of value gives `None`.
-        fn document_get(slot: Slot, key: String) -> Option<u32> => "d{slot}.get({key:?})";
+        fn document_get(slot: Slot, key: String) -> Option<u32> => "doc{slot}.get({key:?}) /* its Value::Int */";
         /// Merges the state in `other` into `slot`.
-        fn document_merge(slot: Slot, other: Slot) => { render_merge('d', *slot, *other) };
+        fn document_merge(slot: Slot, other: Slot) => { render_merge("doc", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
-        fn document_copy(slot: Slot, copy: Slot) => "let mut d{copy} = d{slot}.clone();";
+        fn document_copy(slot: Slot, copy: Slot) => "let mut doc{copy} = doc{slot}.clone();";
         /// Two new documents write a float each under one key, and merge each other. Returns
         /// whether they then agree. The floats are text, so that they can be NaN.
-        fn document_merge_floats(floats: [String; 2]) -> bool => "documents_agree_after_concurrent_puts({floats:?})";
+        fn document_merge_floats(floats: [String; 2]) -> bool => {
+            let [first, second] = floats;
+            let puts = format!("doc0.put(\"x\", Value::Float({first})); doc1.put(\"x\", Value::Float({second}));");
+            let merges = "let old = doc0.clone(); doc0.merge(&doc1); doc1.merge(&old);";
+            format!("{puts} {merges} doc0.get(\"x\") == doc1.get(\"x\") /* bit for bit */")
+        };
 
         /// Adds `count` numbered elements.
         fn orswot_add_many(slot: Slot, count: u32) => {
-            format!("for i in 0..{count} {{ o{slot}.add(i.to_string(), {}); }}", actor(*slot, 0))
+            format!("for i in 0..{count} {{ orswot{slot}.add(i.to_string(), /* actor */ {}); }}", actor(*slot, 0))
         };
         /// Removes `count` numbered elements.
-        fn orswot_remove_many(slot: Slot, count: u32) => "for i in 0..{count} {{ o{slot}.remove(&i.to_string()); }}";
+        fn orswot_remove_many(slot: Slot, count: u32) => "for i in 0..{count} {{ orswot{slot}.remove(&i.to_string()); }}";
         /// Counts the numbered elements of an `Orswot`.
-        fn orswot_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| o{slot}.contains(&i.to_string())).count()";
+        fn orswot_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| orswot{slot}.contains(&i.to_string())).count()";
     }
     setup = declare_variables;
 }

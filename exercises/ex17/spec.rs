@@ -33,7 +33,7 @@ fn test_vector_clock() {
     assert_eq!(vc1.get(&2), 1);
 }
 
-/// R2: more events of one actor are later; events of different actors are concurrent.
+/// R2: `happens_before` orders the events of one actor, but not independent events of two actors.
 #[test]
 fn test_happens_before() {
     let first = after(&VectorClock::new(), &[1]);
@@ -63,7 +63,7 @@ fn test_gcounter_basic() {
     assert_eq!(c1.read(), 3);
 }
 
-/// R3, R17: what was merged before is not counted again.
+/// R3, R17: `GCounter::merge` does not count a known increment again.
 #[test]
 fn test_gcounter_idempotent() {
     let mut c1 = GCounter::new();
@@ -183,7 +183,7 @@ fn test_mvreg_concurrent_writes() {
     assert!(!r.read().is_empty());
 }
 
-/// R10: merged registers show both of two concurrent writes, and the later one of two others.
+/// R10: `MVReg::merge` keeps concurrent writes, and only the later of two ordered writes.
 #[test]
 fn test_mvreg_merge() {
     let first = after(&VectorClock::new(), &[1]);
@@ -238,7 +238,7 @@ fn test_nested_map() {
     assert!(teams.get_mut(&"blue").is_none());
 }
 
-/// R12: values are inserted at an index, and deleted at one.
+/// R12: `len` counts the values that `insert` has added and `delete` has not removed.
 #[test]
 fn test_crdt_list() {
     let mut list = CrdtList::new();
@@ -275,7 +275,7 @@ fn test_op_crdt() {
     assert_eq!(tally.0, 6);
 }
 
-/// R14: the largest number stays.
+/// R14: `apply_op` and `merge_states` keep the largest number.
 #[test]
 fn test_custom_crdt() {
     let mut state = MaxRegister::initial();

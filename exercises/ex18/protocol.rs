@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
     pub mod ops;
+    mod responses;
 }
 pub use protocol::ops::{Op, Outcome, RACE_TIMEOUT_MS};
 
@@ -31,7 +32,7 @@ pub enum Reset {
 }
 
 /// A Kafka message and its position.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// The topic.
     pub topic: String,
@@ -44,7 +45,7 @@ pub struct Record {
 }
 
 /// The key and payload of a Kafka message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
     /// The key.
     pub key: Option<String>,
@@ -53,7 +54,7 @@ pub struct Envelope {
 }
 
 /// The result of a timed poll.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waited {
     /// The payload, if a message was returned.
     pub message: Option<String>,
@@ -62,7 +63,7 @@ pub struct Waited {
 }
 
 /// The result of `next` on a subscription.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Received {
     /// A message.
     Message(String),
@@ -73,7 +74,7 @@ pub enum Received {
 }
 
 /// The results of calling `next` on a subscription until it returns no message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
     /// The payloads, in the order of their arrival.
     pub payloads: Vec<String>,
@@ -100,7 +101,7 @@ impl std::fmt::Debug for Accepted {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.0 {
             Some(is_ok) => write!(f, "{is_ok}"),
-            None => f.write_str("(skipped)"),
+            None => f.write_str("/* not called */"),
         }
     }
 }
@@ -110,10 +111,11 @@ pub const IDLE_SECONDS: u64 = 61;
 
 /// The objects that the driver creates on first use.
 const SETUP: &[&str] = &[
-    r#"let producer = FutureProducer::new(KafkaConfig::new("localhost:9092")); // payloads: m1, m2, ..."#,
-    r#"let client = nats_connect("nats://localhost:4222").await?; // payloads: m1, m2, ..."#,
-    r#"let channel = connection.create_channel(); // on a new connection; payloads: m1, m2, ..."#,
-    "let redis = RedisStreams::new(); // entries and `ids` are numbered from 0 in each stream",
+    "let producer = FutureProducer::new(..);",
+    "let client = nats_connect(..).await?;",
+    "let channel = RabbitConnection::connect(..).await?.create_channel();",
+    "let redis = RedisStreams::new(); // each stream has its own `ids`",
+    r#"let payload = ..; // "m1", then "m2" at the next use, and so on"#,
 ];
 
 /// Returns the lines that precede a printed script. Comments tell where the driver treats
@@ -125,6 +127,18 @@ fn setup_lines(script: &[Step]) -> Vec<String> {
         let variable = match *step {
             Step::join { consumer, .. } | Step::leave { consumer } => name('c', consumer),
             Step::listen { subscriber, .. } | Step::stop_listening { subscriber } => name('l', subscriber),
+            Step::consume { worker, .. } => {
+                live_variables.insert(name('w', worker));
+                continue;
+            }
+            Step::take_all { worker } if !live_variables.contains(&name('w', worker)) => {
+                comments.insert("// A call on a consumer that no `let` has created is skipped.");
+                continue;
+            }
+            Step::group_ack { .. } | Step::group_claim { .. } => {
+                comments.insert("// An index past the end of `ids` stands for an unknown ID.");
+                continue;
+            }
             _ => continue,
         };
         let was_live = live_variables.remove(&variable);
@@ -194,43 +208,82 @@ fn group_code(stream: &Slot, group: &Slot) -> String {
 fn id_code(id: &StreamId) -> String {
     match id {
         StreamId::Number(number) => format!("\"{number}\""),
-        StreamId::Entry(number) => format!("&ids[{number}]"),
+        StreamId::Entry(0) => "ids[0]".to_owned(),
+        StreamId::Entry(number) => format!("ids[min({number}, last)]"),
         StreamId::Last => "\"$\"".to_owned(),
     }
 }
 
 /// Returns the code of a slice with the IDs of these entries.
 fn ids_code(entries: &[u8]) -> String {
-    let ids: Vec<String> = entries.iter().map(|number| format!("&ids[{number}]")).collect();
+    let ids: Vec<String> = entries.iter().map(|number| format!("ids[{number}]")).collect();
     format!("&[{}]", ids.join(", "))
 }
 
 /// Returns the code of the step `join`.
 fn join_code(consumer: Slot, group: Option<Slot>, reset: Reset, topics: &[Slot]) -> String {
-    let mut config = "KafkaConfig::new(\"localhost:9092\")".to_owned();
+    let mut config = match reset {
+        Reset::Earliest => "KafkaConfig::new(..)".to_owned(),
+        Reset::Latest => r#"KafkaConfig { auto_offset_reset: "latest", .. }"#.to_owned(),
+    };
     if let Some(group) = group {
         config += &format!(".group_id({})", quoted('g', &group));
     }
 
-    let mut code =
-        format!("let mut c{consumer} = StreamConsumer::new({config} /* {reset:?} */, producer.topics.clone());");
+    let mut code = format!("let mut c{consumer} = StreamConsumer::new({config}, ..);");
     code += &format!(" c{consumer}.subscribe(&[{}]);", quoted_list('t', topics));
     if reset == Reset::Latest {
-        code += &format!(" c{consumer}.poll(Duration::from_millis(2)).await");
+        code += &format!(" c{consumer}.poll(..).await");
+    } else {
+        code += " // no message is read yet";
     }
     code
 }
 
 /// Returns the code that runs `waiting_call`, and `event` after a delay.
 fn meanwhile_code(waiting_call: &str, delay_ms: u16, event: &str) -> String {
-    format!("tokio::join!({waiting_call}, async {{ sleep(Duration::from_millis({delay_ms})).await; {event} }})")
+    format!("join!({waiting_call}, async {{ /* {delay_ms} ms later */ {event} }})")
 }
 
 /// Returns the code that publishes the next message to a queue.
 fn put_code(queue: &Slot) -> String {
+    format!("channel.basic_publish(\"\", {}, payload).await", quoted('q', queue))
+}
+
+/// Returns the code that runs `statement` this many `times`.
+fn repeated_code(times: impl Into<u32>, statement: String) -> String {
+    let times: u32 = times.into();
+    if times == 1 {
+        statement
+    } else {
+        format!("for _ in 0..{times} {{ {statement} }}")
+    }
+}
+
+/// Returns the code that adds this many `entries` to a stream.
+fn add_code(stream: &Slot, entries: u16) -> String {
+    repeated_code(
+        entries,
+        format!("ids.push(redis.xadd({}, ..).await?);", quoted('x', stream)),
+    )
+}
+
+/// Returns the code of an `xread`. As in the driver, a repeated stream is passed once.
+fn read_code(streams: &[(Slot, StreamId)], count: Option<usize>) -> String {
+    let mut names = Vec::new();
+    let mut ids = Vec::new();
+    for (stream, after) in streams {
+        let name = quoted('x', stream);
+        if !names.contains(&name) {
+            names.push(name);
+            ids.push(id_code(after));
+        }
+    }
+
     format!(
-        "channel.basic_publish(\"\", {}, /* the next message */).await",
-        quoted('q', queue)
+        "redis.xread(&[{}], &[{}], {count:?}).await.ok() // indices in `ids`",
+        names.join(", "),
+        ids.join(", ")
     )
 }
 
@@ -240,10 +293,11 @@ runner::protocol! {
     /// stated otherwise.
     pub trait Queues {
         /// Creates messages on several threads and returns whether their IDs are distinct.
-        fn message_ids(messages: u16) -> bool
-            => "all_distinct((0..{messages}).map(|_| Message::new(\"t0\", vec![]).id)) /* on several threads */";
+        fn message_ids(messages: u16) -> bool =>
+            "Message::new(..).id // {messages} times, then on other threads: do all IDs differ?";
         /// Returns whether new messages carry the current time.
-        fn message_is_dated() -> bool => "is_now(Message::new(\"t0\", vec![]).timestamp)";
+        fn message_is_dated() -> bool =>
+            "Message::new(..).timestamp // twice: is this the current time in milliseconds?";
         /// Gives all later messages the same payload.
         fn repeat_payloads() => "// From here on, every payload is \"same\".";
         /// Moves tokio's clock forward by [`IDLE_SECONDS`].
@@ -257,20 +311,21 @@ runner::protocol! {
         };
         /// Sends the next message and returns its position.
         fn send(topic: Slot, key: Option<u8>) -> Option<Record> => {
-            format!("producer.send({}, {:?}, /* the next message */).await", quoted('t', topic), key.map(key_name))
+            format!("producer.send({}, {:?}, payload).await.ok()", quoted('t', topic), key.map(key_name))
         };
         /// Sends messages with distinct keys and returns the sorted partitions that they reach.
         /// Each key is `pattern` with an ID in place of `{}`.
         fn spread(topic: Slot, keys: u16, pattern: String) -> Vec<i64> => {
             let send = format!("producer.send({}, Some(&format!({pattern:?}, id(i))), b\"\")", quoted('t', topic));
-            format!("for i in 0..{keys} {{ {send}.await; }} // the partitions")
+            format!("for i in 0..{keys} {{ {send}.await; }} // partitions reached")
         };
         /// Sends a message with this key and payload.
         fn send_payload(topic: Slot, envelope: Envelope) -> bool => {
-            format!("producer.send({}, /* {envelope:?} */).await.is_ok()", quoted('t', topic))
+            let Envelope { key, payload } = envelope;
+            format!("producer.send({}, {key:?}, &{payload:?}).await.is_ok()", quoted('t', topic))
         };
         /// Polls a message and returns its key and payload.
-        fn poll_payload(consumer: Slot) -> Option<Envelope> => "c{consumer}.poll(Duration::from_millis(2)).await";
+        fn poll_payload(consumer: Slot) -> Option<Envelope> => "c{consumer}.poll(..).await";
         /// Creates or replaces a consumer and subscribes it. With `latest`, the step omits unknown
         /// topics and polls once, because messages sent before the first poll are unspecified.
         fn join(consumer: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> => {
@@ -281,17 +336,15 @@ runner::protocol! {
             format!("c{consumer}.subscribe(&[{}]);", quoted_list('t', topics))
         };
         /// Returns the next message of a consumer.
-        fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(Duration::from_millis(2)).await";
+        fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(..).await";
         /// Polls until the consumer gets `None` or has received `limit` messages.
-        fn poll_all(consumer: Slot, limit: u16) -> Vec<Record>
-            => "while let Some(message) = c{consumer}.poll(Duration::from_millis(2)).await \
-                {{ /* {limit} at most */ }}";
+        fn poll_all(consumer: Slot, limit: u16) -> Vec<Record> => "c{consumer}.poll(..).await // until None";
         /// Drops a consumer.
         fn leave(consumer: Slot) => "drop(c{consumer});";
         /// Polls while the next message is sent after a delay.
         fn poll_meanwhile(consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Option<Waited> => {
             let poll = format!("c{consumer}.poll(Duration::from_millis({timeout_ms}))");
-            let send = format!("producer.send({}, None, /* the next message */).await", quoted('t', topic));
+            let send = format!("producer.send({}, None, payload).await", quoted('t', topic));
             meanwhile_code(&poll, *delay_ms, &send)
         };
         /// Polls with a timeout in microseconds.
@@ -300,14 +353,14 @@ runner::protocol! {
 
         /// Subscribes to a subject. An earlier subscription in this slot is dropped first.
         fn listen(subscriber: Slot, subject: Slot) -> bool => {
-            format!("let mut l{subscriber} = client.subscribe({}).await?;", quoted('s', subject))
+            format!("let mut l{subscriber} = client.subscribe({}).await?; // succeeds?", quoted('s', subject))
         };
         /// Drops a subscription.
         fn stop_listening(subscriber: Slot) => "drop(l{subscriber});";
         /// Publishes the next messages, and returns whether all were accepted.
         fn publish(subject: Slot, messages: u16) -> bool => {
-            let subject = quoted('s', subject);
-            format!("for _ in 0..{messages} {{ client.publish({subject}, /* the next message */).await?; }}")
+            let code = repeated_code(*messages, format!("client.publish({}, payload).await?;", quoted('s', subject)));
+            format!("{code} // succeeds?")
         };
         /// Publishes this payload.
         fn publish_payload(subject: Slot, payload: Vec<u8>) -> bool => {
@@ -315,16 +368,16 @@ runner::protocol! {
         };
         /// Receives the next message.
         fn receive(subscriber: Slot) -> Option<Received>
-            => "timeout(Duration::from_millis(10), l{subscriber}.next()).await";
+            => "timeout(.., l{subscriber}.next()).await";
         /// Receives all waiting messages.
-        fn receive_all(subscriber: Slot) -> Option<Drained>
-            => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), l{subscriber}.next()).await {{ .. }}";
+        fn receive_all(subscriber: Slot) -> Option<Drained> =>
+            "timeout(.., l{subscriber}.next()).await // until nothing comes";
         /// Receives a message and returns its payload.
-        fn receive_payload(subscriber: Slot) -> Option<Vec<u8>>
-            => "timeout(Duration::from_millis(10), l{subscriber}.next()).await";
+        fn receive_payload(subscriber: Slot) -> Option<Vec<u8>> =>
+            "timeout(.., l{subscriber}.next()).await // the bytes received";
         /// Waits for a message that is published after a delay.
         fn receive_meanwhile(subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> => {
-            let publish = format!("client.publish({}, /* the next message */).await", quoted('s', subject));
+            let publish = format!("client.publish({}, payload).await", quoted('s', subject));
             meanwhile_code(&format!("l{subscriber}.next()"), *delay_ms, &publish)
         };
 
@@ -341,16 +394,14 @@ runner::protocol! {
         /// Creates a consumer of a queue, unless the slot has one.
         fn consume(worker: Slot, queue: Slot) -> bool => {
             let tag = name('w', *worker);
-            format!("let w{worker} = channel.basic_consume({}, {tag:?}).await?;", quoted('q', queue))
+            format!("let w{worker} = channel.basic_consume({}, {tag:?}).await?; // succeeds?", quoted('q', queue))
         };
         /// Receives a message. Waiting and returning `None` both give `None`.
-        fn take(worker: Slot) -> Option<String> => "timeout(Duration::from_millis(10), w{worker}.next()).await";
+        fn take(worker: Slot) -> Option<String> => "timeout(.., w{worker}.next()).await";
         /// Receives all available messages.
-        fn take_all(worker: Slot) -> Vec<String>
-            => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), w{worker}.next()).await {{ .. }}";
+        fn take_all(worker: Slot) -> Vec<String> => "timeout(.., w{worker}.next()).await // until nothing comes";
         /// Receives a message and returns its payload.
-        fn take_payload(worker: Slot) -> Option<Vec<u8>>
-            => "timeout(Duration::from_millis(10), w{worker}.next()).await";
+        fn take_payload(worker: Slot) -> Option<Vec<u8>> => "timeout(.., w{worker}.next()).await // the bytes received";
         /// Retries `next` for a second while a message is published after a delay.
         fn take_meanwhile(worker: Slot, queue: Slot, delay_ms: u16) -> Option<String> => {
             meanwhile_code(&format!("timeout(Duration::from_secs(1), w{worker}.next())"), *delay_ms, &put_code(queue))
@@ -358,36 +409,32 @@ runner::protocol! {
 
         /// Adds entries, and returns whether all were accepted.
         fn add(stream: Slot, entries: u16) -> bool => {
-            let stream = quoted('x', stream);
-            format!("for _ in 0..{entries} {{ ids.push(redis.xadd({stream}, /* the next entry */).await?); }}")
+            add_code(stream, *entries)
         };
         /// Adds entries, and returns whether each ID is `ms-seq` and greater than the previous ID.
         fn add_in_order(stream: Slot, entries: u16) -> bool => {
-            let add = format!("ids.push(redis.xadd({}, /* the next entry */).await?);", quoted('x', stream));
-            format!("for _ in 0..{entries} {{ {add} }} are_increasing(&ids)")
+            format!("{} // do the IDs increase?", add_code(stream, *entries))
         };
         /// Adds entries and returns whether their IDs start with the current time.
         fn add_dated(stream: Slot) -> bool => {
-            format!("redis.xadd({}, /* the next entry */).await?", quoted('x', stream))
+            format!("redis.xadd({}, ..).await? // does the ID start with the current time?", quoted('x', stream))
         };
         /// Adds an entry with these fields.
         fn add_fields(stream: Slot, fields: BTreeMap<String, String>) -> bool => {
-            format!("redis.xadd({}, /* {fields:?} */).await.is_ok()", quoted('x', stream))
+            format!("redis.xadd({}, {fields:?}).await.is_ok()", quoted('x', stream))
         };
         /// Returns the fields of all entries.
         fn read_fields(stream: Slot) -> Vec<BTreeMap<String, String>> => {
-            format!("redis.xread(&[{}], &[\"0\"], None).await", quoted('x', stream))
+            format!("redis.xread(&[{}], &[\"0\"], None).await // the fields", quoted('x', stream))
         };
         /// Returns the numbers of the entries after an ID, or `None` on error.
         fn read(stream: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> => {
-            format!("redis.xread(&[{}], &[{}], {count:?}).await", quoted('x', stream), id_code(after))
+            read_code(&[(*stream, *after)], *count)
         };
         /// Reads several streams, each after its own ID. Returns the name of each stream in the
         /// result and the numbers of its entries, sorted by name.
         fn read_several(streams: Vec<(Slot, StreamId)>, count: Option<usize>) -> Option<Vec<(String, Vec<u32>)>> => {
-            let names: Vec<String> = streams.iter().map(|(stream, _)| quoted('x', stream)).collect();
-            let ids: Vec<String> = streams.iter().map(|(_, after)| id_code(after)).collect();
-            format!("redis.xread(&[{}], &[{}], {count:?}).await", names.join(", "), ids.join(", "))
+            read_code(streams, *count)
         };
         /// Creates a group. The step is skipped if the stream has no entries.
         fn group(stream: Slot, group: Slot, start: StreamId) -> Accepted => {
@@ -396,29 +443,32 @@ runner::protocol! {
         /// Returns the numbers of the delivered entries, or `None` on error.
         fn group_read(stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> => {
             let names = [quoted('g', group), quoted('c', consumer), quoted('x', stream)];
-            format!("redis.xreadgroup({}, {count:?}).await", names.join(", "))
+            format!("redis.xreadgroup({}, {count:?}).await.ok() // indices in `ids`", names.join(", "))
         };
         /// Reads as consumer 0 until nothing is returned.
         fn group_read_all(stream: Slot, group: Slot) -> Vec<u32> => {
             let read = format!("redis.xreadgroup({}, \"c0\", {}, None).await", quoted('g', group), quoted('x', stream));
-            format!("{read} // until it returns nothing")
+            format!("{read} // until nothing comes; indices in `ids`")
         };
         /// Acknowledges entries by number. A number past the end stands for an unknown ID.
         fn group_ack(stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> => {
-            format!("redis.xack({}, {}).await", group_code(stream, group), ids_code(entries))
+            format!("redis.xack({}, {}).await.ok()", group_code(stream, group), ids_code(entries))
         };
         /// Claims entries by number for a consumer, and returns the sorted numbers of the result.
         fn group_claim(stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> => {
-            let consumer = quoted('c', consumer);
-            format!("redis.xclaim({}, {consumer}, {}).await", group_code(stream, group), ids_code(entries))
+            let mut seen = BTreeSet::new();
+            let distinct: Vec<u8> = entries.iter().copied().filter(|entry| seen.insert(*entry)).collect();
+            let arguments = [group_code(stream, group), quoted('c', consumer), ids_code(&distinct)];
+            format!("redis.xclaim({}).await.ok() // indices in `ids`", arguments.join(", "))
         };
         /// Returns the sorted pending entries, omitting consumers that have none.
         fn pending(stream: Slot, group: Slot) -> Option<Pending> => {
-            format!("redis.xinfo_group({}).await?.pending", group_code(stream, group))
+            format!("redis.xinfo_group({}).await?.pending // indices in `ids`", group_code(stream, group))
         };
         /// Counts the entries up to and including `last_delivered`.
         fn delivered(stream: Slot, group: Slot) -> Option<u32> => {
-            format!("redis.xinfo_group({}).await?.last_delivered", group_code(stream, group))
+            let group = group_code(stream, group);
+            format!("redis.xinfo_group({group}).await?.last_delivered // how many entries up to this ID")
         };
         /// Returns the stream and name of a group.
         fn described(stream: Slot, group: Slot) -> Option<(String, String)> => {
@@ -427,17 +477,20 @@ runner::protocol! {
 
         /// Sends many messages before a consumer reads any. Returns the number of the first
         /// accepted message that does not arrive in its turn.
-        fn send_burst(messages: u32) -> Option<u32>
-            => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; \
-                /* then poll them all in two groups: the first that is missing */";
+        fn send_burst(messages: u32) -> Option<u32> => {
+            let writing = repeated_code(*messages, r#"producer.send("t0", None, ..).await?;"#.to_owned());
+            format!("{writing}; consumer.poll(..).await // in two groups, to the end: the first message missed")
+        };
         /// Like `send_burst`, for a queue.
-        fn put_burst(messages: u32) -> Option<u32>
-            => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; \
-                /* then take them all: the first that is missing */";
+        fn put_burst(messages: u32) -> Option<u32> => {
+            let writing = repeated_code(*messages, r#"channel.basic_publish("", "q0", ..).await?;"#.to_owned());
+            format!("{writing}; w0.next().await // to the end: the first message missed")
+        };
         /// Like `send_burst`, for a group of a stream.
-        fn add_burst(entries: u32) -> Option<u32>
-            => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; \
-                /* then read them all in a group: the first that is missing */";
+        fn add_burst(entries: u32) -> Option<u32> => {
+            let writing = repeated_code(*entries, r#"redis.xadd("x0", ..).await?;"#.to_owned());
+            format!("{writing}; redis.xreadgroup(..).await // to the end: the first message missed")
+        };
 
         /// Starts each of `waiters` in a task of its own, and then runs `events` in order. Returns
         /// the outcomes of the waiters, followed by the outcomes of the events.

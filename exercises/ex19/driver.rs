@@ -14,8 +14,8 @@ mod threads;
 // The macro of the course text needs the items of its crate in scope.
 use ex19::*;
 use ex19_protocol::{
-    Attributes, Context, Exported, Exporter, Headers, IdPair, Inherited, LayerCall, Lineage, Origin, Slot, Status,
-    Telemetry, Times,
+    Attributes, Context, Exported, Exporter, Headers, IdPair, Inherited, LayerCall, Lineage, OfSpan, Origin, Slot,
+    Status, Telemetry, Times,
 };
 use ledger::{Ledger, Snapshot};
 use runner::schedule::{Raced, Schedule};
@@ -57,8 +57,8 @@ impl Driver {
     }
 
     /// Applies `read` to the span in `slot`, if there is such a span.
-    fn read<T: Send + 'static>(&mut self, slot: Slot, read: fn(&Span) -> T) -> Option<T> {
-        self.threads.run(slot.thread, move |spans| spans.get(slot).map(read))
+    fn read<T: Send + 'static>(&mut self, slot: Slot, read: fn(&Span) -> T) -> OfSpan<T> {
+        OfSpan(self.threads.run(slot.thread, move |spans| spans.get(slot).map(read)))
     }
 }
 
@@ -146,23 +146,23 @@ impl Telemetry for Driver {
         });
     }
 
-    fn attributes(&mut self, slot: Slot) -> Option<Attributes> {
+    fn attributes(&mut self, slot: Slot) -> OfSpan<Attributes> {
         self.read(slot, contents::attributes)
     }
 
-    fn events(&mut self, slot: Slot) -> Option<Vec<String>> {
+    fn events(&mut self, slot: Slot) -> OfSpan<Vec<String>> {
         self.read(slot, contents::events)
     }
 
-    fn status_of(&mut self, slot: Slot) -> Option<Status> {
+    fn status_of(&mut self, slot: Slot) -> OfSpan<Status> {
         self.read(slot, contents::status)
     }
 
-    fn lineage(&mut self, slot: Slot) -> Option<Lineage> {
-        self.ledger.lineage(slot)
+    fn lineage(&mut self, slot: Slot) -> OfSpan<Lineage> {
+        OfSpan(self.ledger.lineage(slot))
     }
 
-    fn inherited(&mut self, slot: Slot) -> Option<Inherited> {
+    fn inherited(&mut self, slot: Slot) -> OfSpan<Inherited> {
         self.read(slot, headers::inherited)
     }
 

@@ -32,7 +32,7 @@ const PAST_1024: u16 = 1100;
 
 /// Compares the responses to a fixed `script` with the reference. Shrinking only removes steps.
 fn compare(property: &mut PropertyRunner<Script>, script: Vec<Step>) -> Verdict {
-    property.every(shrink::by_steps([script]), matches_reference)
+    property.every([script], matches_reference)
 }
 
 /// Like [`compare`], for a script that is too long to shrink.

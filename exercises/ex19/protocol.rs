@@ -74,8 +74,12 @@ impl fmt::Display for Slot {
     }
 }
 
+/// A value that was read from a span, or `None` if the script has not created the span.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OfSpan<T>(pub Option<T>);
+
 /// A new trace ID and a new span ID.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdPair {
     /// The trace ID.
     pub trace: String,
@@ -84,7 +88,7 @@ pub struct IdPair {
 }
 
 /// The arguments of `Span::new`, or the fields in which a span keeps them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
     /// The name.
     pub name: String,
@@ -106,7 +110,7 @@ pub enum Status {
 }
 
 /// Says for each time of a span whether the time is right.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Times {
     /// `start_time` lies within the call that created the span.
     pub start: bool,
@@ -118,21 +122,25 @@ pub struct Times {
     pub duration: bool,
 }
 
-/// The position of a span in its trace. Spans are given by their labels: `s0` for the first span
-/// in that slot, `s0 #2` for the second, `caller` for the remote caller, or else `unknown`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// The position of a span in its trace. Spans are given by their labels: `s0` for the latest span
+/// in that slot, and `caller` for the remote caller. Any other label has a comment.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lineage {
     /// The first span that had the same trace ID.
     pub trace_of: String,
+    /// Whether `trace_of` is the span itself.
+    pub starts_trace: bool,
     /// The parent.
     pub parent: Option<String>,
 }
 
 /// The result of `SpanContext::from_span`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Inherited {
-    /// Whether the context has the span's own trace and span IDs.
-    pub has_own_ids: bool,
+    /// Whether the context has the span's own trace ID.
+    pub has_own_trace_id: bool,
+    /// Whether the context has the span's own span ID.
+    pub has_own_span_id: bool,
     /// The lowest bit of the flags.
     pub sampled: bool,
     /// The members of `trace_state`.
@@ -140,7 +148,7 @@ pub struct Inherited {
 }
 
 /// A call that a layer received.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LayerCall {
     /// `on_new_span`.
     New {
@@ -166,7 +174,7 @@ pub enum Exporter {
 }
 
 /// A span that an exporter received.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Exported {
     /// The name.
     pub name: String,
@@ -177,7 +185,7 @@ pub struct Exported {
 }
 
 /// A span context. Of its flags, only the sampled flag is compared.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Context {
     /// The trace ID.
     pub trace: String,
@@ -190,7 +198,7 @@ pub struct Context {
 }
 
 /// The headers that `inject` wrote.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Headers {
     /// The value of `traceparent`.
     pub traceparent: Option<String>,
@@ -206,12 +214,52 @@ pub fn caller_state(flags: u8) -> String {
     }
 }
 
-/// Renders the statement that starts a span under the remote caller with these `flags`.
-fn render_receive(provider: u8, slot: Slot, flags: u8) -> String {
+/// Renders the declaration of the remote caller with these `flags`.
+fn render_caller(flags: u8) -> String {
     let state = caller_state(flags);
-    let caller = format!("&caller /* trace_flags: {flags}, trace_state: {state:?} */");
-    let tracer = format!("provider{provider}.tracer(\"{slot}\")");
-    slot.assign(&format!("{tracer}.start_with_context(\"{slot}\", {caller})"))
+    format!("let caller = SpanContext {{ trace_flags: {flags}, trace_state: {state:?}, .. }};")
+}
+
+/// Renders the statements that start a span under the remote caller with these `flags`.
+fn render_receive(provider: u8, slot: Slot, flags: u8) -> String {
+    let call = format!("provider{provider}.tracer(..).start_with_context(\"{slot}\", &caller)");
+    format!("{} {}", render_caller(flags), slot.assign(&call))
+}
+
+/// Renders the statements that inject `context` into `headers`.
+fn render_inject(context: &Context) -> String {
+    let Context { trace, span, .. } = context;
+    let flags = u8::from(context.sampled);
+    let state = context.state.join(",");
+
+    let fields = format!("trace_id: {trace:?}, span_id: {span:?}, trace_flags: {flags}, trace_state: {state:?}");
+    format!("let ctx = SpanContext {{ {fields} }}; propagator.inject(&ctx, &mut headers);")
+}
+
+/// Renders the creation of a provider with these `exporters`.
+fn render_provide(provider: u8, exporters: &[Exporter]) -> String {
+    let mut code = format!("let provider{provider} = TracerProvider::builder()");
+    for exporter in exporters {
+        code += match exporter {
+            Exporter::Working => ".with_exporter(..)",
+            Exporter::Failing => ".with_exporter(/* returns Err */)",
+        };
+    }
+    code + ".build();"
+}
+
+/// Renders the search for the root among `spans` spans, of which only `orphan` has no parent.
+fn render_root(spans: u8, orphan: Option<u8>) -> String {
+    let mut code = "let mut trace = Trace::new(); ".to_owned();
+    for number in 0..spans {
+        let parent = if Some(number) == orphan {
+            "None"
+        } else {
+            "Some(parent_id)"
+        };
+        code += &format!("trace.spans.push(Span::new(\"{number}\", .., {parent})); ");
+    }
+    code + "trace.root_span() /* its name */"
 }
 
 /// Renders a status as a Rust expression.
@@ -222,16 +270,16 @@ fn render_status(status: &Status) -> String {
     }
 }
 
-/// Renders the headers that are present as a Rust array of names and values.
+/// Renders the headers that are present as a map from names to values.
 fn render_headers(traceparent: Option<&String>, tracestate: Option<&String>) -> String {
     let mut entries = Vec::new();
     if let Some(value) = traceparent {
-        entries.push(format!("(\"traceparent\", {value:?})"));
+        entries.push(format!("\"traceparent\": {value:?}"));
     }
     if let Some(value) = tracestate {
-        entries.push(format!("(\"tracestate\", {value:?})"));
+        entries.push(format!("\"tracestate\": {value:?}"));
     }
-    format!("[{}]", entries.join(", "))
+    format!("{{{}}}", entries.join(", "))
 }
 
 /// Declares the objects that the driver creates when a script first mentions them.
@@ -251,9 +299,9 @@ runner::protocol! {
     /// provider has no exporter, unless the step `provide` has created the provider.
     pub trait Telemetry {
         /// Generates `count` trace IDs on each of several threads.
-        fn trace_ids(threads: u8, count: u16) -> Vec<String> => "TraceId::generate() // {count} times on each of {threads} threads";
+        fn trace_ids(threads: u8, count: u16) -> Vec<String> => "TraceId::generate() // {count} calls per thread; threads: {threads}";
         /// Generates `count` span IDs on each of several threads.
-        fn span_ids(threads: u8, count: u16) -> Vec<String> => "SpanId::generate() // {count} times on each of {threads} threads";
+        fn span_ids(threads: u8, count: u16) -> Vec<String> => "SpanId::generate() // {count} calls per thread; threads: {threads}";
         /// Generates a trace ID and a span ID on each of two threads.
         fn race_ids(schedule: Schedule) -> Raced<IdPair> => "race(|| (TraceId::generate(), SpanId::generate()), || /* the same */)";
 
@@ -264,7 +312,7 @@ runner::protocol! {
         /// Creates a span with `info_span!` and an explicit parent of the same thread.
         fn open_under(slot: Slot, parent: Slot) => { slot.assign(&format!("info_span!({:?}, {parent})", slot.name_without_tracer())) };
         /// Starts a span with a tracer.
-        fn start(provider: u8, slot: Slot) => { slot.assign(&format!("provider{provider}.tracer(\"{slot}\").start(\"{slot}\")")) };
+        fn start(provider: u8, slot: Slot) => { slot.assign(&format!("provider{provider}.tracer(..).start(\"{slot}\")")) };
         /// Starts a span under the remote caller with these flags.
         fn receive(provider: u8, slot: Slot, flags: u8) => { render_receive(*provider, *slot, *flags) };
         /// Enters a span, unless the span has ended or its slot has a guard.
@@ -283,66 +331,69 @@ runner::protocol! {
         /// Sets the status of a span that has not ended.
         fn set_status(slot: Slot, status: Status) => { format!("{slot}.set_status({});", render_status(status)) };
         /// Returns the attributes of a span.
-        fn attributes(slot: Slot) -> Option<Attributes> => "{slot}.attributes";
+        fn attributes(slot: Slot) -> OfSpan<Attributes> => "{slot}.attributes";
         /// Returns the names of the events of a span.
-        fn events(slot: Slot) -> Option<Vec<String>> => "{slot}.events";
+        fn events(slot: Slot) -> OfSpan<Vec<String>> => "{slot}.events /* their names */";
         /// Returns the status of a span.
-        fn status_of(slot: Slot) -> Option<Status> => "{slot}.status";
+        fn status_of(slot: Slot) -> OfSpan<Status> => "{slot}.status";
         /// Returns the trace and the parent with which a span was created.
-        fn lineage(slot: Slot) -> Option<Lineage> => "({slot}.trace_id, {slot}.parent_id) // the spans that these IDs come from";
+        fn lineage(slot: Slot) -> OfSpan<Lineage> => "({slot}.trace_id, {slot}.parent_id)";
         /// Returns the context of a span.
-        fn inherited(slot: Slot) -> Option<Inherited> => "SpanContext::from_span(&{slot})";
+        fn inherited(slot: Slot) -> OfSpan<Inherited> => "SpanContext::from_span(&{slot})";
 
         /// Creates a span with `Span::new`, and returns the fields that keep the arguments.
         fn origin_of_new_span(name: String, trace: String, parent: Option<String>) -> Origin =>
-            "Span::new({name:?}, TraceId({trace:?}.into()), {parent:?}.map(SpanId))";
+            "Span::new({name:?}, TraceId({trace:?}), {parent:?}.map(SpanId))";
         /// Creates a span, adds events, and ends the span. Returns which times are right.
-        fn times() -> Times => "span.start_time, event.timestamp, span.end_time, span.duration() // true where the time is right";
+        fn times() -> Times => "let mut span = Span::new(..); span.add_event(..); span.add_event(..); span.duration(); span.end(); \
+            (span.start_time, span.events[1].timestamp, span.end_time, span.duration())";
         /// Builds a trace in which only the span number `orphan` has no parent. Returns the number
         /// of the trace's root.
-        fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => "trace.root_span() // {spans} spans, without a parent: number {orphan:?}";
+        fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => { render_root(*spans, *orphan) };
 
         /// Starts to record the calls of two layers, which are installed once in each process.
         fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1).init();";
         /// Drops all spans, and returns the calls that a layer received.
-        fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(all_spans); layer{layer}.calls()";
+        fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(/* all spans */); // the calls that layer{layer} has received";
 
         /// Creates a provider with these exporters, unless the provider exists.
-        fn provide(provider: u8, exporters: Vec<Exporter>) => "let provider{provider} = TracerProvider::builder()/* exporters: {exporters:?} */.build();";
+        fn provide(provider: u8, exporters: Vec<Exporter>) => { render_provide(*provider, exporters) };
         /// Flushes a provider. Returns, for each exporter, the sorted spans of tracers that the
         /// exporter has received.
-        fn exported(provider: u8) -> Vec<Vec<Exported>> => "provider{provider}.force_flush(); spans_of_each_exporter()";
+        fn exported(provider: u8) -> Vec<Vec<Exported>> => "provider{provider}.force_flush(); // the spans that each exporter has received";
         /// Like `exported`, but drops all spans and then the provider, and does not flush. The
         /// lists omit the spans that were dropped without `end`.
-        fn exported_after_drop(provider: u8) -> Vec<Vec<Exported>> => "drop(all_spans); drop(provider{provider}); spans_of_each_exporter()";
+        fn exported_after_drop(provider: u8) -> Vec<Vec<Exported>> => "drop(/* all spans */); drop(provider{provider}); // the spans that each exporter has received";
 
         /// Creates a context.
-        fn new_context(trace: String, span: String) -> Context => "SpanContext::new(TraceId({trace:?}.into()), SpanId({span:?}.into()))";
+        fn new_context(trace: String, span: String) -> Context => "SpanContext::new(TraceId({trace:?}), SpanId({span:?}))";
         /// Returns the headers of a context.
-        fn inject(context: Context) -> Headers => "propagator.inject(&{context:?}, &mut headers); headers";
+        fn inject(context: Context) -> Headers => { format!("{} headers", render_inject(context)) };
         /// Returns the context of some headers.
         fn extract(traceparent: Option<String>, tracestate: Option<String>) -> Option<Context> => {
-            format!("propagator.extract(&HashMap::from({}))", render_headers(traceparent.as_ref(), tracestate.as_ref()))
+            format!("propagator.extract(&{})", render_headers(traceparent.as_ref(), tracestate.as_ref()))
         };
         /// Injects a context, and extracts it again.
-        fn round_trip(context: Context) -> Option<Context> => "propagator.inject(&{context:?}, &mut headers); propagator.extract(&headers)";
+        fn round_trip(context: Context) -> Option<Context> => { format!("{} propagator.extract(&headers)", render_inject(context)) };
         /// Like `round_trip`, for the remote caller, whose flags may have unknown bits.
-        fn round_trip_caller(flags: u8) -> Option<Context> => "propagator.inject(&caller /* trace_flags: {flags} */, &mut headers); propagator.extract(&headers)";
+        fn round_trip_caller(flags: u8) -> Option<Context> => {
+            format!("{} propagator.inject(&caller, &mut headers); propagator.extract(&headers)", render_caller(*flags))
+        };
 
         /// Adds to a counter.
         fn add(meter: u8, counter: String, value: i64) => "meter{meter}.counter({counter:?}).add({value}).await;";
         /// Reads a counter.
-        fn count(meter: u8, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await";
+        fn count(meter: u8, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await // on the oldest handle";
         /// Records a value.
         fn record(meter: u8, histogram: String, value: f64) => "meter{meter}.histogram({histogram:?}).record({value:?}).await;";
         /// Records the values from `count` down to 1.
         fn record_many(count: u16) => "for n in (1..={count}).rev() {{ meter0.histogram(\"a\").record(n as f64).await; }}";
         /// Returns the values of a histogram, the smallest first.
-        fn values(meter: u8, histogram: String) -> Vec<f64> => "meter{meter}.histogram({histogram:?}).values().await // sorted";
+        fn values(meter: u8, histogram: String) -> Vec<f64> => "meter{meter}.histogram({histogram:?}).values().await // on the oldest handle, sorted";
         /// Returns a percentile of a histogram.
         fn percentile(meter: u8, histogram: String, percent: f64) -> Option<f64> => "meter{meter}.histogram({histogram:?}).percentile({percent:?}).await";
         /// Drops all handles to instruments.
-        fn drop_handles() => "drop(all_counter_and_histogram_handles);";
+        fn drop_handles() => "drop(/* each Counter and Histogram */);";
 
         /// Adds to one counter on two threads.
         fn race_additions(first: i64, second: i64, schedule: Schedule) -> Raced<()> => "race(|| meter0.counter(\"a\").add({first}), || meter0.counter(\"a\").add({second}));";
@@ -356,4 +407,135 @@ runner::protocol! {
         fn race_percentile(value: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({value:?}), || meter0.histogram(\"a\").percentile(50.0));";
     }
     setup = implicit_setup;
+}
+
+// Reports show each response in the terms of the API.
+
+impl<T: fmt::Debug> fmt::Debug for OfSpan<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            Some(value) => write!(f, "{value:?}"),
+            None => f.write_str("no such span"),
+        }
+    }
+}
+
+impl fmt::Debug for IdPair {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "(TraceId({:?}), SpanId({:?}))", self.trace, self.span)
+    }
+}
+
+impl fmt::Debug for Origin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Span")
+            .field("name", &self.name)
+            .field("trace_id", &self.trace)
+            .field("parent_id", &self.parent)
+            .finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for Times {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let times = [
+            (self.start, "start_time /* not read during Span::new */"),
+            (self.event, "timestamp /* not read during add_event */"),
+            (self.end, "end_time /* not read during end */"),
+            (
+                self.duration,
+                "duration() /* Some before end, or not end_time - start_time */",
+            ),
+        ];
+
+        let mut mistakes = Vec::new();
+        for (is_right, mistake) in times {
+            if !is_right {
+                mistakes.push(mistake);
+            }
+        }
+
+        if mistakes.is_empty() {
+            f.write_str("the times of these calls")
+        } else {
+            f.write_str(&mistakes.join(", "))
+        }
+    }
+}
+
+impl fmt::Debug for Lineage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.starts_trace {
+            f.write_str("(/* a new trace */, ")?;
+        } else {
+            write!(f, "({}.trace_id, ", self.trace_of)?;
+        }
+
+        match &self.parent {
+            Some(parent) => write!(f, "Some({parent}.span_id))"),
+            None => f.write_str("None)"),
+        }
+    }
+}
+
+impl fmt::Debug for Inherited {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut fields = f.debug_struct("SpanContext");
+        for (name, is_own) in [("trace_id", self.has_own_trace_id), ("span_id", self.has_own_span_id)] {
+            if !is_own {
+                fields.field(name, &format_args!("/* not that of the span */"));
+            }
+        }
+
+        fields
+            .field("trace_flags", &format_args!("{}", flags_text(self.sampled)))
+            .field("trace_state", &self.state.join(","))
+            .finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for LayerCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::New { name } => write!(f, "on_new_span({name:?})"),
+            Self::Close { name, has_duration } if *has_duration => write!(f, "on_close({name:?})"),
+            Self::Close { name, .. } => write!(f, "on_close({name:?} /* without end_time */)"),
+        }
+    }
+}
+
+impl fmt::Debug for Exported {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.name)?;
+        if !self.same_ids {
+            f.write_str(" /* with other IDs */")?;
+        }
+        if !self.same_attributes {
+            f.write_str(" /* with other attributes */")?;
+        }
+        Ok(())
+    }
+}
+
+/// Describes `trace_flags`, of which only the lowest bit is compared.
+fn flags_text(sampled: bool) -> &'static str {
+    if sampled { "/* sampled */" } else { "/* not sampled */" }
+}
+
+impl fmt::Debug for Context {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SpanContext")
+            .field("trace_id", &self.trace)
+            .field("span_id", &self.span)
+            .field("trace_flags", &format_args!("{}", flags_text(self.sampled)))
+            .field("trace_state", &self.state.join(","))
+            .finish()
+    }
+}
+
+impl fmt::Debug for Headers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let tracestate = self.tracestate.as_ref().map(|members| members.join(","));
+        f.write_str(&render_headers(self.traceparent.as_ref(), tracestate.as_ref()))
+    }
 }

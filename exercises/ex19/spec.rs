@@ -1,10 +1,10 @@
 //! The public tests of EX19.
 
-// The macro of the course text needs the items of its crate in scope.
+// `info_span!` may need the items of its crate in scope.
 use ex19::*;
 use std::collections::HashMap;
 
-/// R3: a span has its name, and no parent where nothing is current.
+/// R3: `info_span!` keeps the name, and gives no parent outside an entered span.
 #[test]
 fn test_span_creation() {
     let span = info_span!("test-operation");
@@ -47,7 +47,7 @@ fn test_span_attributes_and_events() {
     assert!(span.duration().is_some());
 }
 
-/// R7: a context comes out of the headers as it went in.
+/// R7: `extract` reads the IDs that `inject` has written.
 #[test]
 fn test_trace_context_propagation() {
     let propagator = TraceContextPropagator::new();
@@ -132,7 +132,7 @@ fn test_tracing_subscriber() {
     subscriber.init();
 }
 
-/// R5: a service is set up in one call.
+/// R5: `setup_tracing` returns a provider whose tracers start spans.
 #[test]
 fn test_setup_helper() {
     let provider = setup_tracing("my-service", "http://localhost:4317");
@@ -141,7 +141,7 @@ fn test_setup_helper() {
     assert_eq!(span.name, "test");
 }
 
-/// R2: a span can say that it failed.
+/// R2: `set_status` records an error.
 #[test]
 fn test_span_status() {
     let mut span = info_span!("failing-op");
@@ -150,7 +150,7 @@ fn test_span_status() {
     assert!(matches!(span.status, SpanStatus::Error(_)));
 }
 
-/// R4: a trace finds its root.
+/// R4: `root_span` finds the root of a trace.
 #[test]
 fn test_trace_with_multiple_spans() {
     let mut trace = Trace::new();

@@ -31,7 +31,7 @@ const SLACK_MS: u64 = 2;
 const FALSE_ALARM_RATE: f64 = 1e-12;
 
 /// Checks that `count` successes in `total` independent draws are plausible for this `probability`.
-/// `what` describes a success, as in "messages arrive".
+/// `what` describes a success, as in "messages that arrive".
 ///
 /// The probability of a count at least this far off is at most `2 * exp(-total * D)`, where `D` is
 /// the relative entropy of the observed frequency (Hoeffding, *Probability inequalities for sums of
@@ -43,11 +43,14 @@ fn check_frequency(at: usize, what: &str, count: u32, total: u32, probability: f
     let is_plausible = total_entropy <= (2.0 / FALSE_ALARM_RATE).ln();
 
     let is_certain = probability == 0.0 || probability == 1.0;
-    let about = if is_certain { "" } else { "about " };
-    let expected = format!("{about}{expected_successes:.0} of {total} {what}");
+    let expected = if is_certain {
+        format!("{what}: {expected_successes:.0} of {total}")
+    } else {
+        format!("{what}: about {expected_successes:.0} of {total}")
+    };
     ensure!(
         is_plausible,
-        Violation::new(at, expected, format!("{count} of {total}"))
+        Violation::new(at, expected, format!("{what}: {count} of {total}"))
     );
     Ok(())
 }

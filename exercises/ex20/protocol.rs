@@ -2,6 +2,8 @@
 //!
 //! Times are virtual milliseconds, except for the ages of heartbeats, which use the real clock.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 /// The index of a node; see [`name`].
@@ -19,7 +21,7 @@ pub fn name(node: Node) -> String {
 }
 
 /// The outcome of sending a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Delivery {
     /// It arrived, with this content.
     Arrived(u32),
@@ -36,7 +38,7 @@ pub enum Delivery {
 }
 
 /// Numbers of messages by outcome.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Tally {
     /// Arrived unchanged.
     pub arrived: u32,
@@ -53,7 +55,7 @@ pub struct Tally {
 }
 
 /// The outcome of a call, and the time that the call took.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timed<T> {
     /// The outcome.
     pub outcome: T,
@@ -62,7 +64,7 @@ pub struct Timed<T> {
 }
 
 /// The planned behaviour of one call of an operation that is retried.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     /// The duration of the call.
     pub takes_ms: u32,
@@ -84,7 +86,7 @@ impl Attempt {
 }
 
 /// The times of one call of an operation, counted from the start of `with_retry`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallTimes {
     /// The start of the call.
     pub start_ms: u64,
@@ -93,7 +95,7 @@ pub struct CallTimes {
 }
 
 /// The observed behaviour of one `with_retry`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetryLog {
     /// The calls of the operation.
     pub calls: Vec<CallTimes>,
@@ -127,9 +129,9 @@ pub enum Failure {
     FailStop(Node),
 }
 
-impl std::fmt::Debug for Failure {
+impl fmt::Debug for Failure {
     /// Writes the failure as a variant of `FailureMode`, with the IDs of its nodes.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Partial(nodes) => {
                 let ids: Vec<String> = nodes.iter().copied().map(name).collect();
@@ -158,6 +160,110 @@ pub enum State {
     Other,
 }
 
+impl fmt::Debug for Delivery {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Arrived(content) => write!(f, "Ok({content})"),
+            Self::PacketLost => write!(f, "Err(PacketLost)"),
+            Self::Partitioned => write!(f, "Err(Partitioned)"),
+            Self::Timeout => write!(f, "Err(Timeout)"),
+            Self::ConnectionRefused => write!(f, "Err(ConnectionRefused)"),
+            Self::Other => write!(f, "Err(_)"),
+        }
+    }
+}
+
+impl fmt::Debug for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} × Ok", self.arrived)?;
+
+        let others = [
+            (self.changed, "Ok(/* another message */)"),
+            (self.lost, "Err(PacketLost)"),
+            (self.partitioned, "Err(Partitioned)"),
+            (self.other, "Err(/* another error */)"),
+        ];
+        for (count, outcome) in others {
+            if count > 0 {
+                write!(f, ", {count} × {outcome}")?;
+            }
+        }
+
+        if self.arrived_pairs > 0 {
+            write!(f, " /* {} pairs of consecutive Ok */", self.arrived_pairs)?;
+        }
+        Ok(())
+    }
+}
+
+impl<T: fmt::Debug> fmt::Debug for Timed<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?} after {} ms", self.outcome, self.took_ms)
+    }
+}
+
+impl fmt::Debug for Attempt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.takes_ms {
+            0 => write!(f, "{:?}", self.answer),
+            millis => write!(f, "{:?} ({millis} ms)", self.answer),
+        }
+    }
+}
+
+impl fmt::Debug for CallTimes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.end_ms {
+            Some(end_ms) if end_ms == self.start_ms => write!(f, "{end_ms}"),
+            Some(end_ms) => write!(f, "{}..{end_ms}", self.start_ms),
+            None => write!(f, "{}..", self.start_ms),
+        }
+    }
+}
+
+impl fmt::Debug for RetryLog {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { calls, returned_ms, .. } = self;
+        match self.answer {
+            Some(answer) => write!(f, "{answer:?} /* at {returned_ms} ms; calls at {calls:?} ms */"),
+            None => write!(f, "/* no result after {returned_ms} ms; calls at {calls:?} ms */"),
+        }
+    }
+}
+
+/// The expressions whose values the step `fallacies` returns, in order.
+pub const FALLACIES: &[&str] = &[
+    "network_is_reliable()",
+    "latency_is_zero()",
+    "bandwidth_is_infinite()",
+    "network_is_secure()",
+    "topology_doesnt_change()",
+    "one_administrator()",
+    "transport_cost_is_zero()",
+    "network_is_homogeneous()",
+];
+
+/// The constants whose values the step `reasons` returns, in order.
+pub const REASONS: &[&str] = &[
+    "SCALABILITY",
+    "AVAILABILITY",
+    "LATENCY",
+    "DATA_LOCALITY",
+    "RESOURCE_SHARING",
+];
+
+/// Renders the creation of a system whose nodes are in these `states`.
+fn render_system(states: &[State]) -> String {
+    let mut nodes = Vec::new();
+    for (node, state) in (0..).zip(states) {
+        nodes.push(format!("{:?}: {state:?}", name(node)));
+    }
+    format!(
+        "let mut system = DistributedSystem {{ nodes: [{}], network }};",
+        nodes.join(", ")
+    )
+}
+
 /// Renders the statements that set the fields of the script's handler.
 fn render_handler(count: u32, base_ms: u64) -> String {
     format!("handler.retry_count = {count}; handler.backoff_base_ms = {base_ms};")
@@ -180,24 +286,24 @@ runner::protocol! {
     /// The steps of a script.
     pub trait Fundamentals {
         /// Returns the texts of the eight fallacies.
-        fn fallacies() -> Vec<String> => "[Fallacies::network_is_reliable(), Fallacies::latency_is_zero(), /* and so on */]";
+        fn fallacies() -> Vec<String> => "[Fallacies::network_is_reliable(), Fallacies::latency_is_zero(), ..]";
         /// Returns the texts of the five reasons.
-        fn reasons() -> Vec<String> => "[distribution_reasons::SCALABILITY, distribution_reasons::AVAILABILITY, /* and so on */]";
+        fn reasons() -> Vec<String> => "[distribution_reasons::SCALABILITY, distribution_reasons::AVAILABILITY, ..]";
 
         /// Sets the network's public fields.
         fn network(loss: f64, partition: f64, min_ms: u64, max_ms: u64) => "network.packet_loss_rate = {loss:?}; network.partition_probability = {partition:?}; network.min_latency_ms = {min_ms}; network.max_latency_ms = {max_ms};";
         /// Sends `times` messages, one after another.
-        fn traffic(times: u16) -> Tally => "/* {times} times */ network.send_message(number).await";
+        fn traffic(times: u16) -> Tally => "for i in 0..{times} {{ network.send_message(i).await }}";
         /// Sends `times` messages and returns the latencies of the messages that arrive.
-        fn latencies(times: u16) -> Vec<u64> => "/* {times} times */ let before = Instant::now(); network.send_message(number).await; before.elapsed()";
+        fn latencies(times: u16) -> Vec<u64> => "for i in 0..{times} {{ network.send_message(i).await }} /* ms taken by each Ok */";
         /// Sends a message of a type that can neither be copied nor compared.
-        fn send_opaque(text: String) -> Option<String> => "network.send_message(Opaque({text:?})).await.ok()";
+        fn send_opaque(text: String) -> Option<String> => "network.send_message({text:?} /* in a type without traits */).await.ok()";
         /// Sends four messages concurrently.
         fn four_together() -> Timed<Vec<Delivery>> => "tokio::join!(network.send_message(0), network.send_message(1), network.send_message(2), network.send_message(3))";
         /// Sends a message with a deadline.
         fn send_within(limit_ms: u64) -> Timed<Delivery> => { format!("network.send_with_timeout({CONTENT}, Duration::from_millis({limit_ms})).await") };
         /// Like `traffic`, with a deadline that is never reached.
-        fn traffic_with_timeout(times: u16) -> Tally => "/* {times} times */ network.send_with_timeout(number, Duration::MAX).await";
+        fn traffic_with_timeout(times: u16) -> Tally => "for i in 0..{times} {{ network.send_with_timeout(i, Duration::MAX).await }}";
 
         /// Asks a new detector about a node that has been silent. Times are in hours.
         fn ask_new(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).{}", render_query(*node, *silence)) };
@@ -205,24 +311,22 @@ runner::protocol! {
         fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await";
 
         /// Retries an operation that follows `attempts` and then repeats the last attempt.
-        fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} handler.with_retry(/* calls: {attempts:?} */).await", render_handler(*count, *base_ms)) };
+        fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} let f = /* returns {attempts:?} in turn, then repeats the last */; handler.with_retry(f).await", render_handler(*count, *base_ms)) };
         /// Like `retry`, twice at once on the same handler.
-        fn retry_together(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> => {
-            format!("{} tokio::join!(handler.with_retry(f), handler.with_retry(g)) /* calls of each: {attempts:?} */", render_handler(*count, *base_ms))
-        };
+        fn retry_together(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> => { format!("{} let [f, g] = /* returns {attempts:?} in turn, then repeats the last */; tokio::join!(handler.with_retry(f), handler.with_retry(g))", render_handler(*count, *base_ms)) };
 
         /// Creates a system with nodes in these states and the current network settings.
-        fn system(states: Vec<State>) => "let mut system = DistributedSystem {{ nodes: /* from n0: {states:?} */, network }};";
+        fn system(states: Vec<State>) => { render_system(states) };
         /// Injects a failure.
         fn inject(failure: Failure) => "system.inject(&FailureMode::{failure:?});";
         /// Sends `times` messages from `n0` to `n1`.
-        fn system_traffic(times: u16) -> Tally => "/* {times} times */ system.send(\"n0\", \"n1\", number).await";
+        fn system_traffic(times: u16) -> Tally => "for i in 0..{times} {{ system.send(\"n0\", \"n1\", i).await }}";
         /// Returns the states of the nodes.
-        fn nodes() -> Vec<State> => "system.nodes";
+        fn nodes() -> Vec<State> => "system.nodes.iter().map(|node| node.state)";
         /// Sends a message between two nodes.
         fn message(from: Node, to: Node, content: u32) -> Delivery => { render_message(*from, *to, *content) };
         /// Sends a message between two nodes, and measures the time.
-        fn timed_message(from: Node, to: Node) -> Timed<Delivery> => { format!("let before = Instant::now(); {}; before.elapsed()", render_message(*from, *to, CONTENT)) };
+        fn timed_message(from: Node, to: Node) -> Timed<Delivery> => { render_message(*from, *to, CONTENT) };
     }
     setup = |script| runner::default_setup(script, DEFAULTS);
 }

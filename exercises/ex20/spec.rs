@@ -40,7 +40,7 @@ fn test_failure_modes() {
     assert!(matches!(fail_stop, FailureMode::FailStop { .. }));
 }
 
-/// R4: on a reliable network, a message arrives.
+/// R4: on a reliable network, `send_message` succeeds.
 #[tokio::test]
 async fn test_reliable_network() {
     let network = NetworkSimulator::reliable();
@@ -48,7 +48,7 @@ async fn test_reliable_network() {
     assert!(result.is_ok());
 }
 
-/// R6: a node is alive right after its heartbeat.
+/// R6: `is_node_alive` is true right after a heartbeat.
 #[tokio::test]
 async fn test_failure_detector() {
     // A timeout of an hour keeps the test independent of load.
@@ -106,7 +106,7 @@ fn test_network_presets() {
     assert_eq!((network.min_latency_ms, network.max_latency_ms), (10, 500));
 }
 
-/// R4: with a probability of 1, every message is lost or cut off.
+/// R4: with a rate of 1, `send_message` returns that rate's error.
 #[tokio::test]
 async fn test_lost_and_cut_messages() {
     let mut network = NetworkSimulator::reliable();
@@ -118,7 +118,7 @@ async fn test_lost_and_cut_messages() {
     assert!(matches!(network.send_message(1).await, Err(NetworkError::Partitioned)));
 }
 
-/// R5: the latency is within the bounds.
+/// R5: the latency of `send_message` is within the bounds.
 #[tokio::test(start_paused = true)]
 async fn test_latency() {
     let mut network = NetworkSimulator::reliable();
@@ -139,7 +139,8 @@ async fn test_latency() {
     }
 }
 
-/// R6: a node is dead once the timeout has passed without a heartbeat.
+/// R6: `FailureDetector::new` sets the three fields, and `is_node_alive` is false after the
+/// timeout.
 #[tokio::test]
 async fn test_dead_node() {
     let detector = FailureDetector::new(60);
@@ -168,7 +169,7 @@ fn failing(times: u32, calls: &Arc<AtomicU32>) -> impl FnMut() -> Operation + us
     }
 }
 
-/// R7: an operation is retried until it succeeds.
+/// R7: `new` gives 3 calls and 100 ms, and `with_retry` retries until a success.
 #[tokio::test(start_paused = true)]
 async fn test_retry_until_success() {
     let handler = PartialFailureHandler::new();
@@ -180,7 +181,7 @@ async fn test_retry_until_success() {
     assert_eq!(calls.load(Ordering::SeqCst), 3);
 }
 
-/// R7: if all calls fail, the last error is returned.
+/// R7: after `retry_count` failed calls, `with_retry` returns the last error.
 #[tokio::test(start_paused = true)]
 async fn test_retry_gives_up() {
     let calls = Arc::new(AtomicU32::new(0));
@@ -189,7 +190,7 @@ async fn test_retry_gives_up() {
     assert_eq!(calls.load(Ordering::SeqCst), 3);
 }
 
-/// R8: the delay is about 100 ms after the first failure and 200 ms after the second.
+/// R8: `with_retry` waits about 100 ms after the first failure and 200 ms after the second.
 #[tokio::test(start_paused = true)]
 async fn test_exponential_backoff() {
     let calls = Arc::new(AtomicU32::new(0));

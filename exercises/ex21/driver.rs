@@ -7,8 +7,8 @@ mod single_leader;
 use chrono::Utc;
 use ex21::LeaderlessCluster;
 use ex21_protocol::{
-    Clusters, Conflictable, Copies, LeaderCall, Mode, Observed, QuorumCall, Quorums, Resolver, Round, Table, Timing,
-    Written,
+    Clusters, Conflictable, Copies, InitialData, LeaderCall, Mode, NodeId, Observed, QuorumCall, Quorums, Resolved,
+    Resolver, Returned, Round, Table, Timing, Value, Written,
 };
 use leaderless::Leaderless;
 use multi_leader::MultiLeader;
@@ -31,6 +31,8 @@ pub struct Driver {
     single: Option<SingleLeader>,
     multi: Option<MultiLeader>,
     leaderless: Option<Leaderless>,
+    /// The data of the leaderless cluster in the last response.
+    last_tables: Vec<Table>,
 }
 
 impl Default for Driver {
@@ -40,6 +42,7 @@ impl Default for Driver {
             single: None,
             multi: None,
             leaderless: None,
+            last_tables: Vec::new(),
         }
     }
 }
@@ -86,8 +89,8 @@ impl Clusters for Driver {
         }
     }
 
-    fn elect(&mut self) -> Option<String> {
-        run(&self.runtime, self.single.as_mut()?.elect())
+    fn elect(&mut self) -> Option<NodeId> {
+        run(&self.runtime, self.single.as_mut()?.elect()).map(NodeId)
     }
 
     fn put(&mut self, key: u8, value: u16, timing: Timing) -> Written {
@@ -104,8 +107,8 @@ impl Clusters for Driver {
         }
     }
 
-    fn get(&mut self, key: u8) -> Option<String> {
-        run(&self.runtime, self.single.as_ref()?.get(&key.to_string()))
+    fn get(&mut self, key: u8) -> Option<Value> {
+        run(&self.runtime, self.single.as_ref()?.get(&key.to_string())).map(Value)
     }
 
     fn settled_copies(&mut self, key: u8) -> Copies {
@@ -115,9 +118,14 @@ impl Clusters for Driver {
         run(&self.runtime, single.settled_copies(&key.to_string()))
     }
 
-    fn race_leader(&mut self, a: LeaderCall, b: LeaderCall, schedule: Schedule) -> Raced<Option<String>> {
+    fn race_leader(&mut self, a: LeaderCall, b: LeaderCall, schedule: Schedule) -> Raced<Returned> {
         let single = self.single.as_ref();
-        let perform = |call| async move { single?.perform(call).await };
+        let perform = |call| async move {
+            match single {
+                Some(single) => single.perform(call).await,
+                None => Returned::Nothing,
+            }
+        };
         self.runtime.race(schedule, || perform(a), || perform(b))
     }
 
@@ -126,22 +134,25 @@ impl Clusters for Driver {
         run(&self.runtime, async { catch_unwind(create).is_ok() })
     }
 
-    fn leaderless(&mut self, quorums: Quorums, versions: Vec<Vec<u8>>) -> Vec<Table> {
-        // Shrinking can make the quorums invalid.
+    fn leaderless(&mut self, quorums: Quorums, versions: Vec<Vec<u8>>) -> InitialData {
+        // The statement promises nothing for invalid quorums.
         let Quorums { n, r, w } = quorums;
         if r + w <= n || r.max(w) > n {
-            return Vec::new();
+            return InitialData::default();
         }
 
         let cluster = run(&self.runtime, Leaderless::new(quorums, &versions));
-        run(&self.runtime, self.leaderless.insert(cluster).tables())
+        self.last_tables = run(&self.runtime, self.leaderless.insert(cluster).tables());
+        InitialData(self.last_tables.clone())
     }
 
     fn perform(&mut self, call: QuorumCall) -> Observed {
         let Some(cluster) = &self.leaderless else {
             return Observed::default();
         };
-        run(&self.runtime, cluster.observe(call))
+        let observed = run(&self.runtime, cluster.observe(call, &self.last_tables));
+        self.last_tables.clone_from(&observed.settled);
+        observed
     }
 
     fn write_many(&mut self, count: u16) {
@@ -155,13 +166,18 @@ impl Clusters for Driver {
         self.runtime.block_on(leaderless::synchronize_keys(count, rounds))
     }
 
-    fn race_quorum(&mut self, a: QuorumCall, b: QuorumCall, schedule: Schedule) -> Raced<Option<String>> {
+    fn race_quorum(&mut self, a: QuorumCall, b: QuorumCall, schedule: Schedule) -> Raced<Returned> {
         let cluster = self.leaderless.as_ref();
-        let perform = |call| async move { cluster?.perform(call).await };
+        let perform = |call| async move {
+            match cluster {
+                Some(cluster) => cluster.perform(call).await,
+                None => Returned::Nothing,
+            }
+        };
         self.runtime.race(schedule, || perform(a), || perform(b))
     }
 
-    fn resolve(&mut self, resolver: Resolver, left: Conflictable, right: Conflictable) -> (String, u64) {
+    fn resolve(&mut self, resolver: Resolver, left: Conflictable, right: Conflictable) -> Resolved {
         multi_leader::resolve(resolver, left, right)
     }
 
@@ -179,14 +195,15 @@ impl Clusters for Driver {
         self.runtime.block_on(multi_leader::replicate_keys(count))
     }
 
-    fn race_replication(&mut self, schedule: Schedule) -> Raced<bool> {
+    fn race_replication(&mut self, schedule: Schedule) -> Raced<Returned> {
         let multi = run(&self.runtime, MultiLeader::new(Resolver::LastWrite));
         let multi = &*self.multi.insert(multi);
+        let write = || async move { Returned::Write(multi.write(0, 0, 1).await) };
         let replicate = || async move {
             multi.replicate().await;
-            true
+            Returned::Nothing
         };
-        self.runtime.race(schedule, || multi.write(0, 0, 1), replicate)
+        self.runtime.race(schedule, write, replicate)
     }
 
     fn replicated_copies(&mut self) -> Copies {

@@ -10,7 +10,7 @@ mod races;
 mod single_leader;
 mod single_leader_model;
 
-use ex21_protocol::Script;
+use ex21_protocol::{Script, Value};
 
 judge::main!(crate::driver::Driver);
 
@@ -19,3 +19,9 @@ const LONG_BURST: u16 = 17_000;
 
 /// A script and the submission's responses.
 type Case<'a> = judge::Case<'a, Script>;
+
+/// Renders the allowed `values` as a pattern, such as `v1 | v2`.
+fn any_of(values: &[Value]) -> String {
+    let alternatives: Vec<String> = values.iter().map(|value| format!("{value:?}")).collect();
+    alternatives.join(" | ")
+}

@@ -1,4 +1,4 @@
-//! The public checks: the tests of the course text, and examples of the requirements.
+//! The public checks: examples of the requirements.
 
 use chrono::{Duration, Utc};
 use ex21::{
@@ -34,7 +34,7 @@ async fn three_nodes() -> LeaderlessCluster {
     cluster
 }
 
-/// R1: the declarations that complete the course text exist.
+/// R1: `add_node` and `set_available` are declared as in the statement.
 #[test]
 fn test_completion_is_declared() {
     let _never_called = async |single: &SingleLeaderCluster, leaderless: &LeaderlessCluster| {
@@ -114,7 +114,7 @@ async fn test_elected_leader_serves_requests() {
     assert_eq!(cluster.read_from_leader("other").await, None);
 }
 
-/// R10: a write can be read from two nodes, but not from one.
+/// R10: with `R = 2`, `read` finds a write while two nodes are available, but not with one node.
 #[tokio::test(start_paused = true)]
 async fn test_quorum_read_and_write() {
     let cluster = three_nodes().await;
@@ -155,7 +155,7 @@ async fn test_anti_entropy_keeps_a_write() {
     assert_eq!(cluster.read("k").await.as_deref(), Some("v"));
 }
 
-/// R3: the errors have the names that the text gives them.
+/// R3: `ReplicationError` has the variants of the statement.
 #[test]
 fn test_errors_are_declared() {
     let _ = [ReplicationError::QuorumNotReached, ReplicationError::ConflictDetected];

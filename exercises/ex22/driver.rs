@@ -12,8 +12,8 @@ use averages::Averages;
 use cluster::Cluster;
 use ex22::{GossipMessage, GossipProtocol};
 use ex22_protocol::{
-    AverageCall, Comparison, DEFAULT_FANOUT, Difference, Gossip, KeyCall, KeyState, MemberCall, Message, Mode, Node,
-    Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
+    AverageCall, Comparison, DEFAULT_FANOUT, Difference, Gossip, Id, KeyCall, KeyState, MemberCall, Message, Mode,
+    Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
 };
 use keys::Keys;
 use runner::aio::{Boxed, Flavor, Runtime};
@@ -99,11 +99,11 @@ impl Gossip for Driver {
         members::own(self)
     }
 
-    fn peers(&mut self) -> Vec<Node> {
+    fn peers(&mut self) -> Vec<Id> {
         rounds::peers(self)
     }
 
-    fn draws(&mut self, times: u16) -> Vec<(Node, u32)> {
+    fn draws(&mut self, times: u16) -> Vec<(Id, u32)> {
         rounds::draws(self, times)
     }
 
@@ -154,9 +154,9 @@ impl Gossip for Driver {
         wait(&self.runtime, cluster.change_address(node, port))
     }
 
-    fn settle(&mut self) -> Option<Node> {
+    fn settle(&mut self) -> Option<Id> {
         let cluster = self.cluster.get_or_insert_with(Cluster::empty);
-        wait(&self.runtime, cluster.settle())
+        wait(&self.runtime, cluster.settle()).map(Id)
     }
 
     fn race_members(&mut self, first: MemberCall, second: MemberCall, schedule: Schedule) -> Raced<()> {
@@ -200,11 +200,11 @@ impl Gossip for Driver {
         wait(&self.runtime, self.keys.own(replica))
     }
 
-    fn keys(&mut self, replica: Replica) -> Vec<(Replica, Pairs)> {
+    fn keys(&mut self, replica: Replica) -> Vec<(Id, Pairs)> {
         wait(&self.runtime, self.keys.all(replica))
     }
 
-    fn versions(&mut self, replica: Replica) -> Vec<(Replica, u64)> {
+    fn versions(&mut self, replica: Replica) -> Vec<(Id, u64)> {
         wait(&self.runtime, self.keys.versions(replica))
     }
 

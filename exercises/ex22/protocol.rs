@@ -10,6 +10,10 @@ use serde::{Deserialize, Serialize};
 /// The number of a node: node 2 is called `n2`.
 pub type Node = u16;
 
+/// A node in a response, which a report shows by its name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Id(pub Node);
+
 /// The number of a `ChitchatCluster`.
 pub type Replica = u8;
 
@@ -17,7 +21,7 @@ pub type Replica = u8;
 pub type Pairs = Vec<(String, String)>;
 
 /// A `MemberInfo` without `last_seen`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Record {
     /// The member's name.
     pub id: String,
@@ -88,7 +92,7 @@ pub enum Message {
 }
 
 /// A node's entry for itself.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Own {
     /// Its state.
     pub state: State,
@@ -99,7 +103,7 @@ pub struct Own {
 }
 
 /// The result of a round of the single node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Round {
     /// The messages.
     pub messages: Vec<Message>,
@@ -108,7 +112,7 @@ pub struct Round {
 }
 
 /// The results of `check_convergence` on the nodes `a` and `b`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Comparison {
     /// `a.check_convergence(&b)`.
     pub a_with_b: bool,
@@ -117,7 +121,7 @@ pub struct Comparison {
 }
 
 /// The public numbers of an `AggregateGossip`.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Shares {
     /// `estimate`.
     pub estimate: f64,
@@ -139,7 +143,7 @@ pub struct PausedExchange {
 }
 
 /// A `NodeState`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct KeyState {
     /// The name of the node that wrote the keys.
     pub id: String,
@@ -225,12 +229,14 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
     let mut lines = Vec::new();
     if uses_averages {
         for node in 0..=LAST_AVERAGING_NODE {
-            lines.push(format!("let n{node} = AggregateGossip::new(\"n{node}\".into(), 0.0);"));
+            lines.push(format!("let n{node} = AggregateGossip::new(\"n{node}\", 0.0);"));
         }
-    } else if !has_cluster {
+    } else if has_cluster {
+        lines.push("// a round, on each node: select_peers(), gossip_round(), handle_data(..)".to_owned());
+    } else {
         lines.push(steps::node(Mode::PushPull, DEFAULT_FANOUT).to_string());
         for replica in 0..REPLICAS {
-            lines.push(format!("let c{replica} = ChitchatCluster::new(\"n{replica}\".into());"));
+            lines.push(format!("let c{replica} = ChitchatCluster::new(\"n{replica}\");"));
         }
     }
 
@@ -238,108 +244,159 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
     runner::default_setup(script, &lines)
 }
 
+/// Shows a list of updates. Of a long list, only the start and the length are shown.
+fn show_updates(updates: &[Update]) -> String {
+    const MAX_LISTED: usize = 8;
+
+    let count = updates.len();
+    match updates {
+        [first, second, third, ..] if count > MAX_LISTED => {
+            format!("[{first:?}, {second:?}, {third:?}, /* {count} members in all */]")
+        }
+        _ => format!("{updates:?}"),
+    }
+}
+
+/// The code that creates the two nodes of a comparison.
+const NEW_PAIR: &str = "let [a, b] = [\"a\", \"b\"].map(|id| GossipProtocol::new(id, PushPull));";
+
+/// Shows the calls that give two new nodes these members, and compare the nodes.
+fn show_comparison(of_a: &str, of_b: &str) -> String {
+    let pushes = format!("a.handle_data(Push({of_a})); b.handle_data(Push({of_b}));");
+    format!("{NEW_PAIR} {pushes} (a.check_convergence(&b), b.check_convergence(&a))")
+}
+
+impl Difference {
+    /// Describes the second table, if the first table ends with the member `last`.
+    fn describe(self, last: Node) -> String {
+        let next = last + 1;
+        match self {
+            Self::Nothing => "/* the same */".to_owned(),
+            Self::LastSeen => format!("/* the same, with another last_seen for n{last} */"),
+            Self::Heartbeat => format!("/* the same, with heartbeat 6 for n{last} */"),
+            Self::Missing => format!("/* the same, without n{last} */"),
+            Self::More => format!("/* the same, and also n{next} */"),
+            Self::Another => format!("/* the same, with n{next} in place of n{last} */"),
+        }
+    }
+}
+
 runner::protocol! {
     /// Steps on a single node, pairs of nodes, a cluster, averages and keys.
     pub trait Gossip {
         /// Replaces the single node.
-        fn node(mode: Mode, fanout: u16) => "let mut node = GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?}); node.fanout = {fanout};";
+        fn node(mode: Mode, fanout: u16) => "let mut node = GossipProtocol::new(\"n0\", {mode:?}); node.fanout = {fanout};";
         /// Calls `announce`.
-        fn announce(port: u16) => "node.announce(\"127.0.0.1:{port}\".into()).await;";
+        fn announce(port: u16) => "node.announce(\"127.0.0.1:{port}\");";
         /// Delivers a `Push` and ignores the reply.
-        fn receive(updates: Vec<Update>) => "node.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
+        fn receive(updates: Vec<Update>) => { format!("node.handle_data(Push({}));", show_updates(updates)) };
         /// Delivers a `Push`.
-        fn push(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::Push(/* {updates:?} */)).await";
+        fn push(updates: Vec<Update>) -> Message => { format!("node.handle_data(Push({}))", show_updates(updates)) };
         /// Delivers a `Pull`.
-        fn pull() -> Message => "node.handle_data(GossipMessage::Pull).await";
+        fn pull() -> Message => "node.handle_data(Pull)";
         /// Delivers a `PushPull`. Returns the reply without the `updates`, which a reply may omit.
-        fn push_pull(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::PushPull(/* {updates:?} */)).await /* without these updates */";
+        fn push_pull(updates: Vec<Update>) -> Message => {
+            format!("node.handle_data(PushPull({})) // reply shown without these updates", show_updates(updates))
+        };
         /// Returns the other members, sorted.
-        fn members() -> Vec<Update> => "/* without n0 */ node.members().await";
+        fn members() -> Vec<Update> => "node.members() // apart from n0";
         /// Returns the node's own entry.
-        fn own() -> Option<Own> => "/* n0 of */ node.members().await";
+        fn own() -> Option<Own> => "node.members() // the entry of n0";
         /// Calls `select_peers`.
-        fn peers() -> Vec<Node> => "node.select_peers().await";
+        fn peers() -> Vec<Id> => "node.select_peers()";
         /// Counts how often each peer is selected.
-        fn draws(times: u16) -> Vec<(Node, u32)> => "/* {times} times */ node.select_peers().await";
+        fn draws(times: u16) -> Vec<(Id, u32)> => "node.select_peers() // {times} calls: (peer, times selected)";
         /// Calls `gossip_round`.
-        fn round() -> Round => "node.gossip_round().await";
+        fn round() -> Round => "node.gossip_round()";
         /// Changes the fan-out.
         fn set_fanout(fanout: u16) => "node.fanout = {fanout};";
         /// Delivers a `Push` of full records.
-        fn push_records(records: Vec<Record>) => "node.handle_data(GossipMessage::Push(/* {records:?} */)).await;";
+        fn push_records(records: Vec<Record>) => "node.handle_data(Push({records:?}));";
         /// Returns the full records of the other members, sorted.
-        fn records() -> Vec<Record> => "/* all fields, without n0 */ node.members().await";
+        fn records() -> Vec<Record> => "node.members() // apart from n0";
         /// Returns whether the reply to a `Pull` includes the node itself.
-        fn pull_has_own() -> bool => "node.handle_data(GossipMessage::Pull).await /* does it include n0? */";
+        fn pull_has_own() -> bool => "node.handle_data(Pull) // is the reply a Push that includes n0?";
         /// Makes two calls on two threads.
         fn race_members(first: MemberCall, second: MemberCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
         /// Calls `check_convergence` in both directions.
         fn agree(more: u16, difference: Difference) -> Comparison => {
-            format!("/* both know n1 and {more} more; difference: {difference:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)")
+            let last = 1 + *more;
+            let members = if last == 1 { "n1".to_owned() } else { format!("n1..=n{last}") };
+            show_comparison(&format!("[{members} Alive (heartbeat: 5)]"), &difference.describe(last))
         };
         /// Compares two nodes that received these records, in both directions.
-        fn compare(one: Vec<Record>, other: Vec<Record>) -> Comparison => "/* a knows {one:?}, b knows {other:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)";
+        fn compare(one: Vec<Record>, other: Vec<Record>) -> Comparison => {
+            show_comparison(&format!("{one:?}"), &format!("{other:?}"))
+        };
         /// Returns whether two nodes have converged after a `PushPull` and its reply.
         fn meet(one: Vec<Update>, other: Vec<Update>) -> bool => {
-            format!("/* a has heard {one:?}, b {other:?} */ let answer = b.handle_data(PushPull(a.members().await)).await; a.handle_data(answer).await; a.check_convergence(&b).await")
+            let pushes = format!("a.handle_data(Push({one:?})); b.handle_data(Push({other:?}));");
+            let exchange = "a.handle_data(b.handle_data(PushPull(a.members())));";
+            format!("{NEW_PAIR} a.announce(..); b.announce(..); {pushes} {exchange} a.check_convergence(&b)")
         };
 
         /// A new cluster whose nodes know each other.
-        fn cluster(nodes: u16, mode: Mode, fanout: u16) => "/* {nodes} nodes that know each other, GossipMode::{mode:?}, fanout {fanout} */";
+        fn cluster(nodes: u16, mode: Mode, fanout: u16) => "// {nodes} announced nodes that know each other, mode {mode:?}, fanout {fanout}";
         /// A new cluster whose nodes know the first one only.
-        fn seeded(nodes: u16, mode: Mode) => "/* {nodes} nodes that know n0, GossipMode::{mode:?}, fanout 3 */";
+        fn seeded(nodes: u16, mode: Mode) => "// {nodes} announced nodes that know only n0, mode {mode:?}, fanout 3";
         /// Returns the rounds until all nodes have a new heartbeat of `node`.
-        fn spread(node: Node) -> Option<u64> => "// rounds until all have a heartbeat of n{node} that is new now";
+        fn spread(node: Node) -> Option<u64> => "// rounds until all nodes have a new heartbeat of n{node}";
         /// Returns the rounds until all nodes know each other.
-        fn until_met() -> Option<u64> => "// rounds until all know all";
+        fn until_met() -> Option<u64> => "// rounds until all nodes know each other";
         /// Delivers a `Push` to a node of the cluster.
-        fn tell(node: Node, updates: Vec<Update>) => "n{node}.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
+        fn tell(node: Node, updates: Vec<Update>) => { format!("n{node}.handle_data(Push({}));", show_updates(updates)) };
         /// Runs rounds of the cluster.
-        fn run_rounds(count: u32) => "// {count} rounds";
+        fn run_rounds(count: u32) => "// {count} rounds of gossip";
         /// Announces a node again. Returns whether all list its address within [`SETTLING_ROUNDS`].
-        fn change_address(node: Node, port: u16) -> bool => "n{node}.announce(\"127.0.0.1:{port}\".into()).await /* do all nodes list this address within 100 rounds? */";
+        fn change_address(node: Node, port: u16) -> bool => "n{node}.announce(\"127.0.0.1:{port}\") // known to all within 100 rounds?";
         /// Runs rounds until all member tables agree. Returns a member on which they still differ
         /// after [`SETTLING_ROUNDS`].
-        fn settle() -> Option<Node> => "// rounds until all tables agree; else a member on which they differ";
+        fn settle() -> Option<Id> => "// up to 100 rounds; a member that is still not up to date everywhere";
 
         /// Creates an `AggregateGossip`.
-        fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\".into(), {value:?});";
+        fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\", {value:?});";
         /// Like `value`, with a weight.
         fn weighted(node: Node, value: f64, weight: f64) => {
-            format!("let n{node} = AggregateGossip::new(\"n{node}\".into(), {value:?}); *n{node}.estimate.write().await = {value:?} * {weight:?}; *n{node}.weight.write().await = {weight:?};")
+            let estimate = *value * *weight;
+            format!("let n{node} = AggregateGossip::new(\"n{node}\", {value:?}); (*n{node}.estimate.write(), *n{node}.weight.write()) = ({estimate:?}, {weight:?});")
         };
         /// Two nodes exchange.
-        fn exchange(node: Node, peer: Node) => "n{node}.exchange(&n{peer}).await;";
+        fn exchange(node: Node, peer: Node) => "n{node}.exchange(&n{peer});";
         /// Runs concurrent exchanges. Exchanges of a node with itself are skipped.
         fn together(exchanges: Vec<PausedExchange>) => {
             let made = exchanges.iter().filter(|exchange| exchange.node != exchange.peer);
-            let tasks: Vec<String> = made.map(ToString::to_string).collect();
-            format!("/* at the same time, each in a task */ {};", tasks.join(", "))
+            let tasks: Vec<String> = made.map(|exchange| format!("spawn({exchange});")).collect();
+            format!("{} join_all(..); // these tasks run at the same time", tasks.join(" "))
         };
         /// Reads the public fields.
-        fn shares(node: Node) -> Shares => "(*n{node}.estimate.read().await, *n{node}.weight.read().await, *n{node}.local_value.read().await)";
+        fn shares(node: Node) -> Shares => "n{node}";
         /// Calls `cluster_average`.
-        fn average(node: Node) -> f64 => "n{node}.cluster_average().await";
+        fn average(node: Node) -> f64 => "n{node}.cluster_average()";
         /// Makes two calls on two threads.
         fn race_averages(first: AverageCall, second: AverageCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
         /// A node writes a key.
-        fn set(replica: Replica, key: u8, value: u8) => "c{replica}.set(\"k{key}\".into(), \"v{value}\".into()).await;";
+        fn set(replica: Replica, key: u8, value: u8) => "c{replica}.set(\"k{key}\", \"v{value}\");";
         /// Returns a node's own keys, sorted.
-        fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().await";
+        fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().map(|state| state.key_values)";
         /// Returns the keys that a node knows, sorted by writer. Nodes without keys are left out.
-        fn keys(replica: Replica) -> Vec<(Replica, Pairs)> => "/* nodes with keys in */ c{replica}.node_states().await";
+        fn keys(replica: Replica) -> Vec<(Id, Pairs)> => "c{replica}.node_states() // (id, key_values), if not empty";
         /// Returns the version of each writer that a node knows, sorted.
-        fn versions(replica: Replica) -> Vec<(Replica, u64)> => "/* versions of */ c{replica}.node_states().await";
+        fn versions(replica: Replica) -> Vec<(Id, u64)> => "c{replica}.node_states() // (id, version)";
         /// Merges a state with these IDs, versions and keys.
-        fn merge_nodes(replica: Replica, nodes: Vec<KeyState>) => "c{replica}.merge(/* {nodes:?} */).await;";
+        fn merge_nodes(replica: Replica, nodes: Vec<KeyState>) => {
+            match nodes.as_slice() {
+                [first, _, ..] => format!("c{replica}.merge(&ClusterState {{ nodes: [{first:?}, /* {} nodes in all */] }});", nodes.len()),
+                _ => format!("c{replica}.merge(&ClusterState {{ nodes: {nodes:?} }});"),
+            }
+        };
         /// Returns the ID, version and keys of each other node, sorted.
-        fn other_nodes(replica: Replica) -> Vec<KeyState> => "/* without n{replica} */ c{replica}.node_states().await";
+        fn other_nodes(replica: Replica) -> Vec<KeyState> => "c{replica}.node_states() // apart from n{replica}";
         /// Merges the state of `other` into `replica`.
-        fn merge(replica: Replica, other: Replica) => "c{replica}.merge(&c{other}.state.read().await.clone()).await;";
+        fn merge(replica: Replica, other: Replica) => "c{replica}.merge(&c{other}.state.read().clone());";
         /// Merges the state of `replica` into a new node that never writes.
-        fn copy(replica: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\".into()); c{copy}.merge(&c{replica}.state.read().await.clone()).await;";
+        fn copy(replica: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\"); c{copy}.merge(&c{replica}.state.read().clone());";
         /// Makes two calls on two threads.
         fn race_keys(first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
     }
@@ -349,11 +406,11 @@ runner::protocol! {
 impl fmt::Display for MemberCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Push(updates) => write!(f, "node.handle_data(GossipMessage::Push(/* {updates:?} */))"),
-            Self::PushPull(updates) => write!(f, "node.handle_data(GossipMessage::PushPull(/* {updates:?} */))"),
-            Self::Pull => write!(f, "node.handle_data(GossipMessage::Pull)"),
+            Self::Push(updates) => write!(f, "node.handle_data(Push({updates:?}))"),
+            Self::PushPull(updates) => write!(f, "node.handle_data(PushPull({updates:?}))"),
+            Self::Pull => write!(f, "node.handle_data(Pull)"),
             Self::Round => write!(f, "node.gossip_round()"),
-            Self::Announce(port) => write!(f, "node.announce(\"127.0.0.1:{port}\".into())"),
+            Self::Announce(port) => write!(f, "node.announce(\"127.0.0.1:{port}\")"),
         }
     }
 }
@@ -370,11 +427,7 @@ impl fmt::Display for PausedExchange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "n{}.exchange(&n{})", self.node, self.peer)?;
         if self.pause_at_lock > 0 {
-            write!(
-                f,
-                " /* interrupted at the lock that it takes as number {} */",
-                self.pause_at_lock
-            )?;
+            write!(f, " /* interrupted at its lock number {} */", self.pause_at_lock)?;
         }
         Ok(())
     }
@@ -383,14 +436,85 @@ impl fmt::Display for PausedExchange {
 impl fmt::Display for KeyCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Set(replica, key, value) => write!(f, "c{replica}.set(\"k{key}\".into(), \"v{value}\".into())"),
-            Self::Merge(replica, other) => write!(f, "c{replica}.merge(/* a copy of c{other}.state */)"),
+            Self::Set(replica, key, value) => write!(f, "c{replica}.set(\"k{key}\", \"v{value}\")"),
+            Self::Merge(replica, other) => write!(f, "c{replica}.merge(&c{other}.state.read().clone())"),
         }
     }
 }
 
 impl fmt::Debug for Update {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "n{} {:?} {}", self.node, self.state, self.heartbeat)
+        let Self { node, heartbeat, state } = self;
+        match state {
+            State::WrongAddressOrMetadata => write!(
+                f,
+                "n{node} (heartbeat: {heartbeat}) /* address or metadata not from that update */"
+            ),
+            _ => write!(f, "n{node} {state:?} (heartbeat: {heartbeat})"),
+        }
+    }
+}
+
+impl fmt::Debug for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "n{}", self.0)
+    }
+}
+
+impl fmt::Debug for Record {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {:?} (heartbeat: {}, ", self.id, self.state, self.heartbeat)?;
+        write!(f, "address: {:?}, metadata: {:?})", self.address, self.metadata)
+    }
+}
+
+impl fmt::Debug for Own {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "n0 {:?} (heartbeat: {}, ", self.state, self.heartbeat)?;
+        match self.port {
+            u16::MAX => f.write_str("/* an address that was not announced */)"),
+            port => write!(f, "address: \"127.0.0.1:{port}\")"),
+        }
+    }
+}
+
+/// Shows equal messages once, with their number.
+impl fmt::Debug for Round {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if !self.carries_new_heartbeat {
+            f.write_str("/* without a new heartbeat of n0 */ ")?;
+        }
+
+        let are_equal = self.messages.windows(2).all(|pair| pair[0] == pair[1]);
+        match self.messages.first() {
+            Some(message) if are_equal => write!(f, "{} × {message:?}", self.messages.len()),
+            _ => write!(f, "{:?}", self.messages),
+        }
+    }
+}
+
+impl fmt::Debug for Comparison {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "({}, {})", self.a_with_b, self.b_with_a)
+    }
+}
+
+impl fmt::Debug for Shares {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{{ estimate: {:?}, weight: {:?}, local_value: {:?} }}",
+            self.estimate, self.weight, self.local_value
+        )
+    }
+}
+
+impl fmt::Debug for KeyState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("NodeState")
+            .field("id", &self.id)
+            .field("version", &self.version)
+            .field("key_values", &self.keys)
+            .finish()
     }
 }

@@ -27,7 +27,7 @@ async fn announced(id: &str, mode: GossipMode) -> GossipProtocol {
     node
 }
 
-/// R1: an announced node is its own first member.
+/// R1: after `announce`, a node is its own first member.
 #[tokio::test]
 async fn test_gossip_announce() {
     let gossip = GossipProtocol::new("node1".to_string(), GossipMode::PushPull);
@@ -52,7 +52,7 @@ async fn test_gossip_merge() {
     assert_eq!(members.len(), 2);
 }
 
-/// R9: two nodes agree after an exchange.
+/// R9: after `exchange`, both nodes have the same `cluster_average`.
 #[tokio::test]
 async fn test_aggregate_gossip() {
     let node1 = AggregateGossip::new("node1".to_string(), 10.0);
@@ -65,7 +65,7 @@ async fn test_aggregate_gossip() {
     assert!((avg1 - avg2).abs() < 0.001);
 }
 
-/// R11: a node reads the keys that it set.
+/// R11: `self_node_state` has the keys that `set` wrote.
 #[tokio::test]
 async fn test_chitchat_state() {
     let cluster = ChitchatCluster::new("node1".to_string());
@@ -91,7 +91,7 @@ async fn test_chitchat_merge() {
     assert_eq!(states.len(), 2);
 }
 
-/// R1: a new node has the default settings.
+/// R1: `new` gives a node with the default settings and no members.
 #[tokio::test]
 async fn test_new_node() {
     let gossip = GossipProtocol::new("a".to_string(), GossipMode::Pull);
@@ -132,7 +132,7 @@ async fn test_pull_and_push_pull() {
     assert_eq!(gossip.members().await.len(), 2);
 }
 
-/// R5: up to `fanout` others that are alive.
+/// R5: `select_peers` returns `fanout` other members that are `Alive`.
 #[tokio::test]
 async fn test_select_peers() {
     let gossip = announced("a", GossipMode::Push).await;
@@ -148,7 +148,7 @@ async fn test_select_peers() {
     }
 }
 
-/// R6: a message for each peer, of the kind that the mode says.
+/// R6: `gossip_round` makes one message of the node's mode for each peer.
 #[tokio::test]
 async fn test_gossip_round() {
     for mode in [GossipMode::Push, GossipMode::Pull, GossipMode::PushPull] {

@@ -9,7 +9,9 @@ use ex23::{
     DynamicPartitionScheme, FixedPartitionScheme, GlobalSecondaryIndex, HotSpotDetector, LocalSecondaryIndex,
     PartitionRouter, ScatterGather,
 };
-use ex23_protocol::{Entry, Keys, Move, Partitioning, PlanStrategy, Ranges, Thresholds, node, ratio};
+use ex23_protocol::{
+    Entry, IndexValue, Keys, Move, Partitioning, PlanStrategy, Ranges, Started, Thresholds, node, ratio,
+};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use std::collections::BTreeMap;
@@ -169,9 +171,9 @@ impl Partitioning for Driver {
         }
     }
 
-    fn local_query(&mut self, key: u32) -> Vec<u32> {
+    fn local_query(&mut self, key: u32) -> Vec<IndexValue> {
         let values = LocalSecondaryIndex::query(self.local(), &IndexKey(key));
-        sorted(values.into_iter().copied())
+        sorted(values.into_iter().copied().map(IndexValue))
     }
 
     fn global_add(&mut self, entry: Entry) {
@@ -181,14 +183,15 @@ impl Partitioning for Driver {
         }
     }
 
-    fn global_query(&mut self, key: u32) -> Vec<(u32, u32)> {
+    fn global_query(&mut self, key: u32) -> Vec<(u32, IndexValue)> {
         // `None` and an empty list are equivalent.
         let entries = GlobalSecondaryIndex::query(self.global(), &IndexKey(key));
-        sorted(entries.into_iter().flatten().copied())
+        let entries = entries.into_iter().flatten().copied();
+        sorted(entries.map(|(partition, value)| (partition, IndexValue(value))))
     }
 
-    fn scatter(&mut self, partitions: Vec<u32>, ranks: Vec<u32>) -> Option<u32> {
-        scatter_gather::scatter(self.scatter_gather(), &partitions, &ranks)
+    fn scatter(&mut self, partitions: Vec<u32>, ranks: Vec<u32>) -> Started {
+        Started(scatter_gather::scatter(self.scatter_gather(), &partitions, &ranks))
     }
 
     fn gather(&mut self) -> Vec<u32> {

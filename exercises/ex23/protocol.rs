@@ -20,6 +20,15 @@ pub enum Keys {
 }
 
 impl Keys {
+    /// Prints the key of this family that has the given `number`.
+    pub fn show_key(self, number: usize) -> String {
+        match self {
+            Self::Spaced(step) => (step * number as i64).to_string(),
+            Self::Names => format!("\"user-{number}\""),
+            Self::LongUrls => format!("\"https..item={number}..fr\""),
+        }
+    }
+
     /// Returns the key of this family that has the given `number`.
     pub fn key(self, number: u16) -> Vec<u8> {
         match self {
@@ -46,7 +55,7 @@ pub enum PlanStrategy {
 }
 
 /// One move of a plan.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Move {
     /// The ID of the partition.
     pub partition: u32,
@@ -54,6 +63,36 @@ pub struct Move {
     pub from: String,
     /// The node that the partition goes to.
     pub to: String,
+}
+
+impl fmt::Debug for Move {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "({}, {:?}, {:?})", self.partition, self.from, self.to)
+    }
+}
+
+/// A value in a secondary index, which reports show as a variable such as `v3`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct IndexValue(pub u32);
+
+impl fmt::Debug for IndexValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "v{}", self.0)
+    }
+}
+
+/// The number of queries that had started when `scatter` first waited, or `None` if `scatter` never
+/// finishes.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Started(pub Option<u32>);
+
+impl fmt::Debug for Started {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Some(count) => write!(f, "queries started before waiting: {count}"),
+            None => f.write_str("`scatter` is still pending"),
+        }
+    }
 }
 
 /// An entry of a secondary index.
@@ -91,13 +130,17 @@ pub fn named(key: i64) -> String {
     }
 }
 
-/// Kept short, because counterexamples print lists of these.
+/// Kept short, because counterexamples print lists of these. The initial node is left out.
 impl fmt::Debug for RangePartition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { id, size, node, .. } = self;
         let start = named(self.start);
         let end = named(self.end);
-        write!(f, "#{id} ({start} to {end}, size {size}, {node})")
+        write!(f, "{{id: {id}, range: ({start}, {end}), size: {size}")?;
+        if node != "node-0" {
+            write!(f, ", node: {node:?}")?;
+        }
+        f.write_str("}")
     }
 }
 
@@ -159,7 +202,7 @@ impl fmt::Debug for Ranges {
             .entries(self.all.iter().skip(first_shown).take(SHOWN))
             .finish()?;
         if hidden > 0 {
-            write!(f, " and {hidden} more")?;
+            write!(f, " /* and {hidden} more */")?;
         }
         Ok(())
     }
@@ -240,20 +283,20 @@ fn show_boundaries(boundaries: &[i64]) -> String {
 fn show_range(boundaries: &[i64]) -> String {
     let partitions = range_count(boundaries);
     let boundaries = show_boundaries(boundaries);
-    format!("Partitioner::new(PartitionStrategy::Range {{ boundaries: {boundaries} }}, {partitions})")
+    format!("let partitioner = Partitioner::new(Range {{ boundaries: {boundaries} }}, {partitions});")
 }
 
 /// Prints the creation of a hash partitioner.
 fn show_hash(partitions: u32) -> String {
     let partitions = partitions.max(1);
-    format!("Partitioner::new(PartitionStrategy::Hash {{ num_partitions: {partitions} }}, {partitions})")
+    format!("let partitioner = Partitioner::new(Hash {{ num_partitions: {partitions} }}, {partitions});")
 }
 
 /// Prints the creation of a consistent-hashing partitioner.
 fn show_ring(partitions: u32, virtual_nodes: u16) -> String {
     let partitions = partitions.max(1);
     let virtual_nodes = virtual_nodes.max(1);
-    format!("Partitioner::new(PartitionStrategy::ConsistentHash {{ virtual_nodes: {virtual_nodes} }}, {partitions})")
+    format!("let partitioner = Partitioner::new(ConsistentHash {{ virtual_nodes: {virtual_nodes} }}, {partitions});")
 }
 
 /// Prints the argument `current` of `plan_rebalance`. A long placement is summarised in a comment.
@@ -262,31 +305,75 @@ fn show_placement(current: &[u32]) -> String {
         return format!("&{:?}", BTreeMap::from_iter(placement(current)));
     }
 
-    let first = partition_id(0);
-    let second = partition_id(1);
-    let last = partition_id(current.len() as u32 - 1);
-    format!(
-        "/* partitions {first}, {second}, .. {last} on {} */",
-        summarise_nodes(current)
-    )
+    let mut counts = BTreeMap::<String, usize>::new();
+    for &number in current {
+        *counts.entry(node(number)).or_default() += 1;
+    }
+    format!("/* partitions per node: {counts:?} */")
 }
 
-/// Summarises a long list of nodes: as a short cycle ("n0, n1, and so on") if it is one, and
-/// otherwise as runs of the same node ("151 x n0, 149 x n1").
-fn summarise_nodes(numbers: &[u32]) -> String {
-    let has_period = |period: usize| numbers[period..] == numbers[..numbers.len() - period];
+/// Prints the bytes of a key, or only the length of a long key.
+fn show_bytes(key: &[u8]) -> String {
+    const MAX_BYTES: usize = 16;
 
-    let shortest_period = (1..=4).find(|period| has_period(*period));
-    if let Some(period @ 2..) = shortest_period {
-        let cycle: Vec<String> = numbers[..period].iter().copied().map(node).collect();
-        return format!("{}, and so on", cycle.join(", "));
+    if key.len() > MAX_BYTES {
+        format!("/* a key of {} bytes */", key.len())
+    } else {
+        format!("/* key */ b\"{}\"", key.escape_ascii())
+    }
+}
+
+/// Prints the calls that place the first `count` keys of a family.
+fn show_many_keys(keys: Keys, count: u16) -> String {
+    let first = keys.show_key(0);
+    let second = keys.show_key(1);
+    let comment = match keys {
+        Keys::LongUrls => format!("/* {count} long keys that differ only in the middle */"),
+        Keys::Spaced(_) | Keys::Names => format!("/* {count} keys in all */"),
+    };
+    format!("let keys = [{first}, {second}, {comment}]; keys.map(|key| partitioner.partition_for_key(key))")
+}
+
+/// Prints an argument that names the dynamic partition of `key`.
+fn show_partition_of(key: i64) -> String {
+    format!("/* partition of key {} */", named(key))
+}
+
+/// Prints a key of an index as a variable.
+fn show_index_key(key: u32) -> String {
+    match key {
+        1 => "k1 /* same hash as k0 */".to_owned(),
+        _ => format!("k{key}"),
+    }
+}
+
+/// Prints the arguments of `index`.
+fn show_entry(entry: Entry) -> String {
+    let Entry { partition, key, value } = entry;
+    format!("/* partition */ {partition}, {}, v{value}", show_index_key(key))
+}
+
+/// Prints a call of `scatter`, and the order in which the delayed partitions respond.
+fn show_scatter(partitions: &[u32], ranks: &[u32]) -> String {
+    let partitions = distinct(partitions);
+    if partitions.len() > LONGEST_SHOWN {
+        return format!(
+            "scatter.scatter(/* {} slow partitions */, async |id| id).await",
+            partitions.len()
+        );
     }
 
-    let mut runs = Vec::new();
-    for run in numbers.chunk_by(u32::eq) {
-        runs.push(format!("{} x {}", run.len(), node(run[0])));
+    let mut ranked: Vec<(&u32, &u32)> = partitions.iter().zip(ranks).collect();
+    ranked.retain(|(_, rank)| **rank > 0);
+    ranked.sort_by_key(|(_, rank)| **rank);
+    let delayed: Vec<u32> = ranked.iter().map(|(partition, _)| **partition).collect();
+
+    let call = format!("scatter.scatter(&{partitions:?}, async |id| id).await");
+    if delayed.is_empty() {
+        call
+    } else {
+        format!("{call} // late responses, in order: {delayed:?}")
     }
-    runs.join(", ")
 }
 
 runner::protocol! {
@@ -297,19 +384,19 @@ runner::protocol! {
         /// make.
         fn range(boundaries: Vec<i64>, key: i64) -> u32 => {
             let partitioner = show_range(boundaries);
-            format!("{partitioner}.partition_for_key(/* {key} */);")
+            format!("{partitioner} partitioner.partition_for_key(/* key */ {key})")
         };
         /// The partition of a key, by hash.
         fn hash(partitions: u32, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_hash(*partitions))
+            format!("{} partitioner.partition_for_key({})", show_hash(*partitions), show_bytes(key))
         };
         /// How many of the first keys are in each partition, by hash.
         fn hashed(partitions: u32, keys: Keys, count: u16) -> BTreeMap<u32, u16> => {
-            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", show_hash(*partitions))
+            format!("{} {} // keys per partition", show_hash(*partitions), show_many_keys(*keys, *count))
         };
         /// The partition of each of the first keys, by its place on a ring.
         fn ring_partitions(partitions: u32, virtual_nodes: u16, keys: Keys, count: u16) -> Vec<u32> => {
-            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", show_ring(*partitions, *virtual_nodes))
+            format!("{} {}", show_ring(*partitions, *virtual_nodes), show_many_keys(*keys, *count))
         };
 
         /// Creates a detector with `new`.
@@ -317,73 +404,70 @@ runner::protocol! {
         /// Records accesses.
         fn access(partition: u32, times: u32) => "for _ in 0..{times} {{ detector.record_access({partition}); }}";
         /// The hot partitions.
-        fn hot() -> Vec<u32> => "detector.detect_hot_spots();";
+        fn hot() -> Vec<u32> => "detector.detect_hot_spots()";
 
         /// Creates a fixed scheme.
         fn fixed(partitions: u32) => "let mut fixed = FixedPartitionScheme::new({partitions});";
         /// Assigns a partition to a node.
         fn assign(partition: u32, node_number: u32) => { format!("fixed.assign_partition({partition}, {:?}.into());", node(*node_number)) };
         /// Returns the node of a partition.
-        fn assigned(partition: u32) -> Option<String> => "fixed.get_node({partition});";
+        fn assigned(partition: u32) -> Option<String> => "fixed.get_node({partition})";
 
         /// Creates a dynamic scheme. Each step on the scheme also returns its partitions.
         fn dynamic(thresholds: Thresholds) -> Ranges => {
             let Thresholds { split, merge } = thresholds.normalised();
-            format!("let mut dynamic = DynamicPartitionScheme::new({split}, {merge}); &dynamic.partitions;")
+            format!("let mut dynamic = DynamicPartitionScheme::new({split}, {merge}); &dynamic.partitions")
         };
         /// Sets the size of the partition that contains `key`.
-        fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.partitions[/* the partition of {} */].size = {size}; &dynamic.partitions;", named(*key)) };
+        fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.partitions[{}].size = {size};", show_partition_of(*key)) };
         /// Splits the partition of a key, if it is large.
-        fn split(key: i64) -> (Option<u32>, Ranges) => { format!("dynamic.maybe_split(/* the partition of {} */); &dynamic.partitions;", named(*key)) };
+        fn split(key: i64) -> (Option<u32>, Ranges) => { format!("(dynamic.maybe_split({}), &dynamic.partitions)", show_partition_of(*key)) };
         /// Makes the partition of a key [`OVERSIZED`] and splits it, `times` times or until it
         /// refuses.
         fn split_repeatedly(key: i64, times: u8) -> Ranges => {
-            format!("for _ in 0..{times} {{ dynamic.maybe_split(/* the partition of {}, with its size set to {OVERSIZED} */); }}", named(*key))
+            format!("for _ in 0..{times} {{ dynamic.maybe_split(/* partition of key {}, its size set to {OVERSIZED} */); }}", named(*key))
         };
         /// Merges the partition of a key, if it is small.
-        fn merge(key: i64) -> (bool, Ranges) => { format!("dynamic.maybe_merge(/* the partition of {} */); &dynamic.partitions;", named(*key)) };
+        fn merge(key: i64) -> (bool, Ranges) => { format!("(dynamic.maybe_merge({}), &dynamic.partitions)", show_partition_of(*key)) };
 
         /// Plans a rebalance onto `nodes`. `current[i]` is the node of `partition_id(i)`.
         fn plan(strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
             let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
-            format!("PartitionRebalancer::new(RebalanceStrategy::{strategy:?}).plan_rebalance({arguments});")
+            format!("let rebalancer = PartitionRebalancer::new({strategy:?}); rebalancer.plan_rebalance({arguments})")
         };
         /// Plans a rebalance by capacity. `capacities[i]` belongs to node `i`.
         fn plan_by_capacity(capacities: Vec<u32>, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
             let table = BTreeMap::from_iter(capacity_table(capacities));
             let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
-            format!("PartitionRebalancer::with_capacities(/* {table:?} */).plan_rebalance({arguments});")
+            format!("let rebalancer = PartitionRebalancer::with_capacities({table:?}); rebalancer.plan_rebalance({arguments})")
         };
 
         /// A router by range.
         fn router(boundaries: Vec<i64>) => {
             let partitioner = show_range(boundaries);
-            format!("let mut router = PartitionRouter::new({partitioner});")
+            format!("{partitioner} let mut router = PartitionRouter::new(partitioner);")
         };
         /// Routes a partition to a node.
-        fn routing(partition: u32, node_number: u32) => { format!("router.update_routing({partition}, {:?}.into());", node(*node_number)) };
+        fn routing(partition: u32, node_number: u32) => { format!("router.update_routing(/* partition */ {partition}, {:?}.into());", node(*node_number)) };
         /// The node of a key.
-        fn lookup(key: i64) -> Option<String> => "router.lookup(/* {key} */);";
+        fn lookup(key: i64) -> Option<String> => "router.lookup(/* key */ {key})";
         /// All nodes, sorted and without duplicates.
-        fn all_nodes() -> Vec<String> => "router.all_nodes();";
+        fn all_nodes() -> Vec<String> => "router.all_nodes()";
 
         /// Adds an entry to the local index, unless the entry is there.
-        fn local_add(entry: Entry) => { format!("local.index({}, {}, {});", entry.partition, entry.key, entry.value) };
+        fn local_add(entry: Entry) => { format!("local.index({});", show_entry(*entry)) };
         /// The entries of all partitions, sorted.
-        fn local_query(key: u32) -> Vec<u32> => "local.query(&{key});";
+        fn local_query(key: u32) -> Vec<IndexValue> => { format!("local.query(&{})", show_index_key(*key)) };
         /// Adds an entry to the global index, unless the entry is there.
-        fn global_add(entry: Entry) => { format!("global.index({}, {}, {});", entry.partition, entry.key, entry.value) };
+        fn global_add(entry: Entry) => { format!("global.index({});", show_entry(*entry)) };
         /// The entries and their partitions, sorted.
-        fn global_query(key: u32) -> Vec<(u32, u32)> => "global.query(&{key});";
+        fn global_query(key: u32) -> Vec<(u32, IndexValue)> => { format!("global.query(&{}).unwrap_or(&vec![])", show_index_key(*key)) };
 
         /// Queries partitions that respond with their number, in order of rank; rank 0 responds at
-        /// once. Returns how many queries had started when `scatter` first waited, or `None` if it
-        /// never finishes.
-        fn scatter(partitions: Vec<u32>, ranks: Vec<u32>) -> Option<u32> => {
-            format!("scatter.scatter(&{:?}, /* response order {ranks:?}, 0 is immediate */).await; // queries started", distinct(partitions))
-        };
+        /// once.
+        fn scatter(partitions: Vec<u32>, ranks: Vec<u32>) -> Started => { show_scatter(partitions, ranks) };
         /// Returns the responses so far.
-        fn gather() -> Vec<u32> => "scatter.gather();";
+        fn gather() -> Vec<u32> => "scatter.gather()";
     }
     setup = |script| runner::default_setup(script, &[
         "let mut local = LocalSecondaryIndex::new();",

@@ -74,7 +74,7 @@ fn test_hot_spot_detection() {
     assert!(detector.detect_hot_spots().contains(&0));
 }
 
-/// R6: a fixed scheme has the partitions that it was made with.
+/// R6: `get_node` returns the assigned node, and `None` for an unassigned or nonexistent partition.
 #[test]
 fn test_fixed_partitions() {
     let mut scheme = FixedPartitionScheme::new(2);
@@ -168,7 +168,7 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
     }
 }
 
-/// R12: each partition answers.
+/// R12: `gather` returns the response of each partition given to `scatter`.
 #[test]
 fn test_scatter_gather() {
     let mut gathering = ScatterGather::new();

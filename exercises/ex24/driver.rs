@@ -11,8 +11,8 @@ use ex24::{
     minimum_nodes_for_faults,
 };
 use ex24_protocol::{
-    BackupResponse, Certificate, Log, Logs, Message, Phase, ReplicaId, ReplicaSet, Replicas, RequestId, Stage,
-    TraitorMessage, Traitors, Vote, group_size, request, traitors_of,
+    BackupResponse, Certificate, ChangedLogs, Executed, HotStuffVote, Message, NewView, Phase, ReplicaId, ReplicaSet,
+    Replicas, Request, RequestId, Stage, TraitorMessage, Traitors, Vote, group_size, request, traitors_of,
 };
 use group::Group;
 use requests::Digests;
@@ -90,8 +90,8 @@ impl Replicas for Driver {
         self.backup().on_commit(&message)
     }
 
-    fn executed(&mut self) -> Log {
-        requests::log(self.backup().executed())
+    fn executed(&mut self) -> Executed {
+        Executed(requests::log(self.backup().executed()))
     }
 
     fn new_replica(&mut self, id: u64, total: u32) {
@@ -120,10 +120,12 @@ impl Replicas for Driver {
         messages
     }
 
-    fn on_view_change(&mut self, from: u64, dossier: Vec<Message>) -> Option<(u64, Vec<Message>)> {
+    fn on_view_change(&mut self, from: u64, dossier: Vec<Message>) -> Option<NewView> {
         let dossier = self.digests.encode_all(&dossier);
         match self.backup().on_view_change(from, &dossier)? {
-            PbftMessage::NewView { view, pre_prepares, .. } => Some((view, self.digests.decode_sorted(&pre_prepares))),
+            PbftMessage::NewView { view, pre_prepares, .. } => {
+                Some(NewView(view, self.digests.decode_sorted(&pre_prepares)))
+            }
             _ => None,
         }
     }
@@ -156,19 +158,19 @@ impl Replicas for Driver {
         self.group().propose(replica, request_id)
     }
 
-    fn deliver(&mut self, from: ReplicaId, to: ReplicaId) -> Logs {
+    fn deliver(&mut self, from: ReplicaId, to: ReplicaId) -> ChangedLogs {
         self.group().deliver(from, to)
     }
 
-    fn replay(&mut self, from: ReplicaId, to: ReplicaId) -> Logs {
+    fn replay(&mut self, from: ReplicaId, to: ReplicaId) -> ChangedLogs {
         self.group().replay(from, to)
     }
 
-    fn deliver_all(&mut self) -> Logs {
+    fn deliver_all(&mut self) -> ChangedLogs {
         self.group().deliver_all()
     }
 
-    fn lie(&mut self, traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> Logs {
+    fn lie(&mut self, traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> ChangedLogs {
         self.group().lie(traitor, recipients, &lie)
     }
 
@@ -206,15 +208,15 @@ impl Replicas for Driver {
         view: u64,
         node: RequestId,
         justify: Option<Certificate>,
-    ) -> Option<(Phase, u64, RequestId)> {
+    ) -> Option<HotStuffVote> {
         let message = hotstuff_tendermint::message(phase, view, node, justify.as_ref());
         let vote = self.voter().process(message)?;
         hotstuff_tendermint::vote_fields(&vote)
     }
 
-    fn prevote(&mut self, request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> {
+    fn prevote(&mut self, request_id: RequestId, valid_round: Option<u32>) -> Option<Request> {
         let vote: Option<Vec<u8>> = self.validator().prevote(&request(request_id), valid_round);
-        vote.as_deref().map(ex24_protocol::request_id)
+        vote.as_deref().map(ex24_protocol::request_id).map(Request)
     }
 
     fn polka(&mut self, request_id: RequestId) {

@@ -33,6 +33,26 @@ pub type Log = Vec<(u64, RequestId)>;
 /// Logs that changed.
 pub type Logs = Vec<(ReplicaId, Log)>;
 
+/// A request, which reports show as a variable such as `request1`.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Request(pub RequestId);
+
+/// The result of `executed`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Executed(pub Log);
+
+/// The logs that a step on a group has changed.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangedLogs(pub Logs);
+
+/// The view and the sorted `pre_prepares` of a `NewView`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewView(pub u64, pub Vec<Message>);
+
+/// The phase, the view and the node of a vote in HotStuff.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HotStuffVote(pub Phase, pub u64, pub RequestId);
+
 /// The fields of a `Prepare` or `Commit`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Vote {
@@ -96,7 +116,7 @@ impl Traitors {
 }
 
 /// The `replica_id` that a traitor puts into a message.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Name {
     /// Its own.
     Own,
@@ -105,7 +125,7 @@ pub enum Name {
 }
 
 /// A message from a traitor.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TraitorMessage {
     /// Gives a request a number, with the digest of `digest`.
     PrePrepare {
@@ -142,7 +162,7 @@ pub enum Phase {
 }
 
 /// A certificate of HotStuff.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Certificate {
     /// The phase.
     pub phase: Phase,
@@ -214,27 +234,27 @@ runner::protocol! {
 
         /// Delivers a `PrePrepare`.
         fn pre_prepare(view: u64, seq: u64, request_id: RequestId) -> Option<BackupResponse> => {
-            format!("replica.on_pre_prepare(&PrePrepare {{ view: {view}, seq: {seq}, digest: digest({}), request: {} }})", lines::request(*request_id), lines::request(*request_id))
+            format!("replica.on_pre_prepare(&{:?})", Message::PrePrepare(*view, *seq, *request_id, *request_id))
         };
         /// Delivers a `Prepare`.
         fn prepare(vote: Vote) -> Option<BackupResponse> => { format!("replica.on_prepare(&Prepare {})", lines::vote(vote)) };
         /// Delivers a `Commit`.
         fn commit(vote: Vote) -> bool => { format!("replica.on_commit(&Commit {})", lines::vote(vote)) };
         /// Returns the executed requests.
-        fn executed() -> Log => "replica.executed()";
+        fn executed() -> Executed => "replica.executed()";
         /// Replaces the single replica by any member of any group.
         fn new_replica(id: u64, total: u32) => "let mut replica = PbftReplica::new({id}, {total});";
         /// Proposes a request.
-        fn submit(request_id: RequestId) -> Option<Message> => { format!("replica.propose({})", lines::request(*request_id)) };
+        fn submit(request_id: RequestId) -> Option<Message> => { format!("replica.propose({:?})", Request(*request_id)) };
         /// Delivers a message. Returns the sorted broadcasts, without replies to clients.
-        fn receive(from: u64, message: Message) -> Vec<Message> => "replica.receive({from}, &{message:?})";
+        fn receive(from: u64, message: Message) -> Vec<Message> => "replica.receive(r{from}, &{message:?})";
         /// Requests the next view. Returns the dossier with its proofs sorted.
         fn request_view_change() -> Vec<Message> => "replica.request_view_change()";
         /// Delivers a dossier. Returns the view and the sorted `pre_prepares` of the `NewView`.
-        fn on_view_change(from: u64, dossier: Vec<Message>) -> Option<(u64, Vec<Message>)> => "replica.on_view_change({from}, &{dossier:?})";
+        fn on_view_change(from: u64, dossier: Vec<Message>) -> Option<NewView> => "replica.on_view_change(r{from}, &{dossier:?})";
         /// Delivers a `NewView`. Returns the sorted broadcasts.
         fn on_new_view(from: u64, view: u64, dossiers: Vec<Message>, pre_prepares: Vec<Message>) -> Vec<Message> => {
-            format!("replica.on_new_view({from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
+            format!("replica.on_new_view(r{from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
         };
         /// Returns the view and whether the replica is its primary.
         fn status() -> (u64, bool) => "(replica.view(), replica.is_primary())";
@@ -243,24 +263,24 @@ runner::protocol! {
         /// one, the last of four.
         fn group(faults: u8, traitors: Traitors) => { lines::group(traitors_of(*faults), *traitors) };
         /// Proposes a request, and returns whether there is a `PrePrepare`.
-        fn propose(replica: ReplicaId, request_id: RequestId) -> bool => { format!("r{replica}.propose({})", lines::request(*request_id)) };
+        fn propose(replica: ReplicaId, request_id: RequestId) -> bool => { format!("r{replica}.propose({:?}).is_some()", Request(*request_id)) };
         /// Delivers the pending messages on one link.
-        fn deliver(from: ReplicaId, to: ReplicaId) -> Logs => "// r{to} receives the pending messages from r{from}";
+        fn deliver(from: ReplicaId, to: ReplicaId) -> ChangedLogs => "// r{to} receives the pending messages from r{from}";
         /// Delivers all messages ever sent on one link.
-        fn replay(from: ReplicaId, to: ReplicaId) -> Logs => "// r{to} receives every message from r{from} again";
+        fn replay(from: ReplicaId, to: ReplicaId) -> ChangedLogs => "// r{to} receives every message from r{from} again";
         /// Delivers messages until none is pending.
-        fn deliver_all() -> Logs => "// all honest replicas exchange their messages";
+        fn deliver_all() -> ChangedLogs => "// all honest replicas exchange their messages";
         /// Sends a message to the `recipients`, from the traitor with this index, counted from 0.
-        fn lie(traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> Logs => { format!("// {}, to {}: {lie:?}", lines::traitor(*traitor), lines::names(*recipients)) };
+        fn lie(traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> ChangedLogs => { format!("{}; {}", lines::lie(*traitor, lie), lines::recipients(*recipients)) };
         /// A replica asks for the next view.
-        fn suspect(replica: ReplicaId) => "r{replica}.request_view_change(); // sent to all";
+        fn suspect(replica: ReplicaId) => "r{replica}.request_view_change(); // sent to the on_view_change of all";
         /// The view of a replica; 0 for a traitor.
         fn view(replica: ReplicaId) -> u64 => "r{replica}.view()";
 
         /// Creates a `ViewChangeManager`. Without this step the quorum is three.
         fn votes(quorum: u32) => "let mut votes = ViewChangeManager::new({quorum});";
         /// A replica wants a view.
-        fn vote(view: u64, from: u64) => "votes.request_view_change({view}, {from});";
+        fn vote(view: u64, from: u64) => "votes.request_view_change({view}, r{from});";
         /// Returns whether a quorum has requested `view`.
         fn is_complete(view: u64) -> bool => "votes.is_view_change_complete({view})";
         /// Tries to move to `view`.
@@ -269,22 +289,22 @@ runner::protocol! {
         /// A new replica of HotStuff, in a group of `3f + 1`. Without this step, one that `new`
         /// makes.
         fn voter(faults: u8) => { format!("let mut voter = HotStuffReplica::with_nodes(1, {});", group_size(*faults)) };
-        /// Delivers a message and returns the vote. `hash(n)` is 31 zero bytes followed by `n`.
-        fn process(phase: Phase, view: u64, node: RequestId, justify: Option<Certificate>) -> Option<(Phase, u64, RequestId)> => {
+        /// Delivers a message and returns the vote. Node `n` is 31 zero bytes followed by `n`.
+        fn process(phase: Phase, view: u64, node: RequestId, justify: Option<Certificate>) -> Option<HotStuffVote> => {
             let note = justify.as_ref().map_or("", lines::note_on_signatures);
-            format!("voter.process(HotStuffMessage {{ phase: {phase:?}, view: {view}, node: hash({node}), justify: {justify:?}{note} }})")
+            format!("voter.process({{ {phase:?}, view: {view}, node{node}, justify: {justify:?}{note} }})")
         };
 
         /// A replica of Tendermint prevotes.
-        fn prevote(request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> => {
-            format!("validator.prevote({}, {valid_round:?}) // Some(n) is a prevote for b\"request n\"", lines::request(*request_id))
+        fn prevote(request_id: RequestId, valid_round: Option<u32>) -> Option<Request> => {
+            format!("validator.prevote({:?}, {valid_round:?})", Request(*request_id))
         };
         /// Reports a quorum of prevotes for a value.
-        fn polka(request_id: RequestId) => { format!("validator.on_polka({}.to_vec());", lines::request(*request_id)) };
+        fn polka(request_id: RequestId) => { format!("validator.on_polka({:?});", Request(*request_id)) };
         /// The next round begins.
         fn next_round() => "validator.advance_round();";
         /// A value is decided.
-        fn decide(request_id: RequestId) => { format!("validator.commit({}.to_vec());", lines::request(*request_id)) };
+        fn decide(request_id: RequestId) => { format!("validator.commit({:?});", Request(*request_id)) };
         /// Returns the height and the round.
         fn position() -> (u64, u32) => "(validator.height(), validator.round())";
         /// Returns the phase of the round.
@@ -298,7 +318,7 @@ fn defaults(script: &[Step]) -> Vec<String> {
     const SINGLE_REPLICAS: [&str; 4] = [
         "let mut replica = PbftReplica::new(1, 4);",
         "let mut votes = ViewChangeManager::new(3);",
-        "let mut voter = HotStuffReplica::new(1);",
+        "let mut voter = HotStuffReplica::new(1); // nodes differ in their last byte",
         "let mut validator = TendermintReplica::new(1);",
     ];
 
@@ -315,11 +335,19 @@ fn defaults(script: &[Step]) -> Vec<String> {
         )
     };
 
-    match script.iter().find(uses_the_group) {
+    let mut setup = match script.iter().find(uses_the_group) {
         Some(Step::group { .. }) => Vec::new(),
         Some(_) => vec![lines::group(1, Traitors::Last)],
         None => runner::default_setup(script, &SINGLE_REPLICAS),
+    };
+
+    if script.iter().any(|step| step.to_string().contains("digest")) {
+        setup.insert(
+            0,
+            "// r2 is the replica_id 2, and digest1 is the digest of request1".to_owned(),
+        );
     }
+    setup
 }
 
 impl fmt::Debug for BackupResponse {
@@ -327,8 +355,69 @@ impl fmt::Debug for BackupResponse {
         match self {
             Self::Prepare(vote) => write!(f, "Prepare {}", lines::vote(vote)),
             Self::Commit(vote) => write!(f, "Commit {}", lines::vote(vote)),
-            Self::Other => f.write_str("some other message"),
+            Self::Other => f.write_str("/* some other message */"),
         }
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            EMPTY => f.write_str("b\"\""),
+            UNKNOWN => f.write_str("/* unknown bytes */"),
+            number => write!(f, "request{number}"),
+        }
+    }
+}
+
+impl fmt::Debug for Executed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let entries = self.0.iter().map(|&(seq, request_id)| (seq, Request(request_id)));
+        f.debug_list().entries(entries).finish()
+    }
+}
+
+impl fmt::Debug for ChangedLogs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // The judge does not count an empty text as an observation.
+        if self.0.is_empty() {
+            return f.write_str("[]");
+        }
+
+        let mut logs = Vec::new();
+        for (replica, log) in &self.0 {
+            logs.push(format!("r{replica}.executed() == {:?}", Executed(log.clone())));
+        }
+        f.write_str(&logs.join(", "))
+    }
+}
+
+impl fmt::Debug for NewView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(view, pre_prepares) = self;
+        write!(f, "NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, .. }}")
+    }
+}
+
+impl fmt::Debug for HotStuffVote {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(phase, view, node) = *self;
+        match node {
+            UNKNOWN => write!(f, "{{ {phase:?}, view: {view}, node: /* unknown bytes */, .. }}"),
+            _ => write!(f, "{{ {phase:?}, view: {view}, node{node}, .. }}"),
+        }
+    }
+}
+
+impl fmt::Debug for Certificate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { phase, view, node, .. } = self;
+        let signers: Vec<String> = self.signers.iter().map(|signer| format!("r{signer}")).collect();
+        write!(
+            f,
+            "{{ {phase:?}, view: {view}, node{node}, signatures: [{}] }}",
+            signers.join(", ")
+        )
     }
 }
 
@@ -336,119 +425,97 @@ impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::PrePrepare(view, seq, request_id, digest) => {
-                write!(f, "PrePrepare(v{view} #{seq} {}", lines::request_name(*request_id))?;
-                if digest != request_id {
-                    write!(f, ", digest of {}", lines::request_name(*digest))?;
-                }
-                f.write_str(")")
+                let fields = lines::subject(*view, *seq, *digest);
+                write!(f, "PrePrepare {{ {fields}, {:?} }}", Request(*request_id))
             }
-            Self::Prepare(vote) => write!(f, "Prepare({})", lines::short_vote(vote)),
-            Self::Commit(vote) => write!(f, "Commit({})", lines::short_vote(vote)),
+            Self::Prepare(vote) => write!(f, "Prepare {}", lines::vote(vote)),
+            Self::Commit(vote) => write!(f, "Commit {}", lines::vote(vote)),
             Self::ViewChange(view, from, claims) => {
                 let mut checkpoints = Vec::new();
                 for (seq, request_id) in claims {
-                    checkpoints.push(format!("#{seq} {}", lines::request_name(*request_id)));
+                    checkpoints.push(format!("{{ seq: {seq}, {} }}", lines::digest(*request_id)));
                 }
-                write!(f, "ViewChange(v{view} [{}], r{from})", checkpoints.join(", "))
-            }
-        }
-    }
-}
-
-impl fmt::Debug for Name {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Own => f.write_str("in its own name"),
-            Self::Of(replica) => write!(f, "in the name of r{replica}"),
-        }
-    }
-}
-
-impl fmt::Debug for TraitorMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::PrePrepare {
-                view,
-                seq,
-                request_id,
-                digest,
-            } => {
-                write!(f, "PrePrepare for request {request_id}, number {seq} of view {view}")?;
-                if digest != request_id {
-                    write!(f, ", with the digest of request {digest}")?;
-                }
-                Ok(())
-            }
-            Self::Prepare(name, view, seq, request_id) => {
                 write!(
                     f,
-                    "{name:?}, Prepare for request {request_id}, number {seq} of view {view}"
+                    "ViewChange {{ new_view: {view}, r{from}, [{}] }}",
+                    checkpoints.join(", ")
                 )
             }
-            Self::Commit(name, view, seq, request_id) => {
-                write!(
-                    f,
-                    "{name:?}, Commit for request {request_id}, number {seq} of view {view}"
-                )
-            }
-            Self::Agree => f.write_str("Prepare and Commit for every proposal so far"),
-            Self::ViewChange(view) => write!(f, "ViewChange to {view}, nothing prepared"),
         }
     }
 }
 
 /// Renders steps for reports.
 mod lines {
-    use super::{Certificate, ReplicaId, ReplicaSet, RequestId, Traitors, Vote, group_size, is_in_set};
+    use super::{
+        Certificate, Message, Name, ReplicaId, ReplicaSet, RequestId, TraitorMessage, Traitors, Vote, group_size,
+        is_in_set,
+    };
 
-    /// Returns a request as a byte string literal.
-    pub fn request(request_id: RequestId) -> String {
+    /// Returns the digest of a request as a variable, such as `digest1`.
+    pub(super) fn digest(request_id: RequestId) -> String {
         match request_id {
-            super::EMPTY => "b\"\"".to_owned(),
-            super::ALTERED => "b\"request 1\" /* last bit of the digest flipped */".to_owned(),
-            super::UNKNOWN => "unknown".to_owned(),
-            _ => format!("b\"request {request_id}\""),
-        }
-    }
-
-    /// Names a request within a message.
-    pub(super) fn request_name(request_id: RequestId) -> String {
-        match request_id {
-            super::EMPTY => "empty request".to_owned(),
-            super::ALTERED | super::UNKNOWN => "no known request".to_owned(),
-            _ => format!("request {request_id}"),
+            super::EMPTY => "digest(b\"\")".to_owned(),
+            super::ALTERED => "digest1 /* last bit flipped */".to_owned(),
+            super::UNKNOWN => "digest: /* unknown bytes */".to_owned(),
+            _ => format!("digest{request_id}"),
         }
     }
 
     /// Returns a comment that gives the size of a group and names its traitors.
     pub(super) fn group(faults: u8, traitors: Traitors) -> String {
         let first = traitors.first(faults);
-        let names: Vec<String> = (first..first + faults).map(|replica| format!("r{replica}")).collect();
+        let names: Vec<String> = (0..faults)
+            .map(|index| format!("{} = r{}", traitor(index), first + index))
+            .collect();
         format!(
-            "// a group of {} replicas; traitors: {}",
+            "// a group of {} replicas, with {}",
             group_size(faults),
             names.join(", ")
         )
     }
 
-    /// Returns the fields of a `Prepare` or `Commit` as Rust code.
+    /// Returns the fields that the messages of the three phases have in common.
+    pub(super) fn subject(view: u64, seq: u64, request_id: RequestId) -> String {
+        format!("view: {view}, seq: {seq}, {}", digest(request_id))
+    }
+
+    /// Returns the fields of a `Prepare` or `Commit`.
     pub(super) fn vote(vote: &Vote) -> String {
-        let digest = request(vote.request_id);
         format!(
-            "{{ view: {}, seq: {}, digest: digest({digest}), replica_id: {} }}",
-            vote.view, vote.seq, vote.from
+            "{{ {}, r{} }}",
+            subject(vote.view, vote.seq, vote.request_id),
+            vote.from
         )
     }
 
-    /// Returns the fields of a `Prepare` or `Commit` in short, as in `v0 #1 request 1, r2`.
-    pub(super) fn short_vote(vote: &Vote) -> String {
-        format!(
-            "v{} #{} {}, r{}",
-            vote.view,
-            vote.seq,
-            request_name(vote.request_id),
-            vote.from
-        )
+    /// Returns the call by which a replica `r` gets `message` from the traitor with this `index`.
+    pub(super) fn lie(index: ReplicaId, message: &TraitorMessage) -> String {
+        let sender = traitor(index);
+        let fields = |name: Name, view: u64, seq: u64, request_id: RequestId| match name {
+            Name::Own => format!("{{ {}, {sender} }}", subject(view, seq, request_id)),
+            Name::Of(replica) => format!("{{ {}, r{replica} }}", subject(view, seq, request_id)),
+        };
+
+        let argument = match *message {
+            TraitorMessage::PrePrepare {
+                view,
+                seq,
+                request_id,
+                digest,
+            } => format!("&{:?}", Message::PrePrepare(view, seq, request_id, digest)),
+            TraitorMessage::Prepare(name, view, seq, request_id) => {
+                format!("&Prepare {}", fields(name, view, seq, request_id))
+            }
+            TraitorMessage::Commit(name, view, seq, request_id) => {
+                format!("&Commit {}", fields(name, view, seq, request_id))
+            }
+            TraitorMessage::Agree => "/* a Prepare and a Commit for each proposal */".to_owned(),
+            TraitorMessage::ViewChange(view) => {
+                return format!("r.on_view_change({sender}, &[ViewChange {{ new_view: {view}, {sender}, [] }}])");
+            }
+        };
+        format!("r.receive({sender}, {argument})")
     }
 
     /// Returns a comment if `certificate` repeats a signer, since a report does not show
@@ -462,22 +529,26 @@ mod lines {
         ""
     }
 
-    pub(super) fn traitor(index: ReplicaId) -> &'static str {
+    /// Returns the variable that holds the ID of the traitor with this `index`.
+    fn traitor(index: ReplicaId) -> &'static str {
         match index {
-            0 => "the first traitor",
-            1 => "the second traitor",
-            _ => "the third traitor",
+            0 => "traitor_a",
+            1 => "traitor_b",
+            _ => "traitor_c",
+        }
+    }
+
+    /// Returns a comment that says which replicas `r` stands for.
+    pub(super) fn recipients(set: ReplicaSet) -> String {
+        match set {
+            ReplicaSet::MAX => "// for each honest r".to_owned(),
+            _ if set.count_ones() > set.count_zeros() => format!("// for each honest r except {}", names(!set)),
+            _ => format!("// for r in [{}]", names(set)),
         }
     }
 
     /// Names the replicas in `set`.
-    pub(super) fn names(set: ReplicaSet) -> String {
-        match set {
-            0 => return "nobody".to_owned(),
-            ReplicaSet::MAX => return "everybody".to_owned(),
-            _ => {}
-        }
-
+    fn names(set: ReplicaSet) -> String {
         let mut names = Vec::new();
         for replica in 0..ReplicaSet::BITS as ReplicaId {
             if is_in_set(set, replica) {

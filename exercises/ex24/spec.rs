@@ -29,7 +29,7 @@ fn test_pbft_primary() {
     assert!(!PbftReplica::new(1, 4).is_primary());
 }
 
-/// Hashes a request with the submission's `digest`. The course text has no such function, so a
+/// Hashes a request with the submission's `digest`. The API does not require it, so a
 /// submission without one gets SHA-256.
 fn digest(request: &[u8]) -> [u8; 32] {
     #[allow(dead_code, reason = "the glob import below shadows it")]
@@ -186,8 +186,8 @@ fn test_names() {
     }
 }
 
-/// R13, R15: four honest replicas execute what their primary proposes. Here messages reach
-/// everybody, their sender too.
+/// R13, R15: four honest replicas execute their primary's proposals, even if they receive their own
+/// messages.
 #[test]
 fn test_pbft_agreement() {
     let mut replicas: Vec<PbftReplica> = (0..4).map(|id| PbftReplica::new(id, 4)).collect();

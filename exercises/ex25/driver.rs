@@ -7,7 +7,8 @@ use ex25::{
     TwoPCPhase, TwoPhaseCoordinator,
 };
 use ex25_protocol::{
-    Call, Event, EventKind, MAX_FAULTS, Messages, PlannedStep, Request, Scenario, State, SurvivorState, Transactions,
+    Call, Event, EventKind, MAX_FAULTS, Messages, Phase, PlannedStep, SagaRun, SagaState, Scenario, SurvivorState,
+    Transactions,
 };
 use participants::Group;
 use runner::aio::{Flavor, Runtime};
@@ -94,7 +95,7 @@ impl Transactions for Driver {
         })
     }
 
-    fn saga(&mut self, plan: Vec<PlannedStep>) -> (Vec<Call>, bool) {
+    fn saga(&mut self, plan: Vec<PlannedStep>) -> SagaRun {
         self.runtime.block_on(async {
             let (sender, calls) = channel();
             let mut saga = SagaOrchestrator::new();
@@ -109,7 +110,10 @@ impl Transactions for Driver {
             }
 
             let is_ok = saga.execute().await.is_ok();
-            (calls.try_iter().collect(), is_ok)
+            SagaRun {
+                calls: calls.try_iter().collect(),
+                is_ok,
+            }
         })
     }
 
@@ -139,7 +143,7 @@ impl Transactions for Driver {
                     {
                         group.record_crash();
                     }
-                    trace::local("coordinator", "recover");
+                    trace::local("coordinator", "recover()");
                     let _ = coordinator.recover().await;
                 };
                 runs.push(group.observe(behaviors, interrupted).await);
@@ -148,31 +152,31 @@ impl Transactions for Driver {
         })
     }
 
-    fn terminate_two(&mut self, states: Vec<SurvivorState>) -> Option<Request> {
+    fn terminate_two(&mut self, states: Vec<SurvivorState>) -> Option<Phase> {
         TwoPhaseCoordinator::terminate(&to_states(&states)).map(|phase| match phase {
-            TwoPCPhase::Commit => Request::Commit,
-            TwoPCPhase::Abort => Request::Abort,
-            _ => Request::Vote,
+            TwoPCPhase::Commit => Phase::Commit,
+            TwoPCPhase::Abort => Phase::Abort,
+            _ => Phase::Prepare,
         })
     }
 
-    fn terminate_three(&mut self, states: Vec<SurvivorState>) -> Request {
+    fn terminate_three(&mut self, states: Vec<SurvivorState>) -> Phase {
         match ThreePhaseCoordinator::terminate(&to_states(&states)) {
-            ThreePCPhase::PreCommit => Request::PreCommit,
-            ThreePCPhase::DoCommit => Request::Commit,
-            ThreePCPhase::Abort => Request::Abort,
-            _ => Request::Vote,
+            ThreePCPhase::PreCommit => Phase::PreCommit,
+            ThreePCPhase::DoCommit => Phase::DoCommit,
+            ThreePCPhase::Abort => Phase::Abort,
+            _ => Phase::CanCommit,
         }
     }
 
-    fn rebuild(&mut self, id: String, events: Vec<Event>) -> State {
+    fn rebuild(&mut self, id: String, events: Vec<Event>) -> SagaState {
         let mut store = SagaEventStore { events: Vec::new() };
         for event in events {
             store.append(to_event(event));
         }
 
         let state = store.rebuild_state(&id);
-        State {
+        SagaState {
             completed: state.completed,
             failed: state.failed,
             compensated: state.compensated,

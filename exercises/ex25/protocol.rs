@@ -2,6 +2,12 @@
 //!
 //! Each step creates its own coordinator or saga. Time is virtual.
 
+// This file is a crate root; the inline module places its part in `protocol/`.
+mod protocol {
+    pub mod lines;
+}
+
+use protocol::lines;
 use serde::{Deserialize, Serialize};
 
 /// The most times that an acknowledgement or a compensation fails. Faults end, so that a design may
@@ -9,7 +15,7 @@ use serde::{Deserialize, Serialize};
 pub const MAX_FAULTS: u8 = 8;
 
 /// How a participant answers a request for its vote.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Vote {
     /// `VoteCommit`.
     Yes,
@@ -67,10 +73,12 @@ pub struct Scenario {
 }
 
 /// A request of the coordinator.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Request {
-    /// `prepare` or `can_commit`.
-    Vote,
+    /// `prepare`.
+    Prepare,
+    /// `can_commit`.
+    CanCommit,
     /// `pre_commit`.
     PreCommit,
     /// `commit`.
@@ -79,13 +87,36 @@ pub enum Request {
     Abort,
 }
 
-/// A message between the coordinator and the participant with this index.
+/// A participant's answer to a request.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum Answer {
+    /// The answer to `prepare` or `can_commit`.
+    Vote(Vote),
+    /// The acknowledgement of another request.
+    Ack,
+    /// The failure of another request.
+    Error,
+}
+
+/// A `TwoPCPhase` or a `ThreePCPhase`.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the variants are those of the API")]
+pub enum Phase {
+    Prepare,
+    CanCommit,
+    PreCommit,
+    Commit,
+    DoCommit,
+    Abort,
+}
+
+/// A message between the coordinator and the participant with this index.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Message {
     /// The coordinator sends a request.
     To(usize, Request),
     /// The coordinator gets the answer to a request.
-    From(usize, Request),
+    From(usize, Request, Answer),
     /// The point at which an unfinished `execute` is dropped.
     Crash,
 }
@@ -120,12 +151,21 @@ pub struct PlannedStep {
 }
 
 /// A call of a closure of the step with this index.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Call {
     /// The action.
     Action(usize),
     /// The compensation.
     Compensation(usize),
+}
+
+/// The execution of a saga.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct SagaRun {
+    /// The calls of actions and compensations, in order.
+    pub calls: Vec<Call>,
+    /// Whether `execute` has returned `Ok`.
+    pub is_ok: bool,
 }
 
 /// A variant of `SagaEvent`.
@@ -148,7 +188,7 @@ pub type Event = (EventKind, String, String);
 
 /// A `SagaState`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct State {
+pub struct SagaState {
     /// The steps that are completed and not undone.
     pub completed: Vec<String>,
     /// The step that failed.
@@ -161,24 +201,24 @@ runner::protocol! {
     /// The steps of a script.
     pub trait Transactions {
         /// Executes transactions with two-phase commit.
-        fn two_phases(scenario: Scenario) -> Vec<Messages> => "TwoPhaseCoordinator::execute // {scenario:?}";
+        fn two_phases(scenario: Scenario) -> Vec<Messages> => { lines::execute(scenario) };
         /// Executes transactions with three-phase commit.
-        fn three_phases(scenario: Scenario) -> Vec<Messages> => "ThreePhaseCoordinator::execute // {scenario:?}";
+        fn three_phases(scenario: Scenario) -> Vec<Messages> => { lines::execute(scenario) };
         /// Executes a saga. Returns its calls, and whether its result is `Ok`.
-        fn saga(plan: Vec<PlannedStep>) -> (Vec<Call>, bool) => "saga.execute().await.is_ok() // {plan:?}";
+        fn saga(plan: Vec<PlannedStep>) -> SagaRun => "saga.execute().await";
         /// Appends `count` different events to an empty store, and returns its size.
-        fn append_many(count: usize) -> usize => "/* after {count} calls of append */ store.events.len()";
+        fn append_many(count: usize) -> usize =>
+            "for _ in 0..{count} {{ store.append(StepStarted {{ .. }}); }}; store.events.len()";
 
         /// Drops each `execute` of two-phase commit after `crash_ms`, and then recovers.
-        fn recover(scenario: Scenario, crash_ms: u64) -> Vec<Messages> =>
-            "/* execute is dropped after {crash_ms} ms */ coordinator.recover().await // {scenario:?}";
+        fn recover(scenario: Scenario, crash_ms: u64) -> Vec<Messages> => { lines::recover(scenario, *crash_ms) };
         /// Applies the termination rule of two-phase commit.
-        fn terminate_two(states: Vec<SurvivorState>) -> Option<Request> =>
+        fn terminate_two(states: Vec<SurvivorState>) -> Option<Phase> =>
             "TwoPhaseCoordinator::terminate(&{states:?})";
         /// Applies the termination rule of three-phase commit.
-        fn terminate_three(states: Vec<SurvivorState>) -> Request => "ThreePhaseCoordinator::terminate(&{states:?})";
+        fn terminate_three(states: Vec<SurvivorState>) -> Phase => "ThreePhaseCoordinator::terminate(&{states:?})";
         /// Appends events to a store and rebuilds a state.
-        fn rebuild(id: String, events: Vec<Event>) -> State =>
-            "for event in {events:?} {{ store.append(event); }} store.rebuild_state({id:?})";
+        fn rebuild(id: String, events: Vec<Event>) -> SagaState => "store.rebuild_state({id:?})";
     }
+    setup = lines::setup;
 }

@@ -1,4 +1,4 @@
-//! The public checks: the tests of the course text, and examples of the requirements.
+//! The public checks: examples of the requirements that you can read and run.
 
 use ex25::{
     Participant, ParticipantHandle, ParticipantVote, Reply, SagaError, SagaEvent, SagaEventStore, SagaOrchestrator,
@@ -49,7 +49,7 @@ impl Participant for Recorder {
     }
 }
 
-/// R9: the declarations that complete the course text exist.
+/// R9: the traits, the errors and `ThreePhaseCoordinator::new` are declared as in the statement.
 #[test]
 fn test_completion_is_declared() {
     let _: &dyn Transaction = &Transfer;
@@ -80,7 +80,7 @@ fn test_3pc_phases() {
     assert_eq!(phases.len(), 3);
 }
 
-/// R9: one limitation of three-phase commit is about partitions.
+/// R9: one of the `known_limitations` contains the word `partition`.
 #[test]
 fn test_3pc_problems() {
     let problems = ThreePhaseCoordinator::known_limitations();
@@ -150,7 +150,7 @@ async fn test_saga_returns_the_failed_action_error() {
     assert!(format!("{error:?}").contains("no funds"), "{error:?}");
 }
 
-/// R9: the phases of 2PC and the fields of a step have the names that the text gives them.
+/// R9: the phases of 2PC and the fields of a step have the names that the statement gives them.
 #[test]
 fn test_phases_and_steps_are_declared() {
     let _ = [TwoPCPhase::Prepare, TwoPCPhase::Commit, TwoPCPhase::Abort];

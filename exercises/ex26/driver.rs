@@ -92,11 +92,11 @@ fn trace_history(history: &[Happening], states: &[String]) {
 
     for (at, happening) in history.iter().enumerate() {
         match happening.event {
-            Event::Local(_) => trace::local(name(happening), "tick"),
-            Event::Send(_) => trace::local(name(happening), format_args!("send m{at}")),
+            Event::Local(_) => trace::local(name(happening), "tick()"),
+            Event::Send(_) => trace::local(name(happening), format_args!("m{at} = send()")),
             Event::Receive(..) => trace::deliver(arriving[at]),
         }
-        trace::state(name(happening), &states[at]);
+        trace::state(name(happening), format_args!("e{at}: {}", states[at]));
 
         // A message gets one arrow for each of its receptions.
         for (received_at, reception) in history.iter().enumerate() {
@@ -109,8 +109,8 @@ fn trace_history(history: &[Happening], states: &[String]) {
 
 fn relation(comparison: VectorComparison) -> Relation {
     match comparison {
-        VectorComparison::HappenedBefore => Relation::Before,
-        VectorComparison::HappenedAfter => Relation::After,
+        VectorComparison::HappenedBefore => Relation::HappenedBefore,
+        VectorComparison::HappenedAfter => Relation::HappenedAfter,
         VectorComparison::Concurrent => Relation::Concurrent,
         VectorComparison::Equal => Relation::Equal,
         #[allow(unreachable_patterns, reason = "a submission may add variants")]
@@ -163,7 +163,7 @@ impl Times for Driver {
         let stamps = histories::stamp_of_each_event(&history);
 
         if trace::is_on() {
-            let states: Vec<String> = stamps.iter().map(|stamp| format!("time {}", stamp.time)).collect();
+            let states: Vec<String> = stamps.iter().map(|stamp| format!("time() = {}", stamp.time)).collect();
             trace_history(&history, &states);
         }
         stamps

@@ -92,6 +92,18 @@ pub struct Happening {
     pub sent_at: Option<usize>,
 }
 
+impl Happening {
+    /// Renders the call that the event makes, such as `p1.receive(&m0)`.
+    pub fn call(&self) -> String {
+        let process = self.process;
+        match (self.event, self.sent_at) {
+            (Event::Send(_), _) => format!("p{process}.send()"),
+            (_, Some(sent_at)) => format!("p{process}.receive(&m{sent_at})"),
+            _ => format!("p{process}.tick()"),
+        }
+    }
+}
+
 /// Matches each reception with a sent message, and drops those that have none.
 pub fn happenings(events: &[Event]) -> Vec<Happening> {
     let mut history = Vec::new();
@@ -132,11 +144,10 @@ fn sends_of_others(history: &[Happening], process: u32) -> Vec<usize> {
 fn render_history(events: &[Event]) -> String {
     let mut statements = Vec::new();
     for (at, happening) in happenings(events).iter().enumerate() {
-        let process = happening.process;
-        let statement = match (happening.event, happening.sent_at) {
-            (Event::Send(_), _) => format!("let m{at} = p{process}.send();"),
-            (_, Some(sent_at)) => format!("p{process}.receive(&m{sent_at});"),
-            _ => format!("p{process}.tick();"),
+        let call = happening.call();
+        let statement = match happening.event {
+            Event::Send(_) => format!("let m{at} = {call};"),
+            _ => format!("{call};"),
         };
         statements.push(format!("/* e{at} */ {statement}"));
     }
@@ -147,9 +158,9 @@ fn render_history(events: &[Event]) -> String {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Relation {
     /// The first before the second.
-    Before,
+    HappenedBefore,
     /// The second before the first.
-    After,
+    HappenedAfter,
     /// Neither.
     Concurrent,
     /// The same.
@@ -157,7 +168,7 @@ pub enum Relation {
 }
 
 /// A Lamport timestamp.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Stamp {
     /// The logical time.
     pub time: u64,
@@ -165,7 +176,7 @@ pub struct Stamp {
     pub node_id: u32,
 }
 
-impl fmt::Display for Stamp {
+impl fmt::Debug for Stamp {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { time, node_id } = self;
         write!(formatter, "LamportTimestamp {{ time: {time}, node_id: {node_id} }}")
@@ -224,22 +235,24 @@ runner::protocol! {
         fn synchronized_time() -> bool => "client.synchronized_time() == client.synchronized_at(SystemTime::now())";
 
         /// Returns the Lamport timestamp of each event of a history.
-        fn lamport(events: Vec<Event>) -> Vec<Stamp> => { render_history(events) };
+        fn lamport(events: Vec<Event>) -> Vec<Stamp> =>
+            { format!("{} [e0, ..] // the timestamp of each event", render_history(events)) };
         /// Returns the vector clock after each event of a history.
-        fn vectors(events: Vec<Event>) -> Vec<Vec<u64>> => { render_history(events) };
+        fn vectors(events: Vec<Event>) -> Vec<Vec<u64>> =>
+            { format!("{} [e0, ..] // `clock_entry` of nodes 0 to 3 after each event", render_history(events)) };
         /// Compares the vector clocks of all events of a history. The relation of the events `a`
         /// and `b` is at `[a][b]`.
         fn relations(events: Vec<Event>) -> Vec<Vec<Relation>> =>
-            { format!("{} compare_the_clocks_of_all_events()", render_history(events)) };
+            { format!("{} a.compare(&b) // for the clocks after any two events", render_history(events)) };
 
         /// Sorts timestamps.
-        fn sorted(stamps: Vec<Stamp>) -> Vec<Stamp> => "let mut stamps = {stamps:?}; stamps.sort()";
+        fn sorted(stamps: Vec<Stamp>) -> Vec<Stamp> => "let mut stamps = {stamps:?}; stamps.sort(); stamps";
         /// Compares two timestamps with `==`.
-        fn stamps_are_equal(first: Stamp, second: Stamp) -> bool => "{first} == {second}";
+        fn stamps_are_equal(first: Stamp, second: Stamp) -> bool => "{first:?} == {second:?}";
         /// Compares two timestamps with `<`.
-        fn stamp_is_less(first: Stamp, second: Stamp) -> bool => "{first} < {second}";
+        fn stamp_is_less(first: Stamp, second: Stamp) -> bool => "{first:?} < {second:?}";
         /// Compares two timestamps with `cmp`.
-        fn compare_stamps(first: Stamp, second: Stamp) -> Order => "{first}.cmp(&{second})";
+        fn compare_stamps(first: Stamp, second: Stamp) -> Order => "{first:?}.cmp(&{second:?})";
 
         /// Reads the Lamport clock of `node`.
         fn lamport_time(node: u32) -> u64 => "lamport{node}.time()";
@@ -281,9 +294,11 @@ fn declarations(script: &[Step]) -> Vec<String> {
             Step::vector_tick { node } | Step::vector_send { node } | Step::vector_receive { node, .. } => {
                 vec![format!("let mut vector{node} = VectorClock::new({node});")]
             }
-            Step::lamport { .. } => vec!["// p0 to p3 are new Lamport clocks with the node IDs 0 to 3.".to_owned()],
+            Step::lamport { .. } => {
+                vec!["// p0 to p3 are `LamportClock::new(0)` to `new(3)`; e0 is the first event.".to_owned()]
+            }
             Step::vectors { .. } | Step::relations { .. } => {
-                vec!["// p0 to p3 are new vector clocks with the node IDs 0 to 3.".to_owned()]
+                vec!["// p0 to p3 are `VectorClock::new(0)` to `new(3)`; e0 is the first event.".to_owned()]
             }
             _ => Vec::new(),
         }

@@ -3,7 +3,7 @@
 use ex26::{LamportClock, LamportTimestamp, NTPClient, PhysicalClock, VectorClock, VectorComparison};
 use std::time::{Duration, Instant, SystemTime};
 
-/// R1: the current time has almost no skew.
+/// R1: `calculate_skew` of the current time is almost zero.
 #[test]
 fn test_clock_skew() {
     let clock = PhysicalClock::new();
@@ -17,7 +17,7 @@ fn test_clock_skew() {
     );
 }
 
-/// R1: skew is the same whichever clock is ahead.
+/// R1: `calculate_skew` is the distance from `wall_time`, whichever clock is ahead.
 #[test]
 fn test_skew_is_a_distance() {
     let clock = PhysicalClock::new();
@@ -41,7 +41,7 @@ fn test_skew_is_a_distance() {
     }
 }
 
-/// R2: 100 ppm are 0.36 s in an hour.
+/// R2: at 100 ppm, `estimate_drift` is 0.36 s for an hour.
 #[test]
 fn test_clock_drift() {
     let mut clock = PhysicalClock::new();
@@ -50,7 +50,7 @@ fn test_clock_drift() {
     assert!(drift > Duration::from_millis(300));
 }
 
-/// R3: a client that has servers can be synchronized, with the machine's own clock here.
+/// R3: with a server, `sync` succeeds, and `synchronized_time` is then close to the system time.
 #[tokio::test]
 async fn test_ntp_sync() {
     let mut client = NTPClient::new(vec!["time.example".to_owned()]);
@@ -66,7 +66,7 @@ async fn test_ntp_sync() {
     );
 }
 
-/// R4: the three rules of Lamport's clock.
+/// R4: `tick` and `send` add 1 to a Lamport clock, and `receive` takes the maximum plus 1.
 #[test]
 fn test_lamport_rules() {
     let mut clock1 = LamportClock::new(1);
@@ -85,7 +85,7 @@ fn test_lamport_limitation() {
     assert!(LamportClock::limitation_example().contains("does not imply"));
 }
 
-/// R7: the three rules of vector clocks.
+/// R7: `tick`, `send` and `receive` add 1 to the own entry, and `receive` takes the other entries.
 #[test]
 fn test_vector_clock_rules() {
     let mut clock1 = VectorClock::new(1);
@@ -98,15 +98,14 @@ fn test_vector_clock_rules() {
     assert_eq!((clock2.clock_entry(1), clock2.clock_entry(2)), (2, 1));
 }
 
-/// R8: events that know nothing of each other are concurrent; a message makes one the cause of the
-/// other.
+/// R8: `compare` finds independent events concurrent, and a sending before its reception.
 #[test]
 fn test_vector_comparison() {
     let mut clock1 = VectorClock::new(1);
     let mut clock2 = VectorClock::new(2);
     clock1.tick();
     clock1.tick();
-    // The course text lacks this tick, without which the first clock is after the second.
+    // Without this tick, the first clock is after the second.
     clock2.tick();
     assert_eq!(clock1.compare(&clock2), VectorComparison::Concurrent);
     let sent = clock1.send();

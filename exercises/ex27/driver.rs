@@ -10,8 +10,8 @@ use ex27::{
     SnapshotManager,
 };
 use ex27_protocol::{
-    AppendRequest, AppendResponse, Change, Components, Entry, History, OWN_TERM, Part, Position, Role, Slot, TERMS,
-    VoteRequest, VoteResponse,
+    AppendRequest, AppendResponse, Change, Components, Entries, Entry, History, KeptSnapshot, OWN_TERM, Part, Position,
+    Role, Slot, TERMS, VoteRequest, VoteResponse,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
@@ -144,8 +144,8 @@ impl Components for Driver {
         self.log(slot).append(term, vec![value])
     }
 
-    fn entries(&mut self, slot: Slot) -> Vec<Entry> {
-        self.log(slot).entries().iter().map(to_entry).collect()
+    fn entries(&mut self, slot: Slot) -> Entries {
+        Entries(self.log(slot).entries().iter().map(to_entry).collect())
     }
 
     fn commit_index(&mut self, slot: Slot) -> u64 {
@@ -193,9 +193,9 @@ impl Components for Driver {
         manager_in(&mut self.managers, slot).install_snapshot(to_snapshot(snapshot));
     }
 
-    fn kept_snapshot(&mut self, slot: Slot) -> Option<Entry> {
+    fn kept_snapshot(&mut self, slot: Slot) -> Option<KeptSnapshot> {
         let kept = self.managers.get(&slot)?.snapshot()?;
-        Some(summarize(end_of(kept), &kept.data))
+        Some(KeptSnapshot(summarize(end_of(kept), &kept.data)))
     }
 
     fn new_members(&mut self, servers: Vec<u64>) {

@@ -14,7 +14,9 @@ mod protocol {
 
 pub use protocol::history::{HISTORIES, History, LONG, LONG_ENTRIES, OWN_TERM, Part, Slot, TERMS};
 use protocol::lines;
-pub use protocol::messages::{AppendRequest, AppendResponse, Change, Entry, Position, Role, VoteRequest, VoteResponse};
+pub use protocol::messages::{
+    AppendRequest, AppendResponse, Change, Entries, Entry, KeptSnapshot, Position, Role, VoteRequest, VoteResponse,
+};
 
 runner::protocol! {
     /// Elections, logs, snapshots and memberships.
@@ -45,12 +47,12 @@ runner::protocol! {
         /// Appends a command as the leader of [`OWN_TERM`]. Returns the command's index.
         fn write(slot: Slot, value: u8) -> u64 => { format!("log{slot}.append({OWN_TERM}, vec![{value}])") };
         /// Returns the entries of the log.
-        fn entries(slot: Slot) -> Vec<Entry> => "log{slot}.entries()";
+        fn entries(slot: Slot) -> Entries => "log{slot}.entries()";
         /// Returns the commit index.
         fn commit_index(slot: Slot) -> u64 => "log{slot}.commit_index()";
         /// Compacts the log if all its entries are committed.
         fn compact(slot: Slot) => {
-            format!("/* if all is committed */ snapshots{slot}.create_snapshot(&mut log{slot}, state);")
+            format!("snapshots{slot}.create_snapshot(&mut log{slot}, vec![7]); // if all is committed")
         };
         /// Restores a snapshot of the leader of `term`, if that leader has committed any entry.
         fn restore(slot: Slot, term: u64, index: u64) => {
@@ -61,20 +63,20 @@ runner::protocol! {
         fn deliver(slot: Slot, request: AppendRequest) -> AppendResponse => { lines::append_entries(*slot, request) };
         /// Appends a command of `len` bytes as the leader of `term`. Returns the command's index.
         fn append(slot: Slot, term: u64, value: u8, len: u32) -> u64 => {
-            format!("log{slot}.append({term}, vec![{value}; {len}])")
+            format!("log{slot}.append({term}, vec!{})", lines::bytes(*value, *len))
         };
         /// Creates a snapshot manager. Without this step the threshold is 1.
         fn new_manager(slot: Slot, threshold: u16) => "let mut snapshots{slot} = SnapshotManager::new({threshold});";
         /// Compacts the log, whatever its commit index, with a state of `len` bytes.
         fn create_snapshot(slot: Slot, value: u8, len: u32) => {
-            format!("snapshots{slot}.create_snapshot(&mut log{slot}, vec![{value}; {len}]);")
+            format!("snapshots{slot}.create_snapshot(&mut log{slot}, vec!{});", lines::bytes(*value, *len))
         };
         /// Gives an explicit snapshot to the manager.
         fn install_snapshot(slot: Slot, snapshot: Entry) => {
             format!("snapshots{slot}.install_snapshot({});", lines::snapshot(snapshot))
         };
         /// Returns the manager's snapshot.
-        fn kept_snapshot(slot: Slot) -> Option<Entry> => "snapshots{slot}.snapshot()";
+        fn kept_snapshot(slot: Slot) -> Option<KeptSnapshot> => "snapshots{slot}.snapshot()";
 
         /// Creates a membership manager.
         fn new_members(servers: Vec<u64>) => "let mut members = MembershipManager::new(HashSet::from({servers:?}));";

@@ -34,7 +34,7 @@ fn append(term: u64, prev: (u64, u64), commands: &[u8], leader_commit: u64) -> A
     }
 }
 
-/// R1: a node that stands for election is candidate in the next term.
+/// R1: `start_election` makes the node a candidate in the next term.
 #[test]
 fn test_leader_election() {
     let mut node = RaftElection::new(1, 3);
@@ -51,11 +51,11 @@ fn test_request_vote_rpc() {
     assert!(response.vote_granted);
 }
 
-/// R2: a candidate of an old term gets no vote.
+/// R2: `handle_request_vote` refuses a candidate of a stale term.
 #[test]
 fn test_vote_rules() {
     let mut voter = RaftElection::new(2, 3);
-    // The course text sets the private term to 5.
+    // This request brings the voter to term 5.
     voter.handle_request_vote(&request(5, 1));
     let response = voter.handle_request_vote(&request(3, 1));
     assert!(!response.vote_granted);
@@ -75,7 +75,7 @@ fn test_majority_wins() {
     assert!(matches!(candidate.state(), RaftState::Leader));
 }
 
-/// R6: a follower takes the entries of a leader.
+/// R6: `handle_append_entries` stores the entries of a leader.
 #[test]
 fn test_append_entries_rpc() {
     let mut log = RaftLog::new();
@@ -84,7 +84,7 @@ fn test_append_entries_rpc() {
     assert_eq!(log.entries().len(), 1);
 }
 
-/// R5: the first entry has index 1, and keeps its term.
+/// R5: `append` gives the first entry index 1 and the given term.
 #[test]
 fn test_log_entry() {
     let mut log = RaftLog::new();
@@ -92,8 +92,8 @@ fn test_log_entry() {
     assert_eq!(log.entries()[0].term, 1);
 }
 
-/// R7: an append is refused if the entry before it is another one, and the leader hears where to
-/// try next.
+/// R7: `handle_append_entries` refuses a wrong `prev_log_term`, with a `match_index` from which to
+/// retry.
 #[test]
 fn test_log_repair() {
     let mut log = RaftLog::new();
@@ -113,8 +113,7 @@ fn test_membership_changes() {
     assert!(members.current_config().contains(&4));
 }
 
-/// R9: a snapshot takes the place of the whole log once there are enough entries, whatever
-/// `commit_index` says.
+/// R9: with enough entries, `create_snapshot` replaces the whole log, whatever `commit_index` says.
 #[test]
 fn test_log_compaction() {
     let mut log = RaftLog::new();
@@ -127,7 +126,8 @@ fn test_log_compaction() {
     assert!(log.entries().is_empty());
 }
 
-/// R12: the comparison covers understandability, and a recommendation names Raft.
+/// R12: a topic of `differences` contains `Understandability`, and a recommendation contains
+/// `Raft`.
 #[test]
 fn test_raft_vs_paxos() {
     let differences = RaftVsPaxos::differences();

@@ -27,7 +27,7 @@ impl Testing for Driver {
     fn increment(&mut self, counter: Slot, node: u64) {
         CRDTCounter::increment(self.counter(counter), node);
 
-        trace::local(format_args!("c{counter}"), format_args!("increment {node}"));
+        trace::local(format_args!("c{counter}"), format_args!("increment({node})"));
         if trace::is_on() {
             self.trace_value(counter);
         }
@@ -43,7 +43,7 @@ impl Testing for Driver {
 
         trace::local(
             format_args!("c{counter}"),
-            format_args!("increment {nodes} nodes x{times}"),
+            format_args!("increment(0..{nodes}) x{times}"),
         );
         if trace::is_on() {
             self.trace_value(counter);
@@ -141,7 +141,7 @@ impl Driver {
     /// Records the value of a counter for the diagram.
     fn trace_value(&mut self, counter: Slot) {
         let value = CRDTCounter::value(self.counter(counter));
-        trace::state(format_args!("c{counter}"), format_args!("value {value}"));
+        trace::state(format_args!("c{counter}"), format_args!("value() = {value}"));
     }
 
     /// Returns the counter in a slot, which is created on first use.

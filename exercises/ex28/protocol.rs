@@ -52,23 +52,23 @@ pub enum Law {
 }
 
 impl Merge {
-    /// Describes `a + b` in a counterexample.
+    /// Describes the result of `a.merge(&b)` in a counterexample.
     fn describe(self) -> String {
         let text = match self {
-            Self::Maximum => "the larger number",
+            Self::Maximum => "max(a, b)",
             Self::Union => "the union of two sets",
-            Self::Sum => "the sum",
+            Self::Sum => "a + b",
             Self::KeepOwn => "a",
             Self::TakeOther => "b",
-            Self::Average => "the number half way",
-            Self::Difference => "a minus b",
-            Self::Step => "a, or one more if b is larger",
-            Self::Noted => "the larger number, with the note of a, which == compares and Debug omits",
-            Self::IgnoredNote => "the larger number, with the note of a, which == ignores",
+            Self::Average => "(a + b) / 2",
+            Self::Difference => "a - b",
+            Self::Step => "a + u64::from(b > a)",
+            Self::Noted => "max(a, b) with the tag of a, which `==` compares and `Debug` omits",
+            Self::IgnoredNote => "max(a, b) with the tag of a, which `Debug` shows and `==` ignores",
             Self::Zero => "0",
             Self::RockPaperScissors => "the winner of rock, paper, scissors",
             Self::GrowsForRemainder(remainder) => {
-                return format!("the larger number, plus one if a == b and a % 3 == {remainder}");
+                return format!("max(a, b) + u64::from(a == b && a % 3 == {remainder})");
             }
         };
         text.to_owned()
@@ -109,36 +109,35 @@ runner::protocol! {
         /// Merges the counter `other` into `counter`.
         fn merge(counter: Slot, other: Slot) => "c{counter}.merge(&c{other}.clone());";
         /// Returns the value of a counter.
-        fn value(counter: Slot) -> u64 => "c{counter}.value();";
+        fn value(counter: Slot) -> u64 => "c{counter}.value()";
         /// Returns whether two counters are equal.
-        fn equal(counter: Slot, other: Slot) -> bool => "c{counter} == c{other};";
+        fn equal(counter: Slot, other: Slot) -> bool => "c{counter} == c{other}";
 
         /// Returns the laws reported as broken, sorted. A repeated law appears twice.
         fn laws(kind: Merge, cases: u32) -> Vec<Law> => {
-            format!("broken_laws(/* a + b is {} */, {cases});", kind.describe())
+            format!("broken_laws(states, {cases}) // `a.merge(&b)` gives {}", kind.describe())
         };
         /// Counts the states that `broken_laws` draws for a correct merge.
-        fn states_drawn(cases: u32) -> u32 =>
-            "broken_laws(/* a + b is the larger number */, {cases}); /* states drawn */";
+        fn states_drawn(cases: u32) -> u32 => "broken_laws(states, {cases}); // the number of states drawn";
 
         /// Enables or disables a point.
         fn cfg(name: String, enabled: bool) => "registry.cfg({name:?}, {enabled});";
         /// Returns whether a point is enabled, or `None` if the point is unknown.
-        fn is_enabled(name: String) -> Option<bool> => "registry.get({name:?}).map(|point| point.is_enabled());";
+        fn is_enabled(name: String) -> Option<bool> => "registry.get({name:?}).map(|point| point.is_enabled())";
         /// Puts a handle of a point into a slot.
         fn keep_handle(name: String, handle: Slot) => "let h{handle} = registry.get({name:?}).clone();";
         /// Returns whether the point of a handle is enabled, or `None` if the slot has no handle.
-        fn handle_is_enabled(handle: Slot) -> Option<bool> => "h{handle}.map(|point| point.is_enabled());";
+        fn handle_is_enabled(handle: Slot) -> Option<bool> => "h{handle}.map(|point| point.is_enabled())";
         /// Calls a function that has this fail point and otherwise returns 7.
-        fn macro_with_return(name: String) -> Option<u32> =>
-            "fn guarded(registry: &FailPointRegistry) -> Result<u32, FailPointError> {{ fail_point!(registry, {name:?}); Ok(7) }} guarded(&registry).ok()";
+        fn macro_with_return(name: String) -> Option<u32> => "(|| {{ fail_point!(registry, {name:?}); Ok(7) }})().ok()";
         /// Counts the runs of a fail point's action.
-        fn macro_with_action(name: String) -> u32 => "fail_point!(registry, {name:?}, actions += 1); actions";
+        fn macro_with_action(name: String) -> u32 =>
+            "{{ let mut runs = 0; fail_point!(registry, {name:?}, runs += 1); runs }}";
 
         /// Writes a value.
-        fn write(key: String, value: String) -> bool => "db.write({key:?}, {value:?}).is_ok();";
+        fn write(key: String, value: String) -> bool => "db.write({key:?}, {value:?}).is_ok()";
         /// Reads a value.
-        fn read(key: String) -> Option<String> => "db.read({key:?}).ok();";
+        fn read(key: String) -> Option<String> => "db.read({key:?}).ok()";
         /// Enables a point of the database.
         fn enable_fail(name: String) => "db.enable_fail({name:?});";
         /// Disables a point of the database.

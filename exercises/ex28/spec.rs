@@ -4,7 +4,7 @@ use ex28::fault_injection::{DatabaseService, FailPointError, FailPointRegistry};
 use ex28::integration_tests::{MultiNodeSetup, TestContainerConfig};
 use ex28::{CRDTCounter, TestingChallenges, fail_point};
 
-/// R1: the challenges are listed.
+/// R1: `challenges` names "Non-determinism" and "Race conditions".
 #[test]
 fn test_challenges_documented() {
     let challenges = TestingChallenges::challenges();
@@ -12,7 +12,7 @@ fn test_challenges_documented() {
     assert!(challenges.iter().any(|c| c.contains("Race conditions")));
 }
 
-/// R1: some strategies are listed.
+/// R1: `strategies` is not empty.
 #[test]
 fn test_strategies_documented() {
     assert!(!TestingChallenges::strategies().is_empty());
@@ -88,7 +88,7 @@ fn crdt_merge_associative() {
     }
 }
 
-/// R4: a point is configured and found.
+/// R4: after `cfg` enables a point, `get` returns an enabled handle.
 #[test]
 fn test_fail_point_cfg() {
     let mut registry = FailPointRegistry::new();

@@ -79,7 +79,7 @@ fn compare_after_many(property: &mut PropertyRunner<Script>, write: fn(u16) -> S
     property.every(shrink::if_short([steps]), matches_reference)
 }
 
-/// R1: `get` returns the last value written to exactly that key.
+/// R1: `get` returns the last value that `put` or `put_with_lease` wrote to exactly that key.
 fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> Verdict {
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
@@ -88,7 +88,8 @@ fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> 
     compare(property, prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)])
 }
 
-/// R2: `get_prefix` finds all keys that begin with the prefix, and no others.
+/// R2: `get_prefix` returns exactly the keys that start with the prefix, with the last values of
+/// `put`.
 fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get_prefix)]);
 
@@ -96,7 +97,7 @@ fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Sc
     verdict.and_then(|| compare_after_many(property, write, get_prefix("/web/".into())))
 }
 
-/// R3: `discover` returns each registered address of exactly that service once.
+/// R3: `discover` returns once each address that `register` was given for exactly that service.
 fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Verdict {
     let address = one_of(&["10.0.0.1:80", "10.0.0.1:8080", "10.0.0.2:80", "node:80"]);
     let registrations = (one_of(SERVICES), address).prop_map(|(service, address)| register(service, address));
@@ -109,7 +110,7 @@ fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Ve
     verdict.and_then(|| compare_after_many(property, write, discover("web".into())))
 }
 
-/// R4: `healthy_services` returns the latest registration of each instance of exactly that service.
+/// R4: `register_service` adds or replaces by `id`, and `healthy_services` finds by exact `name`.
 fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         instance().prop_map(register_service),
@@ -129,13 +130,14 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
     verdict.and_then(|| compare_after_many(property, write, healthy("web".into())))
 }
 
-/// R5: `kv_get` returns the last bytes written to exactly that key.
+/// R5: `kv_get` returns the last bytes that `kv_put` wrote to exactly that key.
 fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
     let writes = (one_of(CONSUL_KEYS), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value));
     compare(property, prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)])
 }
 
-/// R9: an instance with a check is healthy while it is registered and its last result is `Passing`.
+/// R9: `update_check` and `deregister_service` act on a known ID or fail, and only `Passing` is
+/// healthy.
 fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>) -> Verdict {
     let health = || select(&[Health::Passing, Health::Warning, Health::Critical]);
     let steps = prop_oneof![
@@ -147,7 +149,8 @@ fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>) -> 
     compare(property, steps)
 }
 
-/// R10: `discover_srv` returns an endpoint for each address of each target, by increasing priority.
+/// R10: `discover_srv` returns each address of each target by increasing priority, or fails if
+/// there is none.
 fn discover_srv_resolves_every_target(property: &mut PropertyRunner<Script>) -> Verdict {
     let name = one_of(&["_web._tcp.test", "_web._udp.test", "_api._tcp.test"]);
     let fields = (0..3_u16, any::<u16>(), 1..u16::MAX, one_of(HOSTS));
@@ -165,7 +168,8 @@ fn discover_srv_resolves_every_target(property: &mut PropertyRunner<Script>) -> 
     compare(property, steps)
 }
 
-/// R10: `discover_a` returns the addresses of exactly its name, ignoring case.
+/// R10: `discover_a` returns the addresses of `service.domain`, ignoring case, or fails if there is
+/// none.
 fn discover_a_returns_the_addresses_of_the_name(property: &mut PropertyRunner<Script>) -> Verdict {
     compare(
         property,

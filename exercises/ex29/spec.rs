@@ -1,4 +1,4 @@
-//! The public checks: the tests of the course text, and examples of the requirements.
+//! The public checks: examples of the requirements.
 
 use ex29::{ConsulClient, ConsulServiceConfig, DnsServiceDiscovery, EtcdClient, EtcdServiceRegistry, UnifiedDiscovery};
 
@@ -18,7 +18,7 @@ fn instance_of(name: &str) -> ConsulServiceConfig {
     }
 }
 
-/// R1: a key can be written.
+/// R1: `put` succeeds.
 #[tokio::test]
 async fn test_etcd_put() {
     let client = EtcdClient::new(vec!["localhost:2379".into()]);
@@ -42,7 +42,7 @@ async fn test_consul_rs() {
     assert!(services.is_ok());
 }
 
-/// R6: an SRV lookup succeeds without a name server.
+/// R6: `discover_srv` succeeds without a name server.
 #[tokio::test]
 async fn test_dns_based() {
     let dns = DnsServiceDiscovery::new("service.local");
@@ -50,14 +50,14 @@ async fn test_dns_based() {
     assert!(endpoints.is_ok());
 }
 
-/// R6: `kubernetes_dns` builds the cluster-local name.
+/// R6: `kubernetes_dns` gives `service.namespace.svc.cluster.local`.
 #[test]
 fn test_kubernetes_dns() {
     let dns_name = DnsServiceDiscovery::kubernetes_dns("api", "production");
     assert_eq!(dns_name, "api.production.svc.cluster.local");
 }
 
-/// R7: unified discovery finds a simulated host.
+/// R7: `UnifiedDiscovery::discover` finds the host of the simulated DNS, even if Consul has none.
 #[tokio::test]
 async fn test_unified_discovery() {
     let discovery = UnifiedDiscovery::new()
@@ -68,7 +68,7 @@ async fn test_unified_discovery() {
     assert!(!results.is_empty());
 }
 
-/// R1: `watch` succeeds, and a write with a lease is either stored or refused.
+/// R1: `watch` succeeds, and `put_with_lease` writes its value exactly if it returns `Ok`.
 #[tokio::test]
 async fn test_etcd_watch_and_lease() {
     let client = etcd();
@@ -91,7 +91,7 @@ async fn test_etcd_get_prefix() {
     assert_eq!(found, [("/colours/sky".to_owned(), "blue".to_owned())]);
 }
 
-/// R3: the registry finds its own registrations, and the keys that were already in etcd.
+/// R3: `discover` finds the addresses from `register`, and the keys that were already in etcd.
 #[tokio::test]
 async fn test_etcd_registry() {
     let client = etcd();
@@ -104,7 +104,7 @@ async fn test_etcd_registry() {
     assert_eq!(found, ["10.0.0.1:80", "10.0.0.2:80"]);
 }
 
-/// R4: an instance without a check is healthy at once.
+/// R4: `healthy_services` returns an instance that `register_service` added without a check.
 #[tokio::test]
 async fn test_consul_register() {
     let client = ConsulClient::new("localhost:8500");
@@ -115,7 +115,7 @@ async fn test_consul_register() {
     assert_eq!((healthy[0].address.as_str(), healthy[0].port), ("10.0.0.2", 81));
 }
 
-/// R5: a key can be written and read.
+/// R5: `kv_put` returns `true`, and `kv_get` then returns the bytes.
 #[tokio::test]
 async fn test_consul_kv() {
     let client = ConsulClient::new("localhost:8500");
@@ -123,7 +123,7 @@ async fn test_consul_kv() {
     assert_eq!(client.kv_get("mode").await.unwrap(), Some(b"blue".to_vec()));
 }
 
-/// R6: the simulated resolver has endpoints and addresses.
+/// R6: `discover_srv` and `discover_a` find a simulated host for any service.
 #[tokio::test]
 async fn test_dns_simulation_answers() {
     let dns = DnsServiceDiscovery::new("service.local");
@@ -138,7 +138,7 @@ fn test_kubernetes_dns_of_another_service() {
     assert_eq!(dns_name, "mail.staging.svc.cluster.local");
 }
 
-/// R7: unified discovery invents nothing, and reports each DNS endpoint as `host:port`.
+/// R7: `UnifiedDiscovery::discover` invents nothing, and reports each DNS endpoint as `host:port`.
 #[tokio::test]
 async fn test_unified_discovery_reports_its_backends() {
     let discovery = UnifiedDiscovery::new();
@@ -155,7 +155,7 @@ async fn test_unified_discovery_reports_its_backends() {
     }
 }
 
-/// R11: unified discovery joins the addresses of the given clients.
+/// R11: `UnifiedDiscovery::discover` joins the service's addresses from the given clients.
 #[tokio::test]
 async fn test_unified_discovery_joins_given_clients() {
     let etcd = etcd();
@@ -172,7 +172,7 @@ async fn test_unified_discovery_joins_given_clients() {
     assert_eq!(found, ["10.0.0.1:80", "10.0.0.2:81"]);
 }
 
-/// R1: the errors are declared as in the course text.
+/// R1: the errors are declared as in the statement.
 #[test]
 fn test_errors_are_declared() {
     use ex29::{ConsulError, DnsError, EtcdError};

@@ -16,6 +16,16 @@ SAMPLES = {"ex00": "searches-a-list", "ex02": "votes-whatever-the-log", "ex26": 
 RAFT = "[id='ex02/hidden/later_leaders_have_every_committed_entry']"
 MARKUP = '<i title="x">&amp;</i>'
 PHONE = {"viewport": {"width": 360, "height": 740}, "has_touch": True}
+LONG_LABEL = "AppendEntries du mandat 12 après l'index 3, avec [une_très_longue_entrée_sans_aucune_espace]"
+# Whether all the text of an element lies within the element, its row and its figure.
+IS_WHOLE = """element => {
+    const range = new Range();
+    range.selectNodeContents(element);
+    const text = range.getBoundingClientRect();
+    const [own, row, figure] = ["*", "li", "figure"].map(it => element.closest(it).getBoundingClientRect());
+    return [own, figure].every(box => box.left <= text.left && text.right <= box.right)
+        && [own, row].every(box => box.top <= text.top && text.bottom <= box.bottom);
+}"""
 
 
 def every_event(text):
@@ -104,9 +114,10 @@ class Report(unittest.TestCase):
         self.assertGreater(page.locator("#ex26 .arrow").count(), 0)
 
     def test_the_keyboard_steps_through_a_raft_failure(self):
-        page = self.open(viewport={"width": 1200, "height": 1600})
+        page = self.open(viewport={"width": 1200, "height": 2400})
         failure = self.expand(page, RAFT)
         self.screenshot(failure.locator("figure"), "raft-failure")
+        self.assertTrue(failure.locator("figure .notation").is_visible())
         states = failure.locator(".states dd").all_text_contents
         final = states()
         self.assertIn("Fails here", failure.locator("output").inner_text())
@@ -127,9 +138,44 @@ class Report(unittest.TestCase):
             self.assertEqual(page.locator(f".lanes .{shape}").count(), count, shape)
         page.click("li[data-step='3']")
         self.assertEqual(page.inner_text(".changed dd"), "(crashed) Ping")
-        crash, row, name = (page.locator(it).first.bounding_box() for it in [".crash", "li.current", ".names b"])
-        self.assertAlmostEqual(crash["x"] + 6, name["x"] + name["width"] / 2, delta=2)
-        self.assertAlmostEqual(crash["y"] + 6, row["y"] + row["height"] / 2, delta=3)
+        self.assert_aligned(page)
+
+    def assert_aligned(self, page):
+        """Asserts that the shapes of `every_event` lie in their rows and on their nodes' lines."""
+        rows, names = ([it.bounding_box() for it in page.locator(part).all()] for part in [".lanes li", ".names b"])
+
+        def cell(x, y):
+            row = next(at for at, box in enumerate(rows) if box["y"] < y < box["y"] + box["height"])
+            node = next(at for at, box in enumerate(names) if abs(box["x"] + box["width"] / 2 - x) < 4)
+            return row, node
+
+        def cells(selector):
+            boxes = page.locator(selector).evaluate_all("all => all.map(it => it.getBoundingClientRect().toJSON())")
+            return [cell(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2) for box in boxes]
+
+        self.assertEqual(cells(".crash"), [(5, 0)])
+        self.assertEqual(cells(".lanes circle"), [(1, 0), (3, 1), (8, 0), (9, 2), (10, 2), (11, 1)])
+        arrow = page.locator(".arrow").last.evaluate("it => it.getBoundingClientRect().toJSON()")
+        self.assertEqual([cell(arrow["left"], arrow["top"]), cell(arrow["right"], arrow["bottom"])], [(1, 0), (11, 1)])
+
+    def test_long_labels_are_whole_and_rows_stay_aligned(self):
+        for options in [{}, PHONE]:
+            page = self.open(self.card_with(every_event(LONG_LABEL)), lang="fr", **options)
+            page.add_style_tag(content="body { font-family: 'DejaVu Sans'; }")
+            self.assert_aligned(page)
+
+            labels = page.locator(".violates > :not(.spoken)")
+            self.assertEqual([LONG_LABEL in text for text in labels.all_inner_texts()], [True] * 4)
+            self.assertEqual([label.evaluate(IS_WHOLE) for label in labels.all()], [True] * 4)
+
+    def test_a_diagram_states_the_rule_and_its_notation(self):
+        for diagram in [every_event("Ping"), stale_read("7")]:
+            card = self.card_with(diagram)
+            card["exercises"][0].update(notation="`t2` is term 2.", notation_translations={"fr": "`t2` : mandat 2."})
+            for lang, rule, notation in [("en", "rule", "t2 is term 2."), ("fr", "règle", "t2 : mandat 2.")]:
+                figure = self.open(card, lang=lang).locator("figure")
+                self.assertIn(rule, figure.locator(".reason dt").all_inner_texts())
+                self.assertEqual(figure.locator(".notation").inner_text(), notation)
 
     def test_only_concurrent_operations_overlap(self):
         page = self.open(self.card_with(stale_read("7")))

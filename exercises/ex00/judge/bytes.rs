@@ -8,7 +8,7 @@ use crate::judge::generators::{any_clock, ticks_with, unusual_node};
 use crate::judge::scenarios::for_similar_names;
 use crate::judge::{CASES, FIRST, SECOND, THIRD};
 
-/// R5: encoding and decoding a clock preserves its counters, for any node names.
+/// R5: `from_bytes` returns the counters that `to_bytes` wrote, for any node names.
 pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (vec(unusual_node(), 0..6), unusual_node())
         .prop_map(|(names, other_name)| round_trip_of_names(&names, other_name));
@@ -48,7 +48,8 @@ fn round_trip_of_names(names: &[String], other_name: String) -> Vec<Step> {
     script
 }
 
-/// R5: `from_bytes` returns an error for meaningless bytes, and never panics on damaged bytes.
+/// R5: `from_bytes` returns `DeserializationError` for bytes that encode no clock, and never
+/// panics.
 pub fn from_bytes_rejects_invalid_input(property: &mut PropertyRunner<Script>) -> Verdict {
     /// A bound on the length of the encoding of a clock with one short name, in bytes.
     const MAX_ONE_NODE_BYTES: usize = 48;

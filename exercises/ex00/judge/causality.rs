@@ -4,7 +4,7 @@
 
 use std::ops::RangeInclusive;
 
-use ex00_protocol::{Order, Response, Script, Step, steps::*};
+use ex00_protocol::{IfBuilt, Order, Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
@@ -22,7 +22,7 @@ const FEW_CASES: u32 = 6;
 /// Counters that are loaded from JSON, because most are too large to reach with `tick`.
 const LARGE_COUNTERS: RangeInclusive<u64> = 1 << 14..=1 << 40;
 
-/// R8: `compare` orders two timestamps exactly when a chain of events and messages joins them.
+/// R8: `compare` gives the causal order of the events that `tick` and `merge` have recorded.
 pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     let queries = [compare(FIRST, SECOND), compare(SECOND, FIRST)];
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
@@ -41,14 +41,14 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
         .and_then(|| property.cases(FEW_CASES).forall(growing_histories(clone_to), is_causal))
 }
 
-/// R8: `happened_before` is true exactly when a chain of events and messages leads from the first
-/// timestamp to the second.
+/// R8: `a.happened_before(&b)` is true exactly when calls of `tick` and `merge` lead from `a` to
+/// `b`.
 pub fn happened_before_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     check_predicate(property, happened_before)
 }
 
-/// R8: `is_concurrent_with` is true exactly when two timestamps differ, and no chain of events and
-/// messages joins them.
+/// R8: `is_concurrent_with` is true exactly when each clock knows a `tick` or `merge` that the
+/// other does not.
 pub fn is_concurrent_with_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     check_predicate(property, is_concurrent_with)
 }
@@ -74,7 +74,8 @@ fn replace_comparisons(mut script: Vec<Step>, predicate: Query) -> Vec<Step> {
     script
 }
 
-/// R5: a clock that was encoded and decoded keeps its place in the causal order.
+/// R5: `compare` gives the causal order, also of clocks that went through `to_bytes` and
+/// `from_bytes`.
 pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let confuses_names = for_similar_names(|name, similar| exchange(name, similar, transport));
     let truncates_counters = boundary_values(LARGE_COUNTERS)
@@ -97,9 +98,11 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
         .and_then(|| property.cases(FEW_CASES).forall(large_clocks, is_causal));
 
     let round_trip = [tick(FIRST, "A".into()), transport(FIRST, SECOND)];
-    let progress = Progress::new(&round_trip, "its own bytes are refused", |response| {
-        *response == Response::transport(Ok(()))
-    });
+    let progress = Progress::new(
+        &round_trip,
+        "`from_bytes` refuses the result of `to_bytes`",
+        |response| matches!(response, Response::transport(Ok(_))),
+    );
     property.require_progress(verdict, progress)
 }
 
@@ -124,10 +127,14 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
             (Step::is_concurrent_with { clock, other }, Response::is_concurrent_with(actual)) => {
                 check_answer(at, model.clock_order(*clock, *other), Order::Concurrent, *actual)?;
             }
-            (_, Response::transport_large(Some([with_itself, with_copy]))) => {
+            (_, Response::transport_large(IfBuilt(Some([with_itself, with_copy])))) => {
                 ensure!(
                     with_copy == with_itself,
-                    Violation::new(at, "a copy that compares like the original", format!("{with_copy:?}"))
+                    Violation::new(
+                        at,
+                        format!("[{with_itself:?}, {with_itself:?}]"),
+                        format!("[{with_itself:?}, {with_copy:?}]")
+                    )
                 );
             }
             _ => {}

@@ -1,7 +1,7 @@
 //! Checks of `TimestampedEvent`.
 
-use ex00_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use ex00_protocol::{IfBuilt, Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{NODES, any_clock, any_node, any_tick, unusual_node, updates_with};
@@ -19,7 +19,7 @@ fn any_stamp(origin: impl Strategy<Value = String>) -> impl Strategy<Value = Ste
         .prop_map(|(event, clock, origin, payload)| stamp(event, clock, origin, payload))
 }
 
-/// R6: an event carries the caller's clock, which `TimestampedEvent::new` changes by at most a tick
+/// R6: `TimestampedEvent::new` copies the caller's clock, and changes that clock by at most a tick
 /// of the origin.
 pub fn an_event_carries_the_current_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (vec(any_tick(), 0..24), any_node(), any_node()).prop_map(|(mut script, origin, node)| {
@@ -41,34 +41,32 @@ fn stamps_the_current_counter(case: &Case<'_, Script>) -> Result<(), Violation> 
     let steps: Vec<_> = case.steps().collect();
     let [
         ..,
-        (_, first_read, Response::get(before)),
+        (_, _, Response::get(before)),
         (_, Step::stamp { origin, .. }, _),
-        (after_at, second_read, Response::get(after)),
-        (stamped_at, Step::get_stamped { node, .. }, Response::get_stamped(Some(stamped))),
+        (after_at, _, Response::get(after)),
+        (stamped_at, Step::get_stamped { node, .. }, Response::get_stamped(IfBuilt(Some(stamped)))),
     ] = steps[..]
     else {
         return Ok(());
     };
 
-    // Shrinking can change the node of one step alone.
-    let read = get(FIRST, node.clone());
-    if *first_read != read || *second_read != read {
-        return Ok(());
-    }
-
     let ticked = before.saturating_add(u64::from(node == origin));
-    ensure!(
-        after == before || *after == ticked,
-        Violation::wrong_value(after_at, ticked, after)
-    );
-    ensure!(
-        stamped == before || stamped == after,
-        Violation::wrong_value(stamped_at, after, stamped)
-    );
-    Ok(())
+    require_either(after_at, [*before, ticked], *after)?;
+    require_either(stamped_at, [*before, *after], *stamped)
 }
 
-/// R6: an event has the origin and the payload that it was given.
+/// Requires the counter that step `at` has read to be one of two values, which may be equal.
+fn require_either(at: usize, [first, second]: [u64; 2], actual: u64) -> Result<(), Violation> {
+    if actual == first || actual == second {
+        return Ok(());
+    }
+    if first == second {
+        return Err(Violation::wrong_value(at, first, actual));
+    }
+    Err(Violation::new(at, format!("{first} or {second}"), actual))
+}
+
+/// R6: `TimestampedEvent::new` keeps `origin` and `payload` unchanged.
 pub fn an_event_keeps_its_origin_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let any_field = prop_oneof![any_event().prop_map(origin_of), any_event().prop_map(payload_of)];
     let scripts = updates_with(any_stamp(unusual_node()), any_field);
@@ -92,7 +90,24 @@ pub fn an_event_keeps_its_origin_and_payload(property: &mut PropertyRunner<Scrip
 pub fn caused_agrees_with_the_event_clocks(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec((any_clock(), any_clock()), 2..8).prop_map(|messages| events_after(&messages));
 
-    property.cases(CASES).forall(scripts, matches_reference)
+    property
+        .cases(CASES)
+        .forall(scripts, assuming(ticks_before_each_event, matches_reference))
+}
+
+/// Returns whether each event directly follows a tick of its origin. Without that tick, the order
+/// depends on whether `TimestampedEvent::new` ticks, which the statement leaves open.
+fn ticks_before_each_event(steps: &[&Step]) -> bool {
+    let mut previous_step = None;
+    for &step in steps {
+        if let Step::stamp { clock, origin, .. } = step
+            && previous_step != Some(&tick(*clock, origin.clone()))
+        {
+            return false;
+        }
+        previous_step = Some(step);
+    }
+    true
 }
 
 /// Returns a script in which, for each of `messages`, the receiver hears from the sender and then

@@ -1,13 +1,11 @@
 //! The histories of the critical checks: processes have events and exchange timestamps, and the
 //! timestamps are then compared.
 
-use ex00_protocol::{Slot, Step, steps::*};
+use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
 use crate::judge::{FIRST, SECOND};
 
-/// The slot of the first timestamp. The clocks of processes have lower slots.
-pub const FIRST_TIMESTAMP: Slot = 100;
 /// The largest number of processes in a history.
 const MAX_PROCESSES: Slot = 8;
 

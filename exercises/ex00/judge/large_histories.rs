@@ -1,9 +1,9 @@
 //! Histories whose clocks have large counters or many nodes, for the critical checks.
 
-use ex00_protocol::{Slot, Step, steps::*};
+use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::histories::{CopyClock, FIRST_TIMESTAMP, compare_all_pairs, receive_empty_clock};
+use crate::judge::histories::{CopyClock, compare_all_pairs, receive_empty_clock};
 use crate::judge::scenarios::Size;
 use crate::judge::{FIRST, MANY_NODES, SECOND};
 

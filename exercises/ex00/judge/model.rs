@@ -31,7 +31,7 @@ impl Model {
             }
             Step::merge { clock, other, node } => self.receive(*clock, *other, node),
             Step::clone_to { clock, copy } => self.copy_clock(*clock, *copy),
-            Step::transport { clock, copy } if *response == Response::transport(Ok(())) => {
+            Step::transport { clock, copy } if matches!(response, Response::transport(Ok(_))) => {
                 self.copy_clock(*clock, *copy);
             }
             _ => {}

@@ -28,7 +28,7 @@ fn check_query(property: &mut PropertyRunner<Script>, query: Query) -> Verdict {
         .and_then(|| property.every(order_cases(&both_directions), matches_reference))
 }
 
-/// R3: among clocks that know the same nodes, `compare` looks at every counter.
+/// R3: `compare` takes every counter of both clocks into account.
 pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = scripts_with(compare).prop_map(after_every_node_ticked);
 
@@ -43,7 +43,7 @@ pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdic
         .and_then(|| property.every(mistakes, matches_reference))
 }
 
-/// R3: `compare` treats a node that a clock does not know as a counter of 0.
+/// R3: `compare` compares the counters of all nodes, and a node that a clock lacks counts as 0.
 pub fn compare_treats_a_missing_node_as_zero(property: &mut PropertyRunner<Script>) -> Verdict {
     check_query(property, compare)
 }

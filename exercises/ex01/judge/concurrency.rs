@@ -31,7 +31,7 @@ fn on_ring(steps: &[Step]) -> Vec<Step> {
     script
 }
 
-/// R11: concurrent lookups return the same nodes as lookups from one thread.
+/// R11: `lookup` returns the same nodes from two threads as from one.
 pub fn concurrent_lookups_match_sequential_lookups(property: &mut PropertyRunner<Script>) -> Verdict {
     let index_is_read_half_built = on_ring(&[race(0, 1), look_up(0), look_up(1)]);
     let cache_hit_meets_a_miss = on_ring(&[look_up(2), race(2, 3), look_up(3), look_up(2)]);

@@ -24,7 +24,7 @@ const MANY_KEYS: u16 = 96;
 const MEMBERS: [NodeNumber; 4] = [0, 1, 2, 3];
 const VIRTUAL_NODES: u16 = 4;
 
-/// R4: rings with the same members give the same answers, whichever nodes joined or left before.
+/// R4: `lookup` gives the same primary on rings with the same members, whatever calls came before.
 pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let edge_calls = EdgeCalls::probe(property);
     let lookups = |slot| vec![owners(slot, KEYS)];
@@ -128,7 +128,7 @@ pub fn same_members_give_same_primaries(case: &Case<'_, Script>) -> Result<(), V
             let first = first_primaries.entry(key.clone()).or_insert_with(|| primary.clone());
             if *first != primary {
                 let expected = format!("{first:?} for {key:?}, as earlier with the same members");
-                return Err(Violation::new(query.at, expected, format!("{primary:?}")));
+                return Err(Violation::new(query.at, expected, format!("{primary:?} for {key:?}")));
             }
         }
     }

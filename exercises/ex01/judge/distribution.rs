@@ -76,6 +76,11 @@ fn statistics_match_lookups(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Compares the statistic that `query` read with the `counts` from looking up that many `keys`.
 fn compare_with_counts(query: &Query<'_>, keys: u16, counts: &Counts) -> Result<(), Violation> {
+    // The statement leaves the statistics of an empty ring open.
+    if query.ring.members.is_empty() {
+        return Ok(());
+    }
+
     let spreads = allowed_spreads(query.ring.members.len(), counts);
 
     match query.response {
@@ -91,7 +96,7 @@ fn compare_with_counts(query: &Query<'_>, keys: u16, counts: &Counts) -> Result<
 
             let counts_every_key = actual.values().sum::<u64>() == u64::from(keys);
             ensure!(
-                counts_every_key || query.ring.members.is_empty(),
+                counts_every_key,
                 Violation::new(query.at, format!("counts that sum to {keys}"), format!("{actual:?}"))
             );
             Ok(())

@@ -12,8 +12,7 @@ use crate::judge::FEW_CASES;
 /// The number of bytes in a position.
 const POSITION_BYTES: usize = size_of::<u64>();
 
-/// R1: `hash_key` returns eight consecutive bytes of the key's SHA-256 digest, taken from the same
-/// place for all keys.
+/// R1: `hash_key` returns eight consecutive bytes of the key's SHA-256, always from the same place.
 pub fn a_key_hashes_to_its_sha256(property: &mut PropertyRunner<Script>) -> Verdict {
     const SEVERAL_BLOCKS: usize = 200;
 
@@ -87,7 +86,7 @@ fn hashes_are_one_part_of_the_digest(case: &Case<'_, Script>) -> Result<(), Viol
     Ok(())
 }
 
-/// R1: different pairs of node ID and index have different positions.
+/// R1: `hash_vnode` gives different positions to different pairs of node ID and index.
 pub fn hash_vnode_returns_distinct_positions(property: &mut PropertyRunner<Script>) -> Verdict {
     let id = select(vec!["n1", "n11", "n111", "n", "n-1", "n_1"]);
     let call = (id, 1..300_u16).prop_map(|(id, count)| hash_vnodes(id.to_owned(), count));

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{HEAVY, NodeNumber, Response, SIMILAR, Script, Slot, Step, node_id, steps::*};
+use ex01_protocol::{HEAVY, NodeNumber, Response, SIMILAR, Script, Slot, Step, key, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
@@ -15,7 +15,7 @@ use crate::judge::{FEW_CASES, RING, TWO_COPIES, scenarios};
 /// The number of keys whose primaries are tracked.
 const KEYS: u16 = 40;
 
-/// R6: when a node joins, each key stays where it is or moves to that node.
+/// R6: after `add_node`, each key keeps its primary or moves to the new node.
 pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Script>) -> Verdict {
     const VIRTUAL_NODES: u16 = 3;
     const ORDINARY_NODES: NodeNumber = 20;
@@ -43,7 +43,7 @@ fn join_one_by_one(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) ->
     script
 }
 
-/// R6: when a node leaves, only its keys move.
+/// R6: `remove_node` and `add_node` move only the keys of the node that leaves or joins.
 pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let edge_calls = EdgeCalls::probe(property);
     let lookups = |slot| vec![owners(slot, KEYS)];
@@ -74,8 +74,9 @@ impl Observation {
 
             let may_move = self.left.contains(old) || self.joined.contains(new);
             if old != new && !may_move {
-                let expected = format!("key_{index} stays on {old:?} or moves to a new node");
-                let actual = format!("it moved to the existing node {new:?}");
+                let moved = key(index as u16);
+                let expected = format!("{moved:?} stays on {old:?}, which has not left");
+                let actual = format!("{moved:?} moves to {new:?}, which was already a member");
                 return Err(Violation::new(at, expected, actual));
             }
         }

@@ -37,7 +37,7 @@ fn shares_follow_weights(case: &Case<'_, Script>) -> Result<(), Violation> {
             let due_share = f64::from(member.weight) / f64::from(query.ring.total_weight());
 
             if (share - due_share).abs() > tolerance {
-                let expected = format!("a share of {due_share:.3} ± {tolerance:.3} for {}", member.id);
+                let expected = format!("a share of {due_share:.3} ± {tolerance:.3} for {:?}", member.id);
                 let actual = format!("{share:.3} ({held} of {keys} keys)");
                 return Err(Violation::new(query.at, expected, actual));
             }

@@ -42,7 +42,7 @@ fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
         let actual = positions.len();
         ensure!(
             actual == expected,
-            Violation::new(query.at, format!("{expected} points"), format!("{actual} points"))
+            Violation::new(query.at, format!("len() == {expected}"), format!("len() == {actual}"))
         );
     }
     Ok(())
@@ -51,8 +51,8 @@ fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Rejects a ring with members but no points, for which the other properties would hold trivially.
 fn require_points(query: &Query<'_>, positions: &[u64]) -> Result<(), Violation> {
     if positions.is_empty() && !query.ring.members.is_empty() {
-        let expected = format!("{} points", query.ring.point_count());
-        return Err(Violation::new(query.at, expected, "no points"));
+        let expected = format!("len() == {}", query.ring.point_count());
+        return Err(Violation::new(query.at, expected, "[]").rule("`ring_debug` lists the points of every member."));
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Guards against vacuous passes by rings that give every key to one node, or to none.
 
 use ex01_protocol::{Response, Script, steps::*};
-use judge::{Progress, PropertyRunner, Verdict};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 
 use crate::judge::{EQUAL_NODES, MANY_POINTS, ONE_COPY, RING, ring};
 
@@ -12,7 +12,19 @@ pub fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict) -
     let mut script = ring(RING, MANY_POINTS, ONE_COPY, &EQUAL_NODES);
     script.push(count_owners(RING, KEYS));
 
-    let has_two_owners = |response: &Response| matches!(response, Response::count_owners(counts) if counts.len() > 1);
-    let progress = Progress::new(&script, "two equal nodes do not share the keys", has_two_owners);
-    property.require_progress(verdict, progress)
+    property.require_progress(verdict, Progress::checked_by(&script, has_two_primaries))
+}
+
+/// Requires that each count of the keys finds at least two primaries.
+fn has_two_primaries(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::count_owners(counts) = response {
+            ensure!(
+                counts.len() > 1,
+                Violation::new(at, "some keys on each of the two nodes", format!("{counts:?}"))
+                    .rule("`lookup` shares the keys among the members.")
+            );
+        }
+    }
+    Ok(())
 }

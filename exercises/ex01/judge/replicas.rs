@@ -23,7 +23,7 @@ fn ring_with_lookups(lookup: impl Strategy<Value = Step>) -> impl Strategy<Value
     (small_rings(1..=6_u8), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
 }
 
-/// R5: a key is held by `replication_factor` distinct nodes, or by all nodes if there are fewer.
+/// R5: `lookup` returns `replication_factor` distinct nodes, or all nodes if there are fewer.
 pub fn lookup_returns_replication_factor_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ring_with_lookups(numbered_key().prop_map(|key| holders(RING, key)));
     property.cases(MORE_CASES).forall(scripts, holder_count_is_exact)
@@ -39,16 +39,20 @@ fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         let expected = query.ring.holder_count();
         let distinct = BTreeSet::from_iter(holders).len();
+        let ids: Vec<&String> = holders.iter().map(|holder| &holder.id).collect();
         ensure!(
             holders.len() == expected && distinct == expected,
-            Violation::new(query.at, format!("{expected} distinct nodes"), format!("{holders:?}"))
+            Violation::new(
+                query.at,
+                format!("distinct nodes, {expected} with the primary"),
+                format!("{ids:?}")
+            )
         );
     }
     Ok(())
 }
 
-/// R5, R4: `lookup` finds at least `replication_factor` distinct members, or all of them, with
-/// their addresses. Rings with the same members find the same ones.
+/// R5, R4: `lookup` and `lookup_hash` find enough distinct members, whatever the ring's history.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let edge_calls = EdgeCalls::probe(property);
     let scripts = (histories(), vec(numbered_key(), 4)).prop_map(move |(history, keys)| {
@@ -124,7 +128,12 @@ fn positions_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violatio
         let are_members = ids.iter().all(|id| query.ring.has_member(id));
         ensure!(
             are_members && ids.len() >= needed,
-            Violation::new(query.at, format!("{needed} distinct members"), format!("{ids:?}")).rule(ENOUGH_HOLDERS)
+            Violation::new(
+                query.at,
+                format!("distinct current members, {needed} with the primary"),
+                format!("{ids:?}")
+            )
+            .rule(ENOUGH_HOLDERS)
         );
 
         if let Step::holders_of_hash { hash, .. } = query.step {
@@ -180,12 +189,17 @@ fn sufficient_holders(query: &Query<'_>) -> Result<BTreeSet<String>, Violation> 
     let needed = query.ring.holder_count();
     ensure!(
         ids.len() >= needed,
-        Violation::new(query.at, format!("{needed} distinct nodes"), format!("only {ids:?}")).rule(ENOUGH_HOLDERS)
+        Violation::new(
+            query.at,
+            format!("distinct current members, {needed} with the primary"),
+            format!("{ids:?}")
+        )
+        .rule(ENOUGH_HOLDERS)
     );
     Ok(ids)
 }
 
-/// R5: the primary and the replicas have the address and the weight that they joined with.
+/// R5: `lookup` returns members with the address and the weight that `add_node` got.
 pub fn lookup_returns_the_address_and_weight_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ring_with_lookups(any_key().prop_map(|key| holders(RING, key)));
 
@@ -202,10 +216,13 @@ fn holders_equal_members(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         let members = query.ring.nodes();
         for holder in holders {
-            ensure!(
-                members.contains(holder),
-                Violation::new(query.at, format!("one of {members:?}"), format!("{holder:?}"))
-            );
+            if !members.contains(holder) {
+                let expected = match members.iter().find(|member| member.id == holder.id) {
+                    Some(member) => format!("{member:?}, at the address {:?}", member.address),
+                    None => "a current member".to_owned(),
+                };
+                return Err(Violation::new(query.at, expected, format!("{holder:?}")));
+            }
         }
     }
     Ok(())

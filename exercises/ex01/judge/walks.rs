@@ -9,7 +9,7 @@ use crate::judge::model::{Query, queries};
 use crate::judge::points::{Circle, KnownPoints, read_points_first};
 use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
-/// R3: the primary of a position is the node of the next point, always in the same direction.
+/// R3: the primary of `lookup_hash` is the node of the next point, always in the same direction.
 pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookups = vec(position().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
     let scripts = (small_rings(1..=3_u8), lookups).prop_map(|(ring, mut lookups)| {
@@ -19,7 +19,7 @@ pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) ->
     property.cases(FEW_CASES).forall(scripts, walks_in_one_direction)
 }
 
-/// R13: the replicas are the next distinct nodes on the walk that finds the primary.
+/// R13: `lookup_hash` returns the first distinct nodes of one walk: the primary, then the replicas.
 pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookup = |hash| holders_of_hash(RING, hash);
     let lookups = vec(position().prop_map(lookup), 1..12);
@@ -108,15 +108,40 @@ fn directions_that_explain(
         if holders == answer.holders {
             directions.push(direction);
         } else {
-            other_results.push(format!("{holders:?} ({direction:?})"));
+            other_results.push((direction, holders));
         }
     }
 
     if directions.is_empty() {
-        let expected = format!("{} at position {}", other_results.join(" or "), answer.position);
-        return Err(Violation::new(at, expected, format!("{:?}", answer.holders)));
+        let expected = match &other_results[..] {
+            [(_, ascending), (_, descending)] => format!("{ascending:?} (ascending) or {descending:?} (descending)"),
+            [(Direction::Ascending, holders)] => format!("{holders:?} (ascending)"),
+            [(Direction::Descending, holders)] => format!("{holders:?} (descending)"),
+            _ => unreachable!("there are one or two candidates"),
+        };
+        return Err(Violation::new(at, expected, describe(answer, circle)));
     }
     Ok(directions)
+}
+
+/// Describes a wrong `answer`, and the place of its position among the points of `circle`.
+fn describe(answer: &Answer<'_>, circle: &Circle) -> String {
+    let position = answer.position;
+    let found = match answer.holders {
+        [] => "None".to_owned(),
+        holders => format!("{holders:?}"),
+    };
+
+    let below = circle.range(..position).next_back();
+    let above = circle.range(position..).next();
+    match (below, above) {
+        (Some((below, _)), Some((above, _))) => {
+            format!("{found} at {position}, between the points {below} and {above}")
+        }
+        (Some(_), None) => format!("{found} at {position}, after the last point"),
+        (None, Some(_)) => format!("{found} at {position}, before the first point"),
+        (None, None) => found,
+    }
 }
 
 /// Walks from `position` until it has met `copies` distinct nodes. Returns their IDs: the primary,

@@ -30,15 +30,24 @@ pub(super) struct Stamp {
 pub(super) fn label(message: &Message) -> String {
     match message {
         Message::VoteRequest(request) => format!("RequestVote t{}", request.term),
-        Message::VoteResponse(response) if response.vote_granted => format!("granted t{}", response.term),
-        Message::VoteResponse(response) => format!("denied t{}", response.term),
+        Message::VoteResponse(response) if response.vote_granted => format!("vote granted t{}", response.term),
+        Message::VoteResponse(response) => format!("vote refused t{}", response.term),
         Message::AppendRequest(request, _) => {
-            let entries = convert::entries(&request.entries);
-            format!("Append t{} after {} {entries:?}", request.term, request.prev_log_index)
+            let entries = label_entries(&convert::entries(&request.entries));
+            format!("Append t{} after {} {entries}", request.term, request.prev_log_index)
         }
-        Message::AppendResponse(response, _) if response.success => format!("ok t{}", response.term),
-        Message::AppendResponse(response, _) => format!("rejected t{}", response.term),
+        Message::AppendResponse(response, _) if response.success => format!("success t{}", response.term),
+        Message::AppendResponse(response, _) => format!("failure t{}", response.term),
     }
+}
+
+/// Lists entries in the short notation of diagrams, as in `[1:t2=7]`.
+fn label_entries(entries: &[Entry]) -> String {
+    let mut labels = Vec::new();
+    for Entry { index, term, value } in entries {
+        labels.push(format!("{index}:t{term}={value}"));
+    }
+    format!("[{}]", labels.join(", "))
 }
 
 /// A node of the cluster, with its counters.
@@ -79,7 +88,7 @@ impl Member {
         if log.is_empty() && commit == 0 {
             format!("{role:?} t{term}")
         } else {
-            format!("{role:?} t{term} {log:?} commit {commit}")
+            format!("{role:?} t{term} {} commit={commit}", label_entries(&log))
         }
     }
 

@@ -16,6 +16,8 @@ pub(super) struct SingleNode {
     pub(super) proposals: usize,
     /// The latest unanswered heartbeat or retry to each follower.
     requests: VecMap<Peer, AppendRequest>,
+    /// The log after the last step `inspect`.
+    pub(super) observed_log: Vec<Entry>,
     /// The outputs of the last call.
     pub(super) outputs: Vec<RaftOutput<u32>>,
 }
@@ -27,6 +29,7 @@ impl SingleNode {
             proposals: 0,
             requests: VecMap::new(),
             core: RaftCore::new(convert::raft_config(config)),
+            observed_log: Vec::new(),
             outputs: Vec::new(),
         }
     }

@@ -7,20 +7,24 @@ use judge::{PropertyRunner, Verdict, Violation};
 use crate::judge::NODE;
 use crate::judge::inspected_calls::inspected;
 use crate::judge::inspection::{backlogs, check_rule, inspected_scenario};
-use crate::judge::model::{Event, Model, enforce};
+use crate::judge::model::{Event, Model, enforce, term_at};
 use crate::judge::progress::Milestone;
 use crate::judge::scenarios::{SMALL_SETUP, observe, replication};
 
 /// The highest index for which `is_committed` is asked. It lies beyond the logs of short scenarios.
 const LAST_QUERIED_INDEX: u64 = 8;
 
-const APPLYING_RULE: &str = "R6: committed entries stay committed, and are applied once and in order.";
-const LEADER_RULE: &str = "R8: a leader commits only up to an entry of its term that a majority has acknowledged.";
+const MONOTONY_RULE: &str = "R6: `commit_index` never decreases.";
+const APPLYING_RULE: &str = "R6: `ApplyCommands` has each committed entry of the log once, in order, without gaps.";
+const OLD_TERM_RULE: &str =
+    "R8: a leader commits an entry of an earlier term only together with an entry of its current term.";
+const LEADER_RULE: &str =
+    "R8: a leader commits only entries that a majority holds, by the successes of its current term.";
 const FOLLOWER_RULE: &str =
-    "R6: a follower commits only entries that a leader has committed and that are known to match its log.";
+    "R6: a follower commits no further than `leader_commit` and the last entry that a request has verified.";
 
-/// R6, R8: a node commits only entries that it knows to be safe and never takes a commit back. It
-/// applies only such entries, once and in order, and `is_committed` is true for no others.
+/// R6, R8: a node commits only entries that it knows to be safe, and applies these entries once and
+/// in order.
 pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let unverified_tail_is_committed = inspected_scenario(replication::following);
     let old_entries_are_counted = inspected_scenario(replication::inheriting);
@@ -64,26 +68,42 @@ fn stored_entry_counts_as_committed() -> Vec<Vec<Step>> {
 fn check_commit(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let Event { at, before, after, .. } = *event;
     if after.commit < before.commit {
-        let expected = format!("a commit index of at least {}", before.commit);
-        return Err(Violation::new(at, expected, after.commit).rule(APPLYING_RULE));
+        let expected = format!("commit_index() >= {}", before.commit);
+        return Err(Violation::new(at, expected, after.commit).rule(MONOTONY_RULE));
     }
 
     let not_yet_applied = after.log.get(model.applied_count..).unwrap_or_default();
     if !not_yet_applied.starts_with(&after.applied) {
         let expected = format!("the entries of the log from index {} on", model.applied_count + 1);
-        let actual = format!("it applies {}", Entries(&after.applied));
+        let actual = format!("ApplyCommands({})", Entries(&after.applied));
         return Err(Violation::new(at, expected, actual).rule(APPLYING_RULE));
     }
 
     let last_applied = (model.applied_count + after.applied.len()) as u64;
     let highest_index = after.commit.max(last_applied);
     if highest_index > model.safe_commit {
-        let rule = match after.role {
-            Role::Leader => LEADER_RULE,
-            Role::Follower | Role::Candidate => FOLLOWER_RULE,
+        let effect = if after.commit == highest_index {
+            format!("commit_index() == {highest_index}")
+        } else {
+            format!("ApplyCommands({})", Entries(&after.applied))
+        };
+
+        let (rule, actual) = match (after.role, term_at(&after.log, highest_index)) {
+            (Role::Leader, Some(term)) if term < after.term => (
+                OLD_TERM_RULE,
+                format!("{effect} // entry of term {term}, leader of term {}", after.term),
+            ),
+            (Role::Leader, _) => {
+                let holders = model.count_holders(highest_index);
+                let nodes = model.cluster.len();
+                (
+                    LEADER_RULE,
+                    format!("{effect} // entry held by {holders} of {nodes} nodes"),
+                )
+            }
+            _ => (FOLLOWER_RULE, effect),
         };
         let expected = format!("nothing committed after index {}", model.safe_commit);
-        let actual = format!("it commits or applies index {highest_index}");
         return Err(Violation::new(at, expected, actual).rule(rule));
     }
     Ok(())

@@ -52,7 +52,9 @@ fn record_commits(at: usize, change: &Change<'_>, committed: &mut Vec<Committed>
     let log_length = node.log.len() as u64;
     if node.commit > log_length {
         let actual = format!("{} has committed {} of {log_length} entries", change.name, node.commit);
-        return Err(Violation::new(at, "a commit index within the log", actual));
+        return Err(
+            Violation::new(at, "commit_index() <= log().len()", actual).rule("a node commits only entries of its log.")
+        );
     }
 
     let own_commits = &node.log[..node.commit as usize];
@@ -70,9 +72,9 @@ fn check_leader_has(at: usize, leader: &Change<'_>, committed: &[Committed]) -> 
     for (index, &Committed { entry, term }) in (1..).zip(committed) {
         let has_entry = leader.after.entry_at(index) == Some(entry);
         if term < leader_term && !has_entry {
-            let actual =
-                format!("{name} leads term {leader_term} without {entry:?}, which was committed in term {term}");
-            return Err(Violation::new(at, "the leader has every committed entry", actual));
+            let expected = format!("a leader with {entry:?}, committed in term {term}");
+            let actual = format!("{name} leads term {leader_term} without this entry");
+            return Err(Violation::new(at, expected, actual));
         }
     }
     Ok(())
@@ -105,8 +107,8 @@ fn check_applied(at: usize, change: &Change<'_>, first_applied: &mut Vec<FirstAp
         let entry = after.applied[offset];
         let index = offset as u64 + 1;
         if entry.index != index {
-            let actual = format!("{name} applies {entry:?} where index {index} comes next");
-            let violation = Violation::new(at, "entries are applied once and in order", actual);
+            let actual = format!("{name} applies {entry:?}");
+            let violation = Violation::new(at, format!("the entry at index {index}"), actual);
             return Err(violation.rule("R6: each entry is applied exactly once, in order, without gaps."));
         }
 
@@ -117,8 +119,8 @@ fn check_applied(at: usize, change: &Change<'_>, first_applied: &mut Vec<FirstAp
 
         let first = &first_applied[offset];
         if entry != first.entry {
-            let expected = format!("the same entry at index {index} on every node");
-            let actual = format!("{name} applies {entry:?}, but {} applied {:?}", first.node, first.entry);
+            let expected = format!("{:?}, as {} has applied", first.entry, first.node);
+            let actual = format!("{name} applies {entry:?}");
             let violation = Violation::new(at, expected, actual);
             return Err(violation.rule("R9: two nodes never apply different commands at the same index."));
         }

@@ -1,10 +1,10 @@
 //! Checks of the entries that a single leader commits.
 
 use ex02_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, assuming, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::comparison::{check_fixed, matches_except_refusals, unless_leader_steps_down};
+use crate::judge::comparison::{check_fixed, matches_except_refusals, matches_reference, unless_leader_steps_down};
 use crate::judge::generators::{
     alone, any_committed_query, any_peer, any_proposal, any_size, any_slot, new_leader, starting_with, with_query,
 };
@@ -15,7 +15,8 @@ use crate::judge::{COMMAND, LONG_LOG, NODE};
 /// The number of generated scripts per check.
 const CASES: u32 = 192;
 
-/// R8: a leader commits and applies the highest entry of its term that a majority holds.
+/// R8: a leader commits and applies exactly up to the highest entry of its term that a majority
+/// holds.
 pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Script>) -> Verdict {
     let matches_if_valid = assuming(has_one_valid_election, unless_leader_steps_down(matches_reference));
     let leader_never_commits = shrink::never([acknowledgements_in_turn(2, 1)]);

@@ -29,11 +29,39 @@ pub fn unless_leader_steps_down(holds: Property) -> impl Fn(&Case<'_, Script>) -
     }
 }
 
+/// Requires the reference's responses.
+pub fn matches_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+    judge::matches_reference(case).map_err(|violation| name_rule(case, violation))
+}
+
+/// Gives the wrong result of a request or a proposal the rule of that call. Many checks make these
+/// calls only to set up a node.
+pub fn name_rule(case: &Case<'_, Script>, violation: Violation) -> Violation {
+    let Some((at, _, actual)) = case.steps().nth(violation.step) else {
+        return violation;
+    };
+
+    let has_wrong_term = !equal_except_refusals(actual, &case.expected()[at]);
+    let rule = match actual {
+        Response::request_vote(_) | Response::append(_) | Response::deliver(_) if has_wrong_term => {
+            "a response carries the node's current term, after the node has adopted any higher term."
+        }
+        Response::append(_) | Response::deliver(_) => {
+            "`handle_append_entries` succeeds exactly if the term is not stale and the previous entry matches."
+        }
+        Response::submit(_) => {
+            "`propose` appends a command in the current term and returns its index on a leader, and `None` elsewhere."
+        }
+        _ => return violation,
+    };
+    violation.rule(rule)
+}
+
 /// Requires the reference's responses, but ignores whether a vote or an `AppendEntries` is refused.
 pub fn matches_except_refusals(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         let is_equal = equal_except_refusals(response, &case.expected()[at]);
-        ensure!(is_equal, case.wrong_response(at));
+        ensure!(is_equal, name_rule(case, case.wrong_response(at)));
     }
     Ok(())
 }
@@ -55,8 +83,8 @@ pub fn require_same_targets(at: usize, actual: &[AppendSent], expected: &[Append
     let expected: BTreeSet<u64> = expected.iter().map(|append| append.target).collect();
 
     if actual != expected {
-        let expected = format!("requests to {expected:?}");
-        return Err(Violation::new(at, expected, format!("requests to {actual:?}")));
+        let expected = format!("target: {expected:?}");
+        return Err(Violation::new(at, expected, format!("target: {actual:?}")));
     }
     Ok(())
 }

@@ -3,6 +3,7 @@
 use ex02_protocol::{HISTORIES, Script, Size, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
+use runner::Protocol;
 
 use crate::judge::NODE;
 use crate::judge::generators::{PAST_HISTORY, any_append, any_eligible_candidate, granted_vote};
@@ -110,19 +111,20 @@ fn twins_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
     let twin_steps = case.steps().filter(|(_, step, _)| is_on(step, TWIN));
 
     for ((at, step, response), (twin_at, twin_step, twin_response)) in node_steps.zip(twin_steps) {
-        // Shrinking may have changed the calls of one node only.
+        // Shrinking may have removed a call of one node only.
         let is_same_call = with_slot(step, TWIN) == *twin_step;
         if !is_same_call {
             break;
         }
 
         if response != twin_response {
-            let later_at = at.max(twin_at);
-            return Err(Violation::new(
-                later_at,
-                "the same result from both nodes",
-                "different results",
-            ));
+            let (earlier, later) = if at < twin_at {
+                (response, twin_response)
+            } else {
+                (twin_response, response)
+            };
+            let expected = format!("{}, as on the other node", Script::show(earlier));
+            return Err(Violation::new(at.max(twin_at), expected, Script::show(later)));
         }
     }
     Ok(())

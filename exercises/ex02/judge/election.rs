@@ -1,11 +1,11 @@
 //! Checks of a single candidate: its vote requests, and its victory.
 
 use ex02_protocol::{Part, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, matches_except_refusals, require_same_targets};
+use crate::judge::comparison::{check_fixed, matches_except_refusals, matches_reference, require_same_targets};
 use crate::judge::generators::{PAST_HISTORY, any_peer, any_size, any_slot, new_leader, starting_with, with_query};
 use crate::judge::preconditions::{votes_are_possible, wins_the_next_term};
 use crate::judge::scenarios::{elections, observe, observed};
@@ -15,8 +15,8 @@ const FEW_CASES: u32 = 64;
 /// One in this many voters refuses its vote.
 const REFUSAL_PERIOD: u64 = 4;
 
-/// R2: an election timeout makes the node a candidate in the next term, with one vote request for
-/// each other node.
+/// R2: `on_election_timeout` makes a `Candidate` of the next term, with one vote request for each
+/// other node.
 pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_slot(), any_size()).prop_flat_map(|(slot, size)| {
         let elections = vec(timeout_with_queries(slot), 1..4);
@@ -43,7 +43,8 @@ fn timeout_with_queries(slot: Slot) -> impl Strategy<Value = Vec<Step>> {
     vec(query, 1..4).prop_map(move |queries| [vec![election_timeout(slot)], queries].concat())
 }
 
-/// R2: a vote request carries the index and term of the candidate's last entry.
+/// R2: `on_election_timeout` sends each other node the new term, and the index and term of the last
+/// entry.
 pub fn vote_request_carries_last_log_index_and_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_slot(), any_size(), 1..=TERMS, 1..PAST_HISTORY).prop_map(|(slot, size, term, count)| {
         let first_entries = Part {
@@ -87,8 +88,8 @@ fn sends_the_expected_vote_requests(case: &Case<'_, Script>) -> Result<(), Viola
     Ok(())
 }
 
-/// R4: a candidate becomes leader exactly when more than half of the nodes have voted for it in the
-/// current term.
+/// R4: a candidate leads exactly when more than half of the nodes have voted for it in the current
+/// term.
 pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_slot(), any_size(), 1..4_u64, 0..REFUSAL_PERIOD)
         .prop_flat_map(|(slot, size, last_term, salt)| repeated_elections(Voters { slot, salt }, size, last_term));
@@ -145,7 +146,8 @@ fn repeated_elections(voters: Voters, size: Size, last_term: u64) -> impl Strate
     starting_with(elections, vec(with_query(response, query), 1..8))
 }
 
-/// R4: a new leader is its own `leader_id` and at once sends `AppendEntries` to every other node.
+/// R4: the winning vote makes a `Leader` that is its own `leader_id` and sends `AppendEntries` to
+/// all others.
 pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_slot(), any_size(), 0..=TERMS).prop_map(|(slot, size, log_term)| {
         let mut script = new_leader(slot, size, log_term);

@@ -9,11 +9,15 @@ use crate::judge::inspection::{check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model};
 use crate::judge::scenarios::elections;
 
-const VOTING_RULE: &str = "R3: a node votes once per term, and only for an up-to-date log.";
-const LEADING_RULE: &str = "R4: a node leads only with the votes of a majority in its term.";
+const TERM_RULE: &str = "R3: `current_term` never decreases, or the node could vote twice in a term.";
+const LOG_RULE: &str =
+    "R3: `handle_request_vote` refuses a log whose last term is lower, or equal with a lower last index.";
+const VOTING_RULE: &str =
+    "R3: a node votes only in its current term, and keeps that one vote until the term increases.";
+const LEADING_RULE: &str =
+    "R4: a node leads only if more than half of the nodes, each counted once, voted for it in its term.";
 
-/// R3, R4: a node votes once per term and only for an up-to-date log, and leads only with the votes
-/// of a majority in its term.
+/// R3, R4: a node votes once per term, only for an up-to-date log, and leads only with a majority.
 pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
     let vote_is_forgotten = inspected_scenario(elections::rivals);
     let leader_clears_the_vote = inspected_scenario(elections::late_rivals);
@@ -38,7 +42,7 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
 }
 
 fn check_election(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
-    check_voting(model, event).map_err(|violation| violation.rule(VOTING_RULE))?;
+    check_voting(model, event)?;
     check_leadership(model, event).map_err(|violation| violation.rule(LEADING_RULE))
 }
 
@@ -52,8 +56,8 @@ pub fn is_more_up_to_date(last: Position, other_last: Position) -> bool {
 fn check_voting(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let Event { at, before, after, .. } = *event;
     if after.term < before.term {
-        let expected = format!("a term of at least {}", before.term);
-        return Err(Violation::new(at, expected, after.term));
+        let expected = format!("current_term() >= {}", before.term);
+        return Err(Violation::new(at, expected, after.term).rule(TERM_RULE));
     }
 
     match *event.call {
@@ -69,9 +73,13 @@ fn check_voting(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 /// Rejects a granted vote if `voter_log` is more up to date than a log that ends at
 /// `candidate_last`.
 fn check_candidate_log(at: usize, voter_log: &[Entry], candidate_last: Position) -> Result<(), Violation> {
-    if is_more_up_to_date(Position::end_of(voter_log), candidate_last) {
-        let expected = "a refusal, because the candidate's log is less up to date";
-        return Err(Violation::new(at, expected, "the vote is granted"));
+    let last = Position::end_of(voter_log);
+    if is_more_up_to_date(last, candidate_last) {
+        let expected = format!(
+            "vote_granted: false // the voter's log ends at index {}, term {}",
+            last.index, last.term
+        );
+        return Err(Violation::new(at, expected, "vote_granted: true").rule(LOG_RULE));
     }
     Ok(())
 }
@@ -82,14 +90,14 @@ fn check_single_vote(model: &Model, event: &Event<'_>, candidate: u64, term: u64
     let current_term = event.after.term;
     if term != current_term {
         let actual = format!("a vote for term {term} by a node in term {current_term}");
-        return Err(Violation::new(event.at, "votes only in the current term", actual));
+        return Err(Violation::new(event.at, "votes only in the current term", actual).rule(VOTING_RULE));
     }
 
     if let Some(&first_candidate) = model.votes.get(&term)
         && first_candidate != candidate
     {
         let actual = format!("votes for nodes {first_candidate} and {candidate} in term {term}");
-        return Err(Violation::new(event.at, "at most one vote per term", actual));
+        return Err(Violation::new(event.at, "at most one vote per term", actual).rule(VOTING_RULE));
     }
     Ok(())
 }
@@ -105,14 +113,15 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let nodes = model.cluster.len();
     let has_majority = 2 * votes > nodes;
     if !has_majority {
-        let actual = format!("it leads term {term} with {votes} of {nodes} votes");
-        return Err(Violation::new(event.at, "a leader has the votes of a majority", actual));
+        let actual = format!("Leader of term {term} with {votes} of {nodes} votes");
+        let expected = format!("no Leader with fewer than {} votes", nodes / 2 + 1);
+        return Err(Violation::new(event.at, expected, actual));
     }
 
     Ok(())
 }
 
-/// R11: a refused vote that leaves the term unchanged does not restart the election timer.
+/// R11: `handle_request_vote` restarts no timer if it refuses the vote and the term stays the same.
 pub fn refused_vote_does_not_reset_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     check_rule(property, check_refusal, &[])
 }
@@ -121,14 +130,13 @@ pub fn refused_vote_does_not_reset_the_election_timer(property: &mut PropertyRun
 fn check_refusal(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let Event { at, before, after, .. } = *event;
     if after.reply == Reply::Vote(false) && after.term == before.term && after.sets_election_timer {
-        let actual = "a ScheduleElectionTimeout, so a refused candidate delays the next election";
-        return Err(Violation::new(at, "the election timer keeps running", actual));
+        return Err(Violation::new(at, "no new timer", "ScheduleElectionTimeout(..)"));
     }
     Ok(())
 }
 
-/// R14: a leader always has a heartbeat scheduled, and any other node an election timeout, also
-/// after it steps down.
+/// R14: a leader always has a heartbeat scheduled, and any other node, even just deposed, an
+/// election timeout.
 pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     let loser_has_no_timer = inspected_scenario(elections::rivals);
     check_rule(property, check_timer, &[loser_has_no_timer])
@@ -138,11 +146,11 @@ pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) ->
 fn check_timer(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let role = event.after.role;
     let expected = match role {
-        Role::Leader if !model.has_heartbeat_timer => "a ScheduleHeartbeat",
-        Role::Follower | Role::Candidate if !model.has_election_timer => "a ScheduleElectionTimeout",
+        Role::Leader if !model.has_heartbeat_timer => "ScheduleHeartbeat(..)",
+        Role::Follower | Role::Candidate if !model.has_election_timer => "ScheduleElectionTimeout(..)",
         _ => return Ok(()),
     };
 
-    let actual = format!("none, so this {role:?} has no timer and will never act on its own");
+    let actual = format!("a {role:?} without a timer");
     Err(Violation::new(event.at, expected, actual))
 }

@@ -1,11 +1,11 @@
 //! Checks of a single follower. Generated requests come from successive leaders, in any order.
 
-use ex02_protocol::{AppendRequest, Position, Reply, Script, Size, Step, steps::*};
+use ex02_protocol::{AppendRequest, Entries, Position, Reply, Script, Size, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, equal_except_refusals, is_current_append};
+use crate::judge::comparison::{check_fixed, equal_except_refusals, is_current_append, name_rule};
 use crate::judge::generators::{any_append, any_slot, starting_with, with_query};
 use crate::judge::inspection::{check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model, log_contains, term_at};
@@ -14,7 +14,8 @@ use crate::judge::scenarios::{observed, replication};
 /// The `leader_commit` of a check that is not about commitment.
 const NO_COMMIT: u64 = 0;
 
-/// R5: a follower accepts a current request whose previous entry matches, and stores its entries.
+/// R5: `handle_append_entries` accepts a current request whose previous entry matches, and stores
+/// its entries.
 pub fn follower_accepts_a_matching_request(property: &mut PropertyRunner<Script>) -> Verdict {
     check_rule(
         property,
@@ -35,17 +36,18 @@ fn check_acceptance(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
         return Ok(());
     };
 
-    let is_accepted = event.after.reply == Reply::Append(true) && log_contains(&event.after.log, request);
-    let expected = "a success, and a log with the entries of the request";
-    ensure!(
-        is_accepted,
-        Violation::new(event.at, expected, format!("{:?}", event.after))
-    );
+    let is_success = event.after.reply == Reply::Append(true);
+    let log = &event.after.log;
+    if !is_success || !log_contains(log, request) {
+        let expected = "success: true, and a log with the entries of the request";
+        let actual = format!("success: {is_success}, log: {}", Entries(log));
+        return Err(Violation::new(event.at, expected, actual));
+    }
     Ok(())
 }
 
-/// R6: a follower commits and applies up to the smaller of `leader_commit` and the last index of a
-/// matching request.
+/// R6: `handle_append_entries` commits and applies up to `min(leader_commit, prev_log_index +
+/// entries.len())`.
 pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     check_rule(
         property,
@@ -64,14 +66,15 @@ fn check_due_commits(model: &Model, event: &Event<'_>) -> Result<(), Violation> 
     let applied = (model.applied_count + event.after.applied.len()) as u64;
 
     if committed < due || applied < due {
-        let expected = format!("{due} entries committed and applied");
-        let actual = format!("{committed} committed and {applied} applied");
+        let expected = format!("committed and applied up to index {due}");
+        let actual = format!("committed up to index {committed}, applied up to index {applied}");
         return Err(Violation::new(event.at, expected, actual));
     }
     Ok(())
 }
 
-/// R5: unless its term is stale, an `AppendEntries` makes the node a follower of its sender.
+/// R5: after `handle_append_entries`, a node follows the sender for the whole term, unless that
+/// term is stale.
 pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_slot().prop_flat_map(|slot| {
         let query = select(vec![leader(slot), state(slot), term(slot)]);
@@ -97,7 +100,10 @@ fn follows_the_expected_leader(case: &Case<'_, Script>) -> Result<(), Violation>
 
         let is_left_open = matches!(step, Step::leader { .. }) && !knows_a_leader;
         if !is_left_open {
-            ensure!(equal_except_refusals(response, expected), case.wrong_response(at));
+            ensure!(
+                equal_except_refusals(response, expected),
+                name_rule(case, case.wrong_response(at))
+            );
         }
 
         if is_current_append(step, expected) {

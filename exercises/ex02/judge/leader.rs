@@ -1,11 +1,11 @@
 //! Checks of a single leader: its proposals, and its heartbeats.
 
 use ex02_protocol::{Response, Script, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, matches_except_refusals, require_same_targets};
+use crate::judge::comparison::{check_fixed, matches_except_refusals, matches_reference, require_same_targets};
 use crate::judge::generators::{
     any_proposal, any_size, any_slot, new_candidate, new_follower, new_leader, refused_vote,
 };
@@ -30,7 +30,8 @@ fn node_in_any_role(slot: Slot) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R7: `propose` appends a command in the current term on a leader, and returns `None` elsewhere.
+/// R7: a log changes only by a leader's request, or by `propose` on a leader, at the next index in
+/// its term.
 pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_slot().prop_flat_map(|slot| {
         let call = prop_oneof![3 => any_proposal(slot), 1 => Just(log(slot))];
@@ -45,8 +46,8 @@ pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -
         .and_then(|| check_fixed(property, index_ignores_a_truncation, matches_except_refusals))
 }
 
-/// R7: on a heartbeat timeout, a leader sends `AppendEntries` to every other node, and other nodes
-/// send none.
+/// R7: `on_heartbeat_timeout` sends `AppendEntries` to every other node on a leader, and to nobody
+/// elsewhere.
 pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
     let heartbeat = |slot| vec![heartbeat_timeout(slot), appends_sent(slot)];
 

@@ -12,13 +12,21 @@ use crate::judge::model::{Event, Model, log_contains, term_at};
 use crate::judge::progress::Milestone;
 use crate::judge::scenarios::{elections, replication};
 
-const APPENDING_RULE: &str = "R5: a follower changes its log only as a matching request of the current leader asks.";
-const PROPOSING_RULE: &str = "R7: without a request, a log gains only the commands proposed to a leader.";
-const VOTE_REQUEST_RULE: &str = "R2: a vote request describes the candidate and its last entry.";
-const SENDING_RULE: &str = "R7: a leader sends entries of its log, and no more than its commit index.";
+const TERM_RULE: &str =
+    "R5: `handle_append_entries` adopts a higher term, and refuses a stale term without any change.";
+const MATCHING_RULE: &str =
+    "R5: `handle_append_entries` succeeds only if the log has `prev_log_term` at `prev_log_index`.";
+const APPENDING_RULE: &str =
+    "R5: `handle_append_entries` replaces the log from its first conflict on with a matching request's entries.";
+const KEEPING_RULE: &str = "R5: `handle_append_entries` removes entries only from the first entry whose term differs.";
+const PROPOSING_RULE: &str = "R7: without a request, a log changes only when `propose` appends a command on a leader.";
+const VOTE_REQUEST_RULE: &str =
+    "R2: `SendRequestVote` has the candidate's ID and term, and the index and term of its last entry.";
+const SENDING_RULE: &str =
+    "R7: `SendAppendEntries` comes from a leader, matches its log, and claims no more than is committed.";
 
-/// R5, R7: a log gains only proposals to a leader and entries that follow a match, loses only
-/// entries that conflict with the current leader's, and holds all that it acknowledges.
+/// R5, R7: a log changes only by `propose` on a leader, or as a matching request of the current
+/// leader asks.
 pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> Verdict {
     let commands_are_compared_for_terms = inspected_scenario(replication::following);
     let long_tail_survives_a_conflict = inspected_scenario(elections::log_comparisons);
@@ -36,7 +44,7 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
 
 fn check_log(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
     match &event.request {
-        Some(request) => check_append(event, request).map_err(|violation| violation.rule(APPENDING_RULE)),
+        Some(request) => check_append(event, request),
         None => check_proposals(event).map_err(|violation| violation.rule(PROPOSING_RULE)),
     }
 }
@@ -53,22 +61,36 @@ fn check_append(event: &Event<'_>, request: &AppendRequest) -> Result<(), Violat
     let has_added = kept < new_log.len();
     let has_any_effect = is_success || has_removed || has_added;
 
-    let expected = if has_any_effect && request.term != term {
-        format!("a node in term {term} refuses a request of term {}", request.term)
+    let (rule, expected) = if has_any_effect && request.term != term {
+        (
+            TERM_RULE,
+            format!("a node in term {term} refuses a request of term {}", request.term),
+        )
     } else if is_success && !log_contains(new_log, request) {
-        "after a success, the log has the request's previous entry and all its entries".to_owned()
+        if term_at(old_log, request.prev.index) == Some(request.prev.term) {
+            (
+                APPENDING_RULE,
+                "a log with the request's previous entry and all its entries".to_owned(),
+            )
+        } else {
+            (
+                MATCHING_RULE,
+                format!("success: false, because the log was {}", Entries(old_log)),
+            )
+        }
     } else if has_removed && !conflicts_with(request, &old_log[..=kept]) {
-        let first_removed = old_log[kept];
-        format!("entry {first_removed:?} stays, because the request has no conflict up to there")
+        (KEEPING_RULE, format!("a log that still has {:?}", old_log[kept]))
     } else if has_added && !has_added_only_from(request, new_log, kept) {
-        "from its first change on, the log has only entries of a matching request".to_owned()
+        (
+            APPENDING_RULE,
+            format!("after index {kept}, only entries of a matching request"),
+        )
     } else {
         return Ok(());
     };
 
-    let change = format!("log {} becomes {}", Entries(old_log), Entries(new_log));
-    let actual = format!("success: {is_success}, and {change}");
-    Err(Violation::new(event.at, expected, actual))
+    let actual = format!("success: {is_success}, log: {}", Entries(new_log));
+    Err(Violation::new(event.at, expected, actual).rule(rule))
 }
 
 /// Returns whether `log` has another term than `request` at the request's previous entry, or at one
@@ -102,8 +124,8 @@ fn check_proposals(event: &Event<'_>) -> Result<(), Violation> {
         && let Reply::Proposals(accepted) = after.reply
     {
         if accepted > 0 && before.role != Role::Leader {
-            let actual = format!("a {:?} accepts it", before.role);
-            return Err(Violation::new(at, "only a leader accepts a command", actual));
+            let expected = format!("None, because the node is a {:?}", before.role);
+            return Err(Violation::new(at, expected, "Some(..)"));
         }
 
         for _ in 0..accepted {
@@ -114,14 +136,13 @@ fn check_proposals(event: &Event<'_>) -> Result<(), Violation> {
     }
 
     if after.log != expected_log {
-        let expected = format!("log {}", Entries(&expected_log));
-        return Err(Violation::new(at, expected, format!("log {}", Entries(&after.log))));
+        let expected = format!("log: {}", Entries(&expected_log));
+        return Err(Violation::new(at, expected, format!("log: {}", Entries(&after.log))));
     }
     Ok(())
 }
 
-/// R7, R2: only a leader sends `AppendEntries`, with entries of its log and a safe `leader_commit`.
-/// A candidate never overstates its log.
+/// R7, R2: a request never misstates the role, the log or the commit index of its sender.
 pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Script>) -> Verdict {
     let old_entries_are_announced_as_committed = inspected_scenario(replication::inheriting);
     let next_index_outlives_its_term = inspected_scenario(replication::leading_twice);
@@ -143,7 +164,7 @@ fn check_requests(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 
     for append in &event.after.appends {
         if let Some(expected) = unmet_expectation(model, event, &append.request) {
-            let actual = format!("to node {}: {}", append.target, describe(&append.request));
+            let actual = format!("{:?}", append.request);
             return Err(Violation::new(event.at, expected, actual).rule(SENDING_RULE));
         }
     }
@@ -159,8 +180,8 @@ fn check_vote_request(model: &Model, event: &Event<'_>, request: &VoteSent) -> R
     let overstates_log = is_more_up_to_date(request.last, last);
     if overstates_log || request.term > sender.term || request.candidate != model.id {
         let expected = format!(
-            "a request of node {} in term {}, whose log ends at index {} in term {}",
-            model.id, sender.term, last.index, last.term
+            "{{ term: {}, candidate_id: {}, last_log_index: {}, last_log_term: {} }}",
+            sender.term, model.id, last.index, last.term
         );
         return Err(Violation::new(event.at, expected, format!("{request:?}")));
     }
@@ -181,23 +202,11 @@ fn unmet_expectation(model: &Model, event: &Event<'_>, request: &AppendRequest) 
     let is_always_rejected = request.prev.index > 0 && request.prev.term == 0;
     let log = &event.after.log;
     if !is_always_rejected && !log_contains(log, request) {
-        return Some(format!("consecutive entries of its log {}", Entries(log)));
+        return Some(format!("a request that matches the log {}", Entries(log)));
     }
 
     if request.commit > model.safe_commit {
-        return Some(format!("leader_commit at most {}", model.safe_commit));
+        return Some(format!("leader_commit <= {}", model.safe_commit));
     }
     None
-}
-
-/// Lists the fields of a request with their names in the statement.
-fn describe(request: &AppendRequest) -> String {
-    format!(
-        "term {}, prev_log_index {}, prev_log_term {}, entries {}, leader_commit {}",
-        request.term,
-        request.prev.index,
-        request.prev.term,
-        Entries(&request.entries),
-        request.commit
-    )
 }

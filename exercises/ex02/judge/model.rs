@@ -117,6 +117,11 @@ impl Model {
         }
     }
 
+    /// Returns the number of nodes that a leader knows to hold the entry at `index`.
+    pub fn count_holders(&self, index: u64) -> usize {
+        self.match_index.values().filter(|last| **last >= index).count()
+    }
+
     /// Adds everything that the node has learned from `event`.
     fn record(&mut self, event: &Event<'_>) {
         let node = event.after;

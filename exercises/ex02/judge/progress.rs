@@ -12,15 +12,15 @@ use crate::judge::{LONG_LOG, N1, N2, N3, N5, reaching, reaching_all};
 /// The number of schedules for each size of cluster.
 const SCHEDULES: u32 = 96;
 
-/// R10: after any schedule, three connected nodes out of five elect a leader, repair their logs and
-/// apply a new command.
+/// R10: three connected nodes out of five elect a leader, repair their logs and apply a new
+/// command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     let recovery = [heal(reaching(&[N2, N3, N5]), LAST_COMMAND)];
     let scripts = with_suffix(schedule(Just(Size::Five)), &recovery);
     property.cases(SCHEDULES).forall(scripts, recovers)
 }
 
-/// R10: once all faults have ended, the nodes elect a leader and all apply a new command.
+/// R10: once faults end, the nodes elect a leader, repair their logs and all apply a new command.
 pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
     for size in [Size::Three, Size::Four, Size::Five] {
@@ -113,15 +113,14 @@ impl Milestone {
         let nodes_with_commits = count(|node| node.commit > 0);
 
         let actual = match self {
-            Self::Election if leaders == 0 => "nobody is elected",
+            Self::Election if leaders == 0 => "no node is elected",
             Self::Replication if nodes_with_entries < 2 => "no entry reaches another node",
             Self::Commit if nodes_with_commits == 0 => "nothing is committed",
             _ => return Ok(()),
         };
-        Err(Violation::new(
-            transition.at,
-            "progress, because no fault occurs",
-            actual,
-        ))
+        Err(
+            Violation::new(transition.at, "progress, because no fault occurs", actual)
+                .rule("without faults, the nodes elect a leader, which replicates and commits a command."),
+        )
     }
 }

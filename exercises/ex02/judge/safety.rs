@@ -77,8 +77,9 @@ fn logs_match(case: &Case<'_, Script>) -> Result<(), Violation> {
 fn check_indices(at: usize, name: &str, log: &[Entry]) -> Result<(), Violation> {
     for (index, entry) in (1..).zip(log) {
         if entry.index != index {
-            let actual = format!("{name} has {entry:?} at another index");
-            return Err(Violation::new(at, "consecutive indexes from 1", actual));
+            let actual = format!("{name} has {entry:?} at position {index}");
+            return Err(Violation::new(at, format!("index: {index}"), actual)
+                .rule("the entries of a log have consecutive indices from 1."));
         }
     }
     Ok(())

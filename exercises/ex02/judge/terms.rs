@@ -13,14 +13,15 @@ use crate::judge::generators::{
 use crate::judge::preconditions::{leads_at_most_term_one, vote_requests_are_valid};
 use crate::judge::scenarios::{elections, observed};
 
-/// R1: a vote request or response with a higher term makes the node a follower in that term.
+/// R1: a vote request or response makes the node a `Follower` of its term if, and only if, that
+/// term is higher.
 pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = messages_in_any_role(any_election_message);
     property.forall(scripts, assuming(vote_requests_are_valid, matches_except_refusals))
 }
 
-/// R1: an `AppendEntries` request or response with a higher term makes the node a follower in that
-/// term.
+/// R1: an `AppendEntries` or its response makes the node a `Follower` of a higher term, never of a
+/// lower term.
 pub fn higher_term_in_append_entries_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = messages_in_any_role(any_replication_message);
     let leader_stays = observed(elections::depositions, &[state(NODE), term(NODE)]);

@@ -20,8 +20,12 @@ const SHORTEST_MS: u16 = 150;
 /// The usual difference between the longest and the shortest election timeout.
 const USUAL_WIDTH_MS: u16 = 150;
 
-/// R11: every election timeout is in the configured range, both ends included, and a candidate has
-/// one.
+const VOTE_RULE: &str = "R11: `handle_request_vote` restarts the election timer each time that it grants a vote.";
+const APPEND_RULE: &str =
+    "R11: `handle_append_entries` restarts the election timer on each request of the leader, even if refused.";
+
+/// R11: `on_election_timeout` schedules an election timeout, and every such timeout is in the
+/// configured range.
 pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let width = prop_oneof![10..500_u16, Just(USUAL_WIDTH_MS)];
     let scripts =
@@ -84,13 +88,13 @@ fn timeouts_are_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
     for call in scheduled_timeouts(case) {
         for timeout in call.timeouts {
             if !call.allowed.contains(timeout) {
-                let expected = format!("a timeout in {:?} ms", call.allowed);
+                let expected = format!("{:?} ms", call.allowed);
                 return Err(Violation::new(call.at, expected, format!("{timeout} ms")));
             }
         }
 
         if call.starts_an_election && call.timeouts.is_empty() {
-            return Err(Violation::new(call.at, "a ScheduleElectionTimeout", "none"));
+            return Err(Violation::new(call.at, "ScheduleElectionTimeout(..)", "[]"));
         }
     }
     Ok(())
@@ -124,7 +128,7 @@ fn timeouts_differ(case: &Case<'_, Script>) -> Result<(), Violation> {
     let distinct: BTreeSet<&u64> = elections.iter().flat_map(|call| call.timeouts).collect();
     if distinct.len() < 2 {
         let last_at = elections[elections.len() - 1].at;
-        let actual = format!("only {distinct:?} ms");
+        let actual = format!("always {distinct:?} ms");
         return Err(Violation::new(
             last_at,
             "timeouts that vary between nodes or terms",
@@ -154,26 +158,25 @@ pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyR
 
 /// Requires an election timeout in the outputs of a granted vote and of a request from the leader.
 fn resets_the_timer(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // The reason why the previous step had to reset the timer, if any.
-    let mut reason = None;
+    // The rule by which the previous step had to reset the timer, if any.
+    let mut rule = None;
 
     for (at, step, response) in case.steps() {
         let has_no_timer = matches!(response, Response::election_timers(timeouts) if timeouts.is_empty());
-        if has_no_timer && let Some(reason) = reason {
-            let expected = format!("a ScheduleElectionTimeout after {reason}");
-            return Err(Violation::new(at, expected, "none"));
+        if has_no_timer && let Some(rule) = rule {
+            return Err(Violation::new(at, "ScheduleElectionTimeout(..)", "[]").rule(rule));
         }
 
-        reason = match response {
-            Response::request_vote(vote) if vote.granted => Some("granting a vote"),
-            _ if is_current_append(step, response) => Some("a request from the leader"),
+        rule = match response {
+            Response::request_vote(vote) if vote.granted => Some(VOTE_RULE),
+            _ if is_current_append(step, response) => Some(APPEND_RULE),
             _ => None,
         };
     }
     Ok(())
 }
 
-/// R11: winning an election and each heartbeat schedule the next heartbeat after
+/// R11: a victory and a leader's `on_heartbeat_timeout` return a `ScheduleHeartbeat` of
 /// `heartbeat_interval`.
 pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_slot(), any_size(), 0..=TERMS, 0..2).prop_map(|(slot, size, log_term, heartbeats)| {
@@ -228,7 +231,7 @@ fn schedules_the_expected_heartbeats(case: &Case<'_, Script>) -> Result<(), Viol
         {
             let has_wrong_delay = actual.iter().any(|delay| !expected.contains(delay));
             if actual.is_empty() || has_wrong_delay {
-                let expected = format!("a ScheduleHeartbeat of {expected:?} ms");
+                let expected = format!("{expected:?} ms");
                 return Err(Violation::new(at, expected, format!("{actual:?} ms")));
             }
         }

@@ -1,16 +1,16 @@
 //! Checks of a single voter.
 
 use ex02_protocol::{Position, Script, Size, Step, TERMS, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
+use judge::{PropertyRunner, Verdict, assuming};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::comparison::check_fixed;
+use crate::judge::comparison::{check_fixed, matches_reference};
 use crate::judge::generators::{PAST_HISTORY, alone, any_peer, any_slot, new_follower, starting_with};
 use crate::judge::preconditions::vote_requests_are_valid;
 use crate::judge::scenarios::{elections, observed};
 
-/// R3: in each term, the vote goes to the first candidate with an up-to-date log, also when it asks
-/// again.
+/// R3: `handle_request_vote` always grants the current term's first up-to-date candidate, and
+/// refuses all others.
 pub fn an_eligible_candidate_gets_the_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let repeated_request_is_refused = observed(elections::rivals, &[]);
     let refusal_uses_up_the_vote = observed(elections::log_comparisons, &[]);

@@ -1,10 +1,8 @@
 //! Calls to a single node that are observed together with its state.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
-use crate::{AppendRequest, AppendSent, Entries, Entry, History, Part, Peer, Position, Role, Slot, VoteSent};
+use crate::{AppendRequest, AppendSent, Entry, History, Part, Peer, Position, Role, Slot, VoteSent};
 
 /// A call that may change a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,6 +66,8 @@ pub struct Observation {
     pub commit: u64,
     /// The whole log.
     pub log: Vec<Entry>,
+    /// Whether the log differs from the log of the previous observation. Reports show only new logs.
+    pub is_log_new: bool,
     /// The entries of `ApplyCommands`.
     pub applied: Vec<Entry>,
     /// The vote requests that were sent.
@@ -78,24 +78,4 @@ pub struct Observation {
     pub sets_election_timer: bool,
     /// Whether the call returned a `ScheduleHeartbeat`.
     pub sets_heartbeat_timer: bool,
-}
-
-impl fmt::Debug for Observation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.reply {
-            Reply::Nothing => {}
-            Reply::Vote(granted) => write!(f, "vote_granted: {granted}; ")?,
-            Reply::Append(success) => write!(f, "success: {success}; ")?,
-            Reply::Proposals(count) => write!(f, "{count} accepted; ")?,
-        }
-
-        write!(f, "{:?} t{}", self.role, self.term)?;
-        if !self.log.is_empty() || self.commit > 0 {
-            write!(f, " log {} commit {}", Entries(&self.log), self.commit)?;
-        }
-        if !self.applied.is_empty() {
-            write!(f, " applies {}", Entries(&self.applied))?;
-        }
-        Ok(())
-    }
 }

@@ -1,7 +1,5 @@
 //! The nodes of a simulated cluster, and the effects of a step on these nodes.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
 use crate::{Entry, common_prefix_len};
@@ -142,63 +140,4 @@ pub struct Proposal {
     pub index: Option<u64>,
     /// The nodes that changed.
     pub nodes: Vec<NodeUpdate>,
-}
-
-impl fmt::Debug for LogChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.kept {
-            0 => write!(f, "log {:?}", self.entries),
-            kept => write!(f, "log after {kept} {:?}", self.entries),
-        }
-    }
-}
-
-impl fmt::Debug for NodeUpdate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let NodeState { role, term, commit } = self.state;
-
-        write!(f, "{} {role:?} t{term}", node_name(self.node))?;
-        if let Some(change) = &self.log {
-            write!(f, " {change:?}")?;
-        }
-        write!(f, " commit {commit}")?;
-        if !self.applied.is_empty() {
-            write!(f, " applies {:?}", self.applied)?;
-        }
-        Ok(())
-    }
-}
-
-impl fmt::Debug for Vote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let voter = node_name(self.voter);
-        let candidate = node_name(self.candidate);
-        write!(f, "{voter} votes for {candidate} in t{}", self.term)
-    }
-}
-
-impl fmt::Debug for Effects {
-    /// Lists the votes for other nodes, and then the nodes that changed.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.skipped {
-            return f.write_str("not called: this timer is not running");
-        }
-
-        let mut parts = Vec::new();
-        for vote in &self.votes {
-            if vote.voter != vote.candidate {
-                parts.push(format!("{vote:?}"));
-            }
-        }
-        for update in &self.nodes {
-            parts.push(format!("{update:?}"));
-        }
-        f.write_str(&parts.join("; "))
-    }
-}
-
-impl fmt::Debug for Proposal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}", self.index)
-    }
 }

@@ -1,11 +1,8 @@
 //! Log entries, and the messages that nodes exchange.
 
-use std::fmt;
+use std::ops::Deref;
 
 use serde::{Deserialize, Serialize};
-
-/// The most entries that a report lists between the first and the last entry of a log.
-const MAX_LISTED_ENTRIES: usize = 16;
 
 /// The ID of another node.
 pub type Peer = u64;
@@ -43,35 +40,30 @@ pub struct Entry {
     pub value: u32,
 }
 
-impl fmt::Debug for Entry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:t{}={}", self.index, self.term, self.value)
-    }
-}
-
 /// Returns the number of entries at the start of two logs that are equal.
 pub fn common_prefix_len(left: &[Entry], right: &[Entry]) -> usize {
     let pairs = left.iter().zip(right);
     pairs.take_while(|(left, right)| left == right).count()
 }
 
-/// Displays a list of entries, or only the ends and the length of a long list.
+/// Displays a list of entries, with a range for the consecutive entries of a term.
 #[derive(Debug)]
 pub struct Entries<'a>(pub &'a [Entry]);
 
-impl fmt::Display for Entries<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            [first, between @ .., last] if between.len() > MAX_LISTED_ENTRIES => {
-                write!(f, "[{first:?}, {} more, {last:?}]", between.len())
-            }
-            all => write!(f, "{all:?}"),
-        }
+/// Entries or requests, which a report shows without repeating their common fields.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct List<T>(pub Vec<T>);
+
+impl<T> Deref for List<T> {
+    type Target = [T];
+
+    fn deref(&self) -> &[T] {
+        &self.0
     }
 }
 
 /// A vote request that a node has sent.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct VoteSent {
     /// The recipient.
     pub target: u64,
@@ -84,7 +76,7 @@ pub struct VoteSent {
 }
 
 /// The response to a vote request.
-#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteResponse {
     /// The term of the voter.
     pub term: u64,
@@ -93,7 +85,7 @@ pub struct VoteResponse {
 }
 
 /// An `AppendEntries`, which carries a part of a leader's log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendRequest {
     /// The term of the leader.
     pub term: u64,
@@ -124,7 +116,7 @@ pub struct AppendSent {
 }
 
 /// The response to an `AppendEntries`, without its hints.
-#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendResponse {
     /// The term of the follower.
     pub term: u64,

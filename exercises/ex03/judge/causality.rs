@@ -11,7 +11,7 @@ use crate::judge::Case;
 const REGISTER_KEY: &str = "";
 
 /// Returns whether a script writes only to replicas, and copies states only into messages.
-/// Shrinking can break this rule, and the statement then promises nothing.
+/// The statement promises nothing for other scripts.
 pub fn keeps_replicas_and_messages_apart(case: &Case<'_>) -> bool {
     // The slot that a step changes, and whether the step is a copy.
     let changed_slot = |step: &Step| match *step {

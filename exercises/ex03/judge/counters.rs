@@ -54,7 +54,7 @@ pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdi
     property.forall(some(step), matches_reference)
 }
 
-/// R3, R11: merging a `GCounter` keeps the larger count of each replica.
+/// R3, R11: a `GCounter` counts each increment once, and `merge` keeps each replica's larger count.
 pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let update = |counters: Range<Slot>| GCOUNTER.among(counters.clone(), increment(counters));
     let step = prop_oneof![2 => update(REPLICAS), 1 => REPLICAS.prop_map(gcounter_value)];
@@ -97,7 +97,7 @@ pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) 
     property.cases(128).forall(some(step), matches_reference)
 }
 
-/// R4, R11: merging loses no increment and no decrement, and counts none of them twice.
+/// R4, R11: a `PNCounter` counts each increment and decrement exactly once, also after `merge`.
 pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRunner<Script>) -> Verdict {
     let update = |counters: Range<Slot>| PNCOUNTER.among(counters.clone(), signed_write(counters));
     let step = prop_oneof![2 => update(REPLICAS), 1 => REPLICAS.prop_map(pncounter_value)];

@@ -55,8 +55,8 @@ pub fn map_get_returns_the_last_value_inserted(property: &mut PropertyRunner<Scr
         .forall(some(step).prop_map(with_distinct_values), matches_reference)
 }
 
-/// R10, R11: an insertion or removal overrides the writes that its replica has observed, and all
-/// replicas pick the same winner.
+/// R10, R11: `insert` and `remove` override the observed writes, and `merge` picks one winner
+/// everywhere.
 pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
     let replica_or_message = prop_oneof![3 => REPLICAS, 1 => MESSAGES];
     let step = prop_oneof![3 => MAP.among(REPLICAS, write(REPLICAS)), 1 => lookup(replica_or_message)];

@@ -67,8 +67,7 @@ pub fn register_get_returns_the_last_value_set(property: &mut PropertyRunner<Scr
         .forall(some(step).prop_map(with_distinct_values), matches_reference)
 }
 
-/// R6, R11: a write overrides the writes that its register has observed, and all replicas pick the
-/// same winner.
+/// R6, R11: `set` overrides the observed writes, and `merge` picks one winner everywhere.
 pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = illustrated(REGISTER, one_order_explains_all_reads);
 
@@ -93,7 +92,7 @@ pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<
         })
 }
 
-/// R6: a register that was never written does not override a write.
+/// R6: in `merge`, a write wins over a register that was never written.
 pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
     // The other register is created on first use, after the pause.
     let scripts = (pairs(REPLICAS), PAUSES_MS).prop_map(|((writer, other), ms)| {
@@ -109,7 +108,7 @@ pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<S
     property.cases(12).forall(scripts, one_order_explains_all_reads)
 }
 
-/// R6, R5: a later write wins even if writes come faster than the clock advances.
+/// R6, R5: the later `set` wins in `merge`, even if writes come faster than the clock advances.
 pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
     let turns = prop_oneof![Just(Turns::SameWriter), Just(Turns::Alternating)];
     let tight_loops = (1..400_u16, turns).prop_map(|(rounds, turns)| vec![register_rounds(rounds, turns)]);
@@ -140,10 +139,9 @@ fn successive_writes() -> impl Strategy<Value = Vec<Step>> {
 fn every_round_is_won(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if *response == Response::register_rounds(false) {
-            let rule =
-                "R5: a write gets a greater timestamp than all that its register has seen, even within one clock tick.";
-            let actual = "an earlier value remains in some round";
-            return Err(Violation::new(at, "the latest write wins in every round", actual).rule(rule));
+            let rule = "R5: `set` takes a timestamp above all that the register has seen, even within one clock tick.";
+            let actual = "false: `reader` misses the latest write in some round";
+            return Err(Violation::new(at, true, actual).rule(rule));
         }
     }
     Ok(())

@@ -8,8 +8,7 @@ use judge::{PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use crate::judge::register::write;
 use crate::judge::{A, B, Case, UNMERGED};
 
-/// R5: `timestamp` has the time of the latest merged write, and a further `set` has a larger
-/// timestamp.
+/// R5: `timestamp` has the time of the winning write, and grows with each `set`.
 pub fn timestamps_grow_with_each_set(property: &mut PropertyRunner<Script>) -> Verdict {
     let ending = [
         register_set(A, 1),
@@ -40,6 +39,7 @@ fn timestamps_follow_writes(case: &Case<'_>) -> Result<(), Violation> {
     ensure!(
         merged.time == own.time.max(other.time),
         Violation::new(merged_at, "the larger time of the two writes", "another time")
+            .rule("R5: after `merge`, `timestamp` has the time of the winning write.")
     );
     ensure!(
         rewritten > merged,
@@ -48,6 +48,7 @@ fn timestamps_follow_writes(case: &Case<'_>) -> Result<(), Violation> {
             "a larger timestamp than before",
             "an equal or smaller timestamp"
         )
+        .rule("R5: `set` takes a timestamp above all that the register has made or merged.")
     );
     Ok(())
 }

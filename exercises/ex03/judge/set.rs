@@ -32,15 +32,13 @@ const WRITERS: [Writer<Script>; 2] = [
     |slot, key, _number| set_try_remove(slot, KEYS[key].into()),
 ];
 
-/// R7: a set contains exactly the values that were inserted and not removed since, and `remove`
-/// returns whether the value was present.
+/// R7: `contains` and `remove` return `true` exactly for a value inserted and not removed since.
 pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![write(UNMERGED, set_remove), lookup(UNMERGED)];
     property.cases(256).forall(some(step), matches_reference)
 }
 
-/// R8: a removal deletes exactly the insertions that its replica has observed, so a concurrent
-/// insertion wins.
+/// R8: a set keeps exactly the insertions that no `remove` has observed, also after `merge`.
 pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         6 => write(REPLICAS, set_try_remove),
@@ -57,7 +55,7 @@ pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
         .and_then(|| property.burst(&merge_drops_insertions(), matches_reference))
 }
 
-/// R8, R11: merging states late, twice or in another order does not restore a removed value.
+/// R8, R11: a late, repeated or reordered `merge` loses no insertion and no removal.
 pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => update(REPLICAS),
@@ -78,8 +76,7 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
         .and_then(|| property.burst(&replicas_are_forgotten(), matches_reference))
 }
 
-/// R8: after a merge, `values`, `len` and `is_empty` agree with the observed insertions
-/// and removals.
+/// R8: `values`, `len` and `is_empty` agree with the observed insertions and removals.
 pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => update(REPLICAS), 2 => listing(replica_or_message())];
 

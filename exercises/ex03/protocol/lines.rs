@@ -9,10 +9,10 @@ pub fn id(slot: Slot, number: u8) -> String {
     format!("&{:?}.into()", counter_id(slot, number))
 }
 
-/// Renders a merge of two variables whose names start with `letter`.
-pub fn merge(letter: char, slot: Slot, other: Slot) -> String {
+/// Renders a merge of two variables whose names start with `prefix`.
+pub fn merge(prefix: &str, slot: Slot, other: Slot) -> String {
     let clone = if slot == other { ".clone()" } else { "" };
-    format!("{letter}{slot}.merge(&{letter}{other}{clone});")
+    format!("{prefix}{slot}.merge(&{prefix}{other}{clone});")
 }
 
 /// Renders an element or key. The driver's key type gives `"x"` and `"X"` the same hash.
@@ -45,19 +45,20 @@ pub fn declarations(calls: &[String]) -> BTreeSet<String> {
     declarations
 }
 
-/// Returns the declaration of `word`, if the word is a replica's variable: the letter of a type and
-/// the number of a slot, such as `r0`.
+/// Returns the declaration of `word`, if the word is a replica's variable: the name of a type and
+/// the number of a slot, such as `register0`.
 fn declaration(word: &str) -> Option<String> {
-    let (letter, number) = word.split_at_checked(1)?;
+    let first_digit = word.find(|character: char| character.is_ascii_digit())?;
+    let (prefix, number) = word.split_at(first_digit);
     let slot: Slot = number.parse().ok()?;
     let id = format!("{:?}.into()", replica_id(slot));
 
-    let constructor = match letter {
-        "g" => "GCounter::new()".to_owned(),
-        "p" => "PNCounter::new()".to_owned(),
-        "r" => format!("LWWRegister::new({id})"),
-        "s" => format!("ORSet::new({id})"),
-        "m" => format!("LWWMap::new({id})"),
+    let constructor = match prefix {
+        "gcounter" => "GCounter::new()".to_owned(),
+        "pncounter" => "PNCounter::new()".to_owned(),
+        "register" => format!("LWWRegister::new({id})"),
+        "set" => format!("ORSet::new({id})"),
+        "map" => format!("LWWMap::new({id})"),
         _ => return None,
     };
     Some(format!("let mut {word} = {constructor};"))

@@ -10,10 +10,10 @@ pub(super) fn label(message: &GossipMessage) -> String {
     match message {
         GossipMessage::Ping { seq, .. } => format!("Ping {seq}"),
         GossipMessage::Ack { seq, .. } => format!("Ack {seq}"),
-        GossipMessage::PingReq { seq, target, .. } => format!("PingReq {seq} for {}", target.0),
+        GossipMessage::PingReq { seq, target, .. } => format!("PingReq {seq} ({})", target.0),
         GossipMessage::Gossip { updates } => match updates.as_slice() {
             [update] => format!("Gossip {} {:?}", update.id.0, from_state(update.state)),
-            _ => format!("Gossip ({} updates)", updates.len()),
+            _ => format!("Gossip ({})", updates.len()),
         },
         GossipMessage::Sync { members } => format!("Sync ({})", members.len()),
         GossipMessage::SyncRequest { .. } => "SyncRequest".to_owned(),
@@ -21,7 +21,7 @@ pub(super) fn label(message: &GossipMessage) -> String {
     }
 }
 
-/// Counts the peers that `node` considers alive and lists the others, as in `3 alive, p2 Dead`.
+/// Counts the peers that `node` considers alive and lists the others, as in `3 Alive, p2 Dead`.
 pub(super) fn describe_view(node: &GossipProtocol, itself: Peer) -> String {
     let mut alive = 0;
     let mut others = String::new();
@@ -32,5 +32,5 @@ pub(super) fn describe_view(node: &GossipProtocol, itself: Peer) -> String {
             others += &format!(", {} {:?}", name(member.peer), member.state);
         }
     }
-    format!("{alive} alive{others}")
+    format!("{alive} Alive{others}")
 }

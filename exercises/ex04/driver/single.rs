@@ -8,8 +8,8 @@ use super::describe::label;
 use super::timers::Timers;
 use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{
-    Action, Answers, Config, LONGEST_WAIT, Peer, PingReq, Request, SELF, SHORT_INTERVAL, State, Update, address, name,
-    peer_at, peer_named,
+    Action, Answers, Config, LONGEST_WAIT, Peer, PingReq, Request, SELF, SHORT_INTERVAL, State, TimedCall, Update,
+    address, name, peer_at, peer_named, show_updates,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
@@ -106,8 +106,19 @@ impl Single {
         actions.into_iter().filter_map(|action| self.perform(action)).collect()
     }
 
+    /// Like [`Self::perform_all`], and attributes each change to `origin`.
+    fn perform_timed(&mut self, origin: TimedCall, requested: Vec<GossipAction>) -> Vec<Action> {
+        let mut actions = self.perform_all(requested);
+        for action in &mut actions {
+            if let Action::Changed { call, .. } = action {
+                *call = Some(origin);
+            }
+        }
+        actions
+    }
+
     fn trace_state(&self) {
-        trace::state(name(SELF), format_args!("knows {:?}", known_peers(&self.node, SELF)));
+        trace::state(name(SELF), show_updates(&known_peers(&self.node, SELF)));
     }
 
     /// Performs one action, and returns its form in the protocol. A timer has no such form.
@@ -126,6 +137,7 @@ impl Single {
                 peer: peer_named(&member.0),
                 old: from_state(old_state),
                 new: from_state(new_state),
+                call: None,
             }),
             GossipAction::Send { to, message } => self.send(peer_at(to), message),
             _ => None,
@@ -211,7 +223,7 @@ impl Single {
         trace::local("p0", "tick");
         let requested = self.node.tick();
 
-        let mut actions = self.perform_all(requested);
+        let mut actions = self.perform_timed(TimedCall::Tick, requested);
         actions.extend(self.answer_probes());
         actions
     }
@@ -223,10 +235,10 @@ impl Single {
 
         while let Some(timer) = self.timers.pop_expired(end) {
             self.clock.advance_to(timer.deadline);
-            trace::local("p0", &timer.name);
+            trace::local("p0", format_args!("handle_timer({:?})", timer.name));
 
             let requested = self.node.handle_timer(&timer.name);
-            actions.extend(self.perform_all(requested));
+            actions.extend(self.perform_timed(TimedCall::HandleTimer, requested));
             actions.extend(self.answer_probes());
         }
         self.clock.advance_to(end);

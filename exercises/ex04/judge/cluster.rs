@@ -1,7 +1,7 @@
 //! The spread of news in a whole cluster.
 
-use ex04_protocol::{Config, LONGEST_WAIT, Peer, Response, Script, State, Step, Wait, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use ex04_protocol::{Config, LONGEST_WAIT, Outdated, Peer, Response, Script, State, Step, Wait, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming};
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, prelude::*};
 
@@ -45,39 +45,43 @@ fn initial_size(case: &Case<'_, Script>) -> Option<u16> {
 }
 
 /// Describes the outcome for which `step` waits. Returns `None` if the step does not wait, or if
-/// shrinking has removed the cause of the outcome from `case`.
-fn awaited_outcome(case: &Case<'_, Script>, step: &Step) -> Option<String> {
+/// shrinking has removed the cause of the outcome from the trial. `at` is the index of `step`.
+fn awaited_outcome(case: &Case<'_, Script>, at: usize, step: &Step) -> Option<String> {
     match *step {
-        Step::spread { member } => Some(format!("all running members have the metadata of p{member}")),
-        Step::until_met {} => Some("all running members see each other as Alive, with their metadata".to_owned()),
+        Step::spread { member } => Some(format!("all have the metadata of p{member}")),
+        Step::until_met {} => Some("all list each other as Alive, with their metadata".to_owned()),
         Step::until { member, state } => {
             let cause = match state {
                 State::Dead => kill(member),
                 State::Left => depart(member),
                 State::Alive | State::Suspect => return None,
             };
-            let has_cause = case.steps().any(|(_, other, _)| *other == cause);
-            has_cause.then(|| format!("all running members see p{member} as {state:?}"))
+            let earlier_steps = case.steps().rev().filter(|(index, ..)| *index < at);
+            let mut trial = earlier_steps.take_while(|(_, other, _)| !matches!(other, Step::cluster { .. }));
+            let has_cause = trial.any(|(_, other, _)| *other == cause);
+            has_cause.then(|| format!("all list p{member} as {state:?}"))
         }
         _ => None,
     }
 }
 
 /// Describes how long a wait took, or the record that kept the wait from ending.
-fn describe_wait(wait: Wait) -> String {
-    let outdated = match wait {
-        Wait::Rounds(rounds) => return format!("it takes {rounds} ticks"),
-        Wait::GaveUp(outdated) => outdated,
+fn describe_wait(step: &Step, wait: Wait) -> String {
+    let Wait::GaveUp(Outdated {
+        observer,
+        subject,
+        state,
+    }) = wait
+    else {
+        return format!("{wait:?}");
     };
 
-    let record = match outdated.state {
-        Some(state) => format!(
-            "has an outdated record of p{}, in the state {state:?}",
-            outdated.subject
-        ),
-        None => format!("does not list p{}", outdated.subject),
-    };
-    format!("after {LONGEST_WAIT} ticks, p{} still {record}", outdated.observer)
+    let awaits_metadata = !matches!(step, Step::until { .. });
+    match state {
+        Some(State::Alive) if awaits_metadata => format!("p{observer} still lacks metadata of p{subject}"),
+        Some(state) => format!("p{observer} still lists p{subject} as {state:?}"),
+        None => format!("p{observer} still does not list p{subject}"),
+    }
 }
 
 /// Checks that, in some trial, each wait ends within the rounds that `bound_for` gives for the
@@ -101,9 +105,9 @@ fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Resul
         };
 
         let is_in_time = matches!(wait, Wait::Rounds(rounds) if *rounds <= bound);
-        if !is_in_time && let Some(outcome) = awaited_outcome(case, step) {
-            let expected = format!("{outcome} within {bound} ticks");
-            result = result.and(Err(Violation::new(at, expected, describe_wait(*wait))));
+        if !is_in_time && let Some(outcome) = awaited_outcome(case, at, step) {
+            let expected = format!("within {bound} ticks at the latest, {outcome}");
+            result = result.and(Err(Violation::new(at, expected, describe_wait(step, *wait))));
         }
     }
     result
@@ -117,6 +121,12 @@ fn news_spreads_in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Checks that each wait ends, however late.
 fn every_wait_ends(case: &Case<'_, Script>) -> Result<(), Violation> {
     waits_end_within(case, |_| LONGEST_WAIT)
+}
+
+/// Returns whether shrinking has kept all trials. Fewer failed trials could be bad luck.
+fn has_all_trials(steps: &[&Step]) -> bool {
+    let starts = steps.iter().filter(|step| matches!(step, Step::cluster { .. }));
+    starts.count() == usize::from(TRIALS)
 }
 
 /// Returns the trials of `history` in a cluster of `size` members. Each trial starts later than the
@@ -135,7 +145,7 @@ fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
         .collect()
 }
 
-/// R14: a metadata change reaches all members within 4 log2 n + 4 ticks.
+/// R14: gossip brings the change of `update_metadata` to all n members within 4 log2 n + 4 ticks.
 pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (size_and_member(&[4, 5, 9, 17]), 0..12_u16)
         .prop_map(|((size, member), pause)| trials(size, &[run(pause), spread(member)]).concat());
@@ -143,7 +153,7 @@ pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner
 
     property
         .cases(6)
-        .forall(scripts, news_spreads_in_time)
+        .forall(scripts, assuming(has_all_trials, news_spreads_in_time))
         .and_then(|| property.retry(gossip_takes_linear_time, news_spreads_in_time))
 }
 
@@ -161,13 +171,15 @@ pub fn all_members_detect_a_failure(property: &mut PropertyRunner<Script>) -> Ve
     property.cases(8).forall(scripts, every_wait_ends)
 }
 
-/// R13: all members end up seeing a departed member as `Left`.
+/// R13: after `leave`, all members end up seeing the member as `Left`.
 pub fn all_members_learn_of_a_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (size_and_member(&[4, 5, 9]), 0..6_u16).prop_map(|((size, member), pause)| {
         let history = [accuse(member), run(pause), depart(member), until(member, State::Left)];
         trials(size, &history).concat()
     });
-    property.cases(8).forall(scripts, every_wait_ends)
+    property
+        .cases(8)
+        .forall(scripts, assuming(has_all_trials, every_wait_ends))
 }
 
 /// R14: without message loss, all members eventually learn of every arrival and metadata change.
@@ -178,7 +190,7 @@ pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict 
 
     property
         .cases(16)
-        .forall(cluster_histories(), every_wait_ends)
+        .forall(cluster_histories(), assuming(has_all_trials, every_wait_ends))
         .and_then(|| property.retry(arrivals_are_not_gossiped, every_wait_ends))
         .and_then(|| property.retry(updates_are_not_passed_on, every_wait_ends))
 }

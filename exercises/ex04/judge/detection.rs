@@ -4,14 +4,14 @@ use ex04_protocol::State::{Alive, Dead, Suspect};
 use ex04_protocol::{Answers, Config, Peer, Response, SHORT_INTERVAL, Script, Step, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::prelude::*;
+use runner::Protocol;
 
 use crate::judge::histories::{peer_histories, updates_that_add_nobody};
 use crate::judge::messages::{alive, ping_req, report, silence, state_of, update};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P3, P6, P10, WITH_PUNCTUATION, WITH_UNDERSCORES};
 
-/// R9: a member that stops answering ends up `Dead`, whoever suspected it first, also after
-/// a refutation or together with others.
+/// R9: a member that stops answering becomes `Suspect` and then `Dead`, whoever suspected it first.
 pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRunner<Script>) -> Verdict {
     let configs = (3..8_u16).prop_map(|retention| Config {
         retention,
@@ -44,7 +44,7 @@ fn silent_peers_are_gone(case: &Case<'_, Script>) -> Result<(), Violation> {
             let is_active = matches!(state_of(members, peer), Some(Alive | Suspect));
             ensure!(
                 !is_active,
-                Violation::new(at, format!("p{peer} is Dead"), format!("{members:?}"))
+                Violation::new(at, format!("p{peer} Dead"), format!("{members:?}"))
             );
         }
     }
@@ -58,10 +58,10 @@ fn then_dies(scenario: Scenario, peer: Peer) -> Scenario {
         _ => false,
     };
 
-    let expected = format!("{} is Dead", name(peer));
+    let expected = format!("{} Dead", name(peer));
     scenario
         .then([silence(peer), pass_until_gone(peer)])
-        .expect(members(), &expected, is_dead)
+        .expect(members(), &expected, Script::show, is_dead)
 }
 
 /// Returns scenarios in which an unanswered probe may fail to cause a suspicion.

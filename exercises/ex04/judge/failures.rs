@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex04_protocol::State::Alive;
-use ex04_protocol::{Action, Answers, INTERVAL, Peer, Response, Script, TIMEOUTS_PER_INTERVAL, steps::*};
+use ex04_protocol::{Action, Answers, INTERVAL, Peer, Response, Script, TIMEOUTS_PER_INTERVAL, show_peers, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::messages::{actions, alive, state_of};
@@ -15,7 +15,8 @@ const PROBE_TIMEOUT_MS: u64 = INTERVAL / TIMEOUTS_PER_INTERVAL;
 /// Enough rounds for even a random choice of targets to probe p1.
 const ROUNDS: u16 = 100;
 
-/// R8: if a probe gets no `Ack`, `indirect_probes` other members receive a `PingReq`.
+/// R8: if a probe gets no `Ack`, `handle_timer` sends a `PingReq` to `indirect_probes` other
+/// members.
 pub fn probe_timeout_triggers_indirect_probes(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for peers in [3, 6] {
@@ -50,7 +51,8 @@ fn relays_for_p1(response: &Response) -> Vec<Peer> {
 /// right number of distinct members other than p1.
 fn asks_the_wrong_relays(peers: Peer, indirect_probes: u16) -> Scenario {
     let expected_count = usize::from(indirect_probes.min(peers - 1));
-    let expected = format!("a PingReq for p1 to each of {expected_count} distinct other members");
+    let expected = format!("a PingReq about p1 to exactly {expected_count} of the other peers");
+    let show = |response: &Response| format!("PingReq -> {}", show_peers(relays_for_p1(response)));
 
     let asks_correctly = move |response: &Response| {
         let relays = relays_for_p1(response);
@@ -61,12 +63,12 @@ fn asks_the_wrong_relays(peers: Peer, indirect_probes: u16) -> Scenario {
     let mut scenario = Scenario::configured(peers, |config| config.indirect = indirect_probes)
         .then([pass(1), behave(P1, Answers::ToOthers)]);
     for _ in 0..3 * peers {
-        scenario = scenario.expect(pass(1), &expected, asks_correctly);
+        scenario = scenario.expect(pass(1), &expected, show, asks_correctly);
     }
     scenario
 }
 
-/// R8: a member that answers indirect probes is not suspected after its answer.
+/// R8: a relayed `Ack` ends the probe, so its target is not suspected afterwards.
 pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [2, 3, 5].map(|peers| {
         let mut script = vec![sync(alive(1..=peers)), behave(P1, Answers::ToOthers)];

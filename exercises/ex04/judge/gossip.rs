@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
-use ex04_protocol::{Action, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, Update, steps::*};
+use ex04_protocol::{Action, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, Update, show_peers, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::messages::{actions, alive, announced_incarnation, gossiped, report, silence, update};
@@ -15,7 +15,7 @@ const GRACE_ROUNDS: u16 = 8;
 /// A `suspicion_multiplier` that leaves the time to gossip a suspicion.
 const LONG_SUSPICION: u16 = 60_000;
 
-/// R11: a gossip has at most `max_piggyback` updates.
+/// R11: a `Gossip` has at most `max_piggyback` updates.
 pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for limit in 1..8 {
@@ -47,7 +47,7 @@ fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
     scenario
 }
 
-/// R11: apart from the members that it probes, a tick gossips to at most `fanout` members.
+/// R11: apart from the members that it probes, `tick` gossips to at most `fanout` members.
 pub fn tick_gossips_to_at_most_fanout_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let scenarios = [1, 2, 4].map(|fanout| {
         let is_within_fanout = move |response: &Response| unprobed_receivers(response).len() <= usize::from(fanout);
@@ -55,7 +55,8 @@ pub fn tick_gossips_to_at_most_fanout_members(property: &mut PropertyRunner<Scri
             .then([pass(1), report(P2, Alive, 1)])
             .expect(
                 tick(),
-                &format!("a Gossip to at most {fanout} members"),
+                &format!("a Gossip to at most {fanout} of the peers that get no Ping"),
+                |response| format!("Gossip -> {}", show_peers(unprobed_receivers(response))),
                 is_within_fanout,
             )
     });
@@ -88,18 +89,25 @@ fn some_gossip() -> Progress<'static, Script> {
 fn check_is_gossiped(property: &mut PropertyRunner<Script>, scenario: Scenario, expected: Update) -> Verdict {
     let script = scenario.then([pass(GRACE_ROUNDS)]).into_script();
     property.every(shrink::never([&script]), |case| {
-        let is_gossiped = case
-            .steps()
-            .any(|(_, _, response)| gossiped(response).contains(&expected));
+        let updates = case.steps().flat_map(|(_, _, response)| gossiped(response));
+        let sent: BTreeSet<Update> = updates.filter(|update| update.peer == expected.peer).collect();
+
+        let peer = expected.peer;
+        let actual = if sent.is_empty() {
+            format!("no Gossip about p{peer}")
+        } else {
+            format!("the Gossips about p{peer} have only {sent:?}")
+        };
+        let last_rounds = script.len() - 2;
         ensure!(
-            is_gossiped,
-            Violation::new(script.len() - 1, format!("a Gossip with {expected:?}"), "none was sent")
+            sent.contains(&expected),
+            Violation::new(last_rounds, format!("a Gossip with {expected:?}"), actual)
         );
         Ok(())
     })
 }
 
-/// R11: a member gossips each update that it applies, even if an older update is still queued.
+/// R11: a member gossips each received update that wins, even if an older update is still queued.
 pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
     let winners = [
         update(P2, Alive, 2),
@@ -122,7 +130,7 @@ pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>)
     verdict
 }
 
-/// R11: a member gossips its own decisions that another member is `Suspect` or `Dead`.
+/// R11: a member declares a silent peer `Suspect`, then `Dead`, and gossips both decisions.
 pub fn own_decisions_are_gossiped(property: &mut PropertyRunner<Script>) -> Verdict {
     let suspects = Scenario::configured(3, |config| {
         config.interval = SHORT_INTERVAL;
@@ -135,8 +143,7 @@ pub fn own_decisions_are_gossiped(property: &mut PropertyRunner<Script>) -> Verd
         .and_then(|| check_is_gossiped(property, declares_dead, update(P2, Dead, 0)))
 }
 
-/// R11: an update is not retransmitted for ever, even if duplicates keep arriving, and a
-/// member does not refute its own refutation.
+/// R11: an update is gossiped a limited number of times, even if duplicates keep arriving.
 pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Script>) -> Verdict {
     const ROUNDS: u16 = 100;
 
@@ -164,8 +171,11 @@ fn refutes_once(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut incarnations = BTreeSet::new();
     for (at, _, response) in case.steps() {
         incarnations.extend(announced_incarnation(response).filter(|incarnation| *incarnation > 5));
-        let actual = format!("the incarnations {incarnations:?}");
-        ensure!(incarnations.len() <= 1, Violation::new(at, "one refutation", actual));
+        if incarnations.len() > 1 {
+            let actual = format!("refutations with the incarnations {incarnations:?}");
+            let rule = "R11: `handle_message` does not refute the member's own refutation.";
+            return Err(Violation::new(at, "one refutation", actual).rule(rule));
+        }
     }
     Ok(())
 }

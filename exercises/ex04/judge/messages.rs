@@ -1,6 +1,8 @@
 //! Builds the messages that a member receives, and inspects the actions that the member returns.
 
-use ex04_protocol::{Action, Answers, Peer, PingReq, Record, Request, Response, SELF, State, Step, Update, steps};
+use ex04_protocol::{
+    Action, Activity, Answers, Peer, PingReq, Record, Request, Response, SELF, State, Step, Update, steps,
+};
 
 use crate::judge::P1;
 
@@ -88,18 +90,24 @@ pub fn state_of(members: &[Update], peer: Peer) -> Option<State> {
 /// Returns the actions in a response. The response to a query has none.
 pub fn actions(response: &Response) -> &[Action] {
     match response {
-        Response::pass_until_gone(actions)
+        Response::pass_until_gone(Activity(actions))
         | Response::sync(actions)
         | Response::gossip(actions)
         | Response::receive(actions)
         | Response::sync_request(actions)
         | Response::ping_reqs(actions)
-        | Response::pass(actions)
+        | Response::pass(Activity(actions))
         | Response::tick(actions)
         | Response::wait(actions)
         | Response::update_metadata(actions) => actions,
         _ => &[],
     }
+}
+
+/// Shows the actions of a response that a check is about.
+pub fn show_actions(response: &Response, is_relevant: impl Fn(&Action) -> bool) -> String {
+    let relevant: Vec<&Action> = actions(response).iter().filter(|&action| is_relevant(action)).collect();
+    format!("{relevant:?}")
 }
 
 /// Returns the updates in all `Gossip` messages of a response.

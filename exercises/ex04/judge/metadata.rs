@@ -8,7 +8,8 @@ use crate::judge::P2;
 use crate::judge::messages::{record, update};
 use crate::judge::scenario::{Scenario, play};
 
-/// R6: `get_metadata` returns the metadata of the member's latest update.
+/// R6: `get_metadata` returns the metadata of the member's latest update, or `None` for an unknown
+/// member.
 pub fn get_metadata_returns_the_latest_metadata(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenario = Scenario::with_peers(1).returns(metadata(P2), Response::metadata(None));
     for (incarnation, role) in [(1, "follower"), (2, "leader")] {

@@ -49,7 +49,7 @@ fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut reported_states = BTreeMap::<Peer, State>::new();
     for (at, _, response) in case.steps() {
         for action in actions(response) {
-            let Action::Changed { peer, old, new } = *action else {
+            let Action::Changed { peer, old, new, .. } = *action else {
                 continue;
             };
             // The old state of a new member is unspecified.
@@ -57,8 +57,8 @@ fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
                 continue;
             };
 
-            let expected = format!("only a change of p{peer} from {previous:?}");
-            let actual = format!("a MembershipChange from {old:?} to {new:?}");
+            let expected = format!("no MembershipChange of p{peer}, or one with old_state: {previous:?}");
+            let actual = format!("{action:?}");
             ensure!(old == previous, Violation::new(at, expected, actual));
         }
 
@@ -79,13 +79,13 @@ fn check_states_were_reported(
     for member in members {
         let actual = match reported_states.get(&member.peer) {
             Some(state) if *state == member.state => continue,
-            Some(state) => format!("none since it was {state:?}"),
+            Some(state) => format!("no MembershipChange since the state {state:?}"),
             // An arrival has no old state, and need not be reported.
             None => continue,
         };
         return Err(Violation::new(
             at,
-            format!("a MembershipChange that matches {member:?}"),
+            format!("MembershipChange(p{}: .. -> {:?})", member.peer, member.state),
             actual,
         ));
     }

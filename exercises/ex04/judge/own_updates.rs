@@ -13,8 +13,8 @@ use crate::judge::{P1, P2};
 /// The "few ticks" within which a member must gossip its update.
 const GRACE_ROUNDS: u16 = 3;
 
-/// R5: within a few ticks, a member gossips that it is `Alive` with an incarnation above every
-/// suspicion, and above that of its older metadata.
+/// R5: after a suspicion of itself or `update_metadata`, a member gossips `Alive` with a higher
+/// incarnation.
 pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(event(), 1..8).prop_map(|events| [vec![meet_peers()], events].concat());
     let ending = [pass(GRACE_ROUNDS)];
@@ -112,10 +112,10 @@ impl Announcements {
         }
 
         let expected = format!(
-            "a Gossip to a peer in which p0 is Alive with an incarnation of at least {}",
+            "a Gossip to a peer with p0 Alive (incarnation: {} or more)",
             self.needed
         );
-        let violation = Violation::new(at, expected, format!("none is above {}", self.sent));
-        Err(violation.rule("R5: an accusation, like `update_metadata`, raises the gossiped incarnation."))
+        let actual = format!("no such Gossip has an incarnation above {}", self.sent);
+        Err(Violation::new(at, expected, actual))
     }
 }

@@ -1,15 +1,16 @@
 //! Direct probes: answering them, choosing their targets, and ending them.
 
 use ex04_protocol::State::{Alive, Dead};
-use ex04_protocol::{Action, Peer, Response, SELF, Script, steps::*};
+use ex04_protocol::{Action, Peer, Response, SELF, Script, show_peers, steps::*};
 use judge::{PropertyRunner, Verdict, generators::boundary_values};
 
 use crate::judge::bounds::probe_cycle;
-use crate::judge::messages::{actions, all_in, ping, report};
+use crate::judge::messages::{actions, all_in, ping, report, show_actions};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P5};
 
-/// R7: a `Ping` is answered at its source address with an `Ack` that has the same `seq`.
+/// R7: `handle_message` answers a `Ping` with an `Ack` that has the same `seq` and the member's own
+/// name.
 pub fn a_ping_is_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenario = Scenario::with_peers(1);
     for seq in boundary_values(0..=u64::MAX) {
@@ -24,7 +25,7 @@ pub fn a_ping_is_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict 
     play(property, vec![scenario])
 }
 
-/// R16: each member is probed at least once in 2n ticks.
+/// R16: `tick` probes each of the n members at least once in 2n calls.
 pub fn every_member_is_probed_within_2n_ticks(property: &mut PropertyRunner<Script>) -> Verdict {
     const CYCLES: usize = 3;
 
@@ -48,7 +49,7 @@ fn then_probes_all(scenario: Scenario, peers: Peer) -> Scenario {
     scenario.emits(pass(probe_cycle(peers + 1)), (1..=peers).map(Action::Ping))
 }
 
-/// R7: each tick probes an `Alive` or `Suspect` member.
+/// R7: each `tick` probes another member that is `Alive` or `Suspect`.
 pub fn tick_probes_a_live_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for (peers, deaths) in [(3, 1), (3, 2), (5, 1), (5, 4), (7, 2), (7, 5)] {
@@ -66,12 +67,15 @@ fn tick_is_spent_on_a_dead_member(peers: Peer, deaths: Peer, rounds_before: u16)
     let victims = P2..P2 + deaths;
     let survivors: Vec<Peer> = (1..=peers).filter(|peer| !victims.contains(peer)).collect();
     let news = gossip(P1, all_in(Dead, victims));
-    let expected = format!("a Ping to one of the live peers {survivors:?}");
+    let expected = format!("a Ping to one of the live peers {}", show_peers(survivors.clone()));
+    let show = |response: &Response| show_actions(response, |action| matches!(action, Action::Ping(_)));
 
     let mut scenario = Scenario::with_peers(peers).then([report(SELF, Alive, 0), pass(rounds_before), news]);
     for _ in 0..peers {
         let survivors = survivors.clone();
-        scenario = scenario.expect(pass(1), &expected, move |response| pings_any(response, &survivors));
+        scenario = scenario.expect(pass(1), &expected, show, move |response| {
+            pings_any(response, &survivors)
+        });
     }
     scenario
 }

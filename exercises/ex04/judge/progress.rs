@@ -23,6 +23,6 @@ fn shows_an_effect(response: &Response) -> bool {
 /// Returns the requirement that a member probes, without which it suspects nobody wrongly.
 pub fn some_probe() -> Progress<'static, Script> {
     let has_ping =
-        |response: &Response| matches!(response, Response::pass(actions) if actions.contains(&Action::Ping(P1)));
+        |response: &Response| matches!(response, Response::pass(actions) if actions.0.contains(&Action::Ping(P1)));
     Progress::new(&[sync(alive([P1])), pass(3)], "no tick sends a Ping", has_ping)
 }

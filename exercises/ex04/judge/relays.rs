@@ -10,7 +10,8 @@ use crate::judge::progress::some_effect;
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P3, P4, P6, P7};
 
-/// R10: a `PingReq` causes a `Ping`, whose `Ack` is relayed with the `seq` of the request.
+/// R10: `handle_message` pings the target of a `PingReq`, and relays its `Ack` with the request's
+/// `seq`.
 pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [1..1000_u64, 1000..2000].prop_map(|[first_seq, second_seq]| {
         vec![
@@ -56,7 +57,7 @@ fn check_relayed(at: usize, request: PingReq, actions: &[Action]) -> Result<(), 
         })
     });
 
-    let expected = format!("a Ping to p{target}, and an Ack {seq} to p{from}");
+    let expected = format!("Ping -> p{target}, Ack {{ seq: {seq}, .. }} -> p{from}");
     ensure!(
         actions.contains(&Action::Ping(target)) && is_relayed,
         Violation::new(at, expected, format!("{actions:?}"))
@@ -151,7 +152,7 @@ fn earlier_ack_is_relayed_again() -> Scenario {
         .then([pass(3), ping_reqs(vec![ping_req(P1, P2, 4)]), silence(P2)])
         .never(
             receive(P1, Request::PingReq(ping_req(P1, P2, 5))),
-            "no Ack",
+            "no Ack, because p2 has not responded",
             is_false_ack,
         )
         .never(pass(8), "no Ack, because p2 has not responded", is_false_ack)

@@ -8,7 +8,7 @@ use crate::judge::messages::{alive, report, silence};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2};
 
-/// R12: a member that has been `Dead` for `dead_retention` is eventually forgotten.
+/// R12: a `Dead` member is forgotten some time after `dead_retention`, and live members stay.
 pub fn dead_members_are_removed_after_dead_retention(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for retention in [3, 8] {

@@ -71,8 +71,7 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R9, R7, R12: a member that answers is not suspected. None is declared dead before its suspicion
-/// has lasted, or after a refutation, and none is forgotten before `dead_retention`.
+/// R9, R7, R12: no member is suspected, declared `Dead` or forgotten too early.
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.every(early_timeouts(), holds_only_safe_records);
     let verdict = property.require_progress(verdict, some_probe());

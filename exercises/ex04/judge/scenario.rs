@@ -1,9 +1,12 @@
 //! Builds fixed scripts for a single member, with expectations attached to their steps.
 
+use std::mem::discriminant;
+
 use ex04_protocol::{Action, Config, Peer, Response, Script, Step, Update, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use runner::Protocol;
 
-use crate::judge::messages::{actions, alive, entry_of};
+use crate::judge::messages::{actions, alive, entry_of, show_actions};
 
 /// Checks the response to the step with the given index.
 type CheckResponse = Box<dyn Fn(usize, &Response) -> Result<(), Violation>>;
@@ -78,11 +81,18 @@ impl Scenario {
         self
     }
 
-    /// Appends a step whose response must satisfy `holds`, which `expected` describes.
-    pub fn expect(self, step: Step, expected: &str, holds: impl Fn(&Response) -> bool + 'static) -> Self {
+    /// Appends a step whose response must satisfy `holds`, which `expected` describes. `show`
+    /// describes a wrong response.
+    pub fn expect(
+        self,
+        step: Step,
+        expected: &str,
+        show: fn(&Response) -> String,
+        holds: impl Fn(&Response) -> bool + 'static,
+    ) -> Self {
         let expected = expected.to_owned();
         self.check(step, move |at, response| {
-            ensure!(holds(response), Violation::new(at, &expected, format!("{response:?}")));
+            ensure!(holds(response), Violation::new(at, &expected, show(response)));
             Ok(())
         })
     }
@@ -90,7 +100,10 @@ impl Scenario {
     /// Appends a step that has one correct response.
     pub fn returns(self, step: Step, expected: Response) -> Self {
         self.check(step, move |at, response| {
-            ensure!(*response == expected, Violation::wrong_value(at, &expected, response));
+            ensure!(
+                *response == expected,
+                Violation::new(at, Script::show(&expected), Script::show(response))
+            );
             Ok(())
         })
     }
@@ -105,9 +118,9 @@ impl Scenario {
             let actual = match entry_of(members, expected.peer) {
                 Some(member) if member == expected => return Ok(()),
                 Some(member) => format!("{member:?}"),
-                None => format!("{} is missing", name(expected.peer)),
+                None => format!("{} absent", name(expected.peer)),
             };
-            Err(Violation::new(at, format!("a list with {expected:?}"), actual))
+            Err(Violation::new(at, format!("{expected:?}"), actual))
         })
     }
 
@@ -116,9 +129,10 @@ impl Scenario {
         let expected = Vec::from_iter(expected);
         self.check(step, move |at, response| {
             for action in &expected {
+                let is_same_kind = |other: &Action| discriminant(other) == discriminant(action);
                 ensure!(
                     actions(response).contains(action),
-                    Violation::new(at, format!("{action:?}"), format!("missing from {response:?}"))
+                    Violation::new(at, format!("{action:?}"), show_actions(response, is_same_kind))
                 );
             }
             Ok(())

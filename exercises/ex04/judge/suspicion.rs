@@ -11,8 +11,7 @@ use crate::judge::{P2, P3};
 /// The rounds between two suspicions of p2.
 const PAUSE: u16 = 10;
 
-/// R9: a duplicate does not extend a suspicion, and a suspicion after a refutation gets its full
-/// time.
+/// R9: a suspect becomes `Dead` at its own deadline, which a duplicate update does not postpone.
 pub fn each_suspicion_has_its_own_deadline(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut duplicates_arrive = Scenario::with_short_interval(2).then([silence(P2)]);
     for _ in 0..50 {
@@ -38,9 +37,10 @@ fn suspects_die_together(case: &Case<'_, Script>) -> Result<(), Violation> {
         if states_of_p2 == [Some(Suspect), Some(Dead)] && state_of(members, P3) == Some(Suspect) {
             return Err(Violation::new(
                 at,
-                "p2 and p3 are suspects for equally long",
-                "p2 has died much earlier",
-            ));
+                "p2 (suspected, refuted, then suspected again along with p3) becomes Dead when p3 does",
+                "p2 is Dead long before p3",
+            )
+            .rule("R9: a new suspicion gets its full time, whatever the deadline of a refuted suspicion."));
         }
         states_of_p2.push(state_of(members, P2));
     }

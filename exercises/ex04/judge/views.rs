@@ -1,9 +1,10 @@
 //! The queries that are derived from the list of members.
 
 use ex04_protocol::State::{Alive, Dead, Left};
-use ex04_protocol::{Peer, Response, SELF, Script, Step, Update, steps::*};
+use ex04_protocol::{Peer, Response, SELF, Script, Step, Update, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample};
+use runner::Protocol;
 
 use crate::judge::messages::{alive, report};
 use crate::judge::progress::some_effect;
@@ -49,17 +50,23 @@ fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation>
         };
         let live_peers = live_peers(members);
 
-        let agrees = match (step, response) {
+        let (agrees, expected) = match (step, response) {
             (Step::is_alive { peer }, Response::is_alive(actual)) if *peer != SELF => {
-                *actual == live_peers.contains(peer)
+                let is_live = live_peers.contains(peer);
+                (*actual == is_live, is_live.to_string())
             }
-            (_, Response::alive_members(actual)) => *actual == live_peers,
-            // The size may include the local member.
-            (_, Response::cluster_size(actual)) => [live_peers.len(), live_peers.len() + 1].contains(actual),
-            _ => true,
+            (_, Response::alive_members(actual)) => {
+                let names: Vec<String> = live_peers.into_iter().map(name).collect();
+                (*actual == names, format!("{names:?}"))
+            }
+            (_, Response::cluster_size(actual)) => {
+                let count = live_peers.len();
+                let expected = format!("{count}, or {} with the local member", count + 1);
+                ([count, count + 1].contains(actual), expected)
+            }
+            _ => continue,
         };
-        let expected = format!("a result that agrees with all_members(), which is {members:?}");
-        ensure!(agrees, Violation::new(at, expected, format!("{response:?}")));
+        ensure!(agrees, Violation::new(at, expected, Script::show(response)));
     }
     Ok(())
 }

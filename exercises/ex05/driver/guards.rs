@@ -2,7 +2,7 @@
 
 use super::{Driver, trace_call};
 use ex05::{FencingToken, LockClient};
-use ex05_protocol::{At, Slot, Term, Timed};
+use ex05_protocol::{At, GuardToken, Slot, Term, Timed};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -23,15 +23,16 @@ pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String
 
     driver.guards.extend(guard.map(|guard| (g, guard)));
     driver.record_lease(&lock, term);
-    trace_call(&client, "guard", &lock, &answer);
+    trace_call(&client, "acquire_with_auto_renew", &lock, &answer);
     answer
 }
 
-pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<Option<u64>> {
+pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<GuardToken> {
     let guard = driver.guards.get(&g);
-    let answer = driver.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
+    let read = || GuardToken(guard.map(|guard| guard.fencing_token().0));
+    let answer = driver.epoch.timed(read);
 
-    if let Some(token) = answer.value {
+    if let Some(token) = answer.value.0 {
         driver.tokens.insert(g, token);
         driver.last_guard_token = token;
     }

@@ -43,7 +43,7 @@ pub(super) fn acquire(
         driver.tokens.insert(t, token);
     }
     driver.record_lease(&lock, term);
-    trace_call(&client, "acquire", &lock, &answer);
+    trace_call(&client, "try_acquire", &lock, &answer);
     answer
 }
 

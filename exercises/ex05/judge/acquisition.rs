@@ -8,14 +8,14 @@ use crate::judge::generators::{acquiring, after, client, lock, long, own_lease, 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, expired};
 use crate::judge::{CASES, NOTICEABLE_MS, Rule, check};
 
-/// R1: a free lock is granted. Other clients then get `AlreadyHeld`, with the holder and the end of
-/// its lease.
+/// R1: for a held lock, `try_acquire` returns `AlreadyHeld` with the holder and the end of its
+/// lease.
 pub fn one_client_at_a_time_holds_a_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let rules = &[Rule::Grant, Rule::AlreadyHeld];
     check(property.cases(CASES), rules, script(acquiring(), 16), &[])
 }
 
-/// R1: a lease lasts for the requested duration, or for the default if none is given.
+/// R1: `try_acquire` grants a lease from now, for the requested duration or else the default.
 pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> Verdict {
     let term = prop_oneof![2 => long(), 1 => Just(Term::Default)];
     let requests =
@@ -67,7 +67,7 @@ pub fn a_released_lock_is_free_at_once(property: &mut PropertyRunner<Script>) ->
     check(property.cases(CASES), rules, script(two_clients(), 16), &[])
 }
 
-/// R3: repeating a release succeeds as long as no client has acquired the lock since.
+/// R3: a repeated `release` succeeds as long as no client has acquired the lock since.
 pub fn repeated_release_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
     let only_the_last_release_is_remembered = vec![
         FIRST.acquire(LONG),
@@ -86,7 +86,7 @@ pub fn repeated_release_succeeds(property: &mut PropertyRunner<Script>) -> Verdi
     )
 }
 
-/// R5: the token of a lock's current lease is valid, whatever happens to other locks.
+/// R5: `is_valid` accepts the token of a lock's current lease until that lease ends.
 pub fn the_token_of_the_holder_is_valid(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => own_lease().prop_map(|lease| lease.acquire(LONG)),

@@ -21,7 +21,8 @@ const HALVES_WITH_A_RIVAL: u64 = 4;
 /// token last.
 type Scenario = fn(Term) -> Vec<Step>;
 
-/// R10: a guard keeps its lock beyond the lease duration while `tick` is called.
+/// R10: a guard gets a free lock, and its lease is renewed while the guard lives and `tick` is
+/// called.
 pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script>) -> Verdict {
     let scenarios: [Scenario; 3] = [
         other_guards_stop_the_renewals,
@@ -93,25 +94,22 @@ fn keeps_the_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
             (Step::guard { g, .. }, Response::guard(answer)) if *g == FIRST.slot => {
                 ensure!(
                     answer.value,
-                    Violation::new(at, "a guard, because the lock is free", "an error")
+                    Violation::new(at, "a guard, because the lock is free", "Err(..)")
                 );
             }
-            (Step::guard_token { g }, Response::guard_token(answer)) if answer.value.is_some() => {
+            (Step::guard_token { g }, Response::guard_token(answer)) if answer.value.0.is_some() => {
                 watched_guard = Some(*g);
             }
             // The service has refused a successor, which other checks report.
             (Step::drop_guard { g }, _) if watched_guard == Some(*g) => return Ok(()),
             (_, Response::tick_while_valid(has_stayed_valid)) => {
-                let expected = "the token stays valid, because its guard lives and `tick` is called";
-                ensure!(has_stayed_valid, Violation::new(at, expected, "it becomes invalid"));
+                let expected = "true, because the guard lives and `tick` is called";
+                ensure!(has_stayed_valid, Violation::new(at, expected, false));
             }
             (_, Response::try_acquire(answer)) => {
                 let is_granted = matches!(answer.value, Answer::Acquired { .. });
                 let expected = "a refusal, because a guard holds the lock";
-                ensure!(
-                    !is_granted,
-                    Violation::new(at, expected, "the lock is granted to a second client")
-                );
+                ensure!(!is_granted, Violation::new(at, expected, format!("{answer:?}")));
             }
             _ => {}
         }

@@ -53,7 +53,7 @@ fn many_expired(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
     after(other_locks, after(some_expired(), script(steps, 5)))
 }
 
-/// R8: a cleanup reports each lock that has expired, once, and no other lock.
+/// R8: `cleanup_expired` returns each expired lock once, and no other lock.
 pub fn a_cleanup_reports_each_expired_lock_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let cleanup_waits_for_the_interval = [vec![configure_ticks(SELDOM)], expired(&[cleanup()])].concat();
 
@@ -126,8 +126,8 @@ fn released_deadline_stays(sweep: fn() -> Step) -> Vec<Step> {
     with_ticks(&start, sweep, SHORT_MS + TICK_MS, &[])
 }
 
-/// R9: `tick` reports `LockExpiringSoon` within a lease's renewal margin and not before, with the
-/// holder and the time left.
+/// R9: `tick` reports `LockExpiringSoon`, with holder and time left, within the renewal margin and
+/// only then.
 pub fn tick_reports_expiring_soon_within_the_renewal_margin(property: &mut PropertyRunner<Script>) -> Verdict {
     const LEASE_MS: u8 = 16 * TICK_MS;
     const QUARTER: u32 = WHOLE_MARGIN / 4;

@@ -25,7 +25,7 @@ pub fn an_expired_lock_is_free(property: &mut PropertyRunner<Script>) -> Verdict
     )
 }
 
-/// R7: `list_locks` leaves out expired locks.
+/// R7: `list_locks` describes the held locks, and leaves out expired locks.
 pub fn an_expired_lock_is_not_listed(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = after(some_expired(), Just(vec![list()]));
     let list_ignores_expiry = vec![FIRST.acquire(SHORT), OTHER.acquire(LONG), wait(), list()];

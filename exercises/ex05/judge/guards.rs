@@ -30,7 +30,7 @@ fn guarded(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<
     after(script(guards, 3), script(steps, longest))
 }
 
-/// R10: a guard is granted only for a free lock, and excludes other clients.
+/// R10: `acquire_with_auto_renew` grants a free lock, and refuses another client's lock.
 pub fn a_guard_holds_its_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = after(script(acquiring(), 4), guarded(acquiring(), 8));
     let guards_have_a_table_of_their_own = vec![
@@ -52,7 +52,7 @@ pub fn a_guard_holds_its_lock(property: &mut PropertyRunner<Script>) -> Verdict 
     )
 }
 
-/// R10: a guard reports its lock, a valid token and the time left.
+/// R10: a guard's `lock_id`, `fencing_token` and `time_remaining` describe its own lease.
 pub fn guard_describes_its_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         guard_slot().prop_map(guard_token),

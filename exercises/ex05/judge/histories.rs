@@ -5,13 +5,13 @@
 
 use std::ops::RangeInclusive;
 
-use ex05_protocol::{Slot, Step, Term, Token, steps::*};
+use ex05_protocol::{CONTENDER_SLOT, Slot, Step, Term, Token, steps::*};
 use judge::Epilogue;
 use proptest::bool::weighted;
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios::{CONTENDER_SLOT, LONG, Lease, SHORT, SHORT_MS, TOO_LONG, configure_rare_cleanups, ticks};
+use crate::judge::scenarios::{LONG, Lease, SHORT, SHORT_MS, TOO_LONG, configure_rare_cleanups, ticks};
 
 /// A lease that is over before the next tick.
 const BRIEF: Term = Term::Millis(1);

@@ -118,7 +118,7 @@ impl Model<'_> {
             (Step::cleanup {}, Response::cleanup(answer)) => self.clean_up(answer),
             (Step::tick_expired {}, Response::tick_expired(answer)) => self.tick_with_expiries(answer),
             (Step::tick_soon {}, Response::tick_soon(answer)) => self.tick_with_warnings(answer),
-            (Step::guard_token { g }, Response::guard_token(answer)) => self.read_guard_token(*g, answer.value),
+            (Step::guard_token { g }, Response::guard_token(answer)) => self.read_guard_token(*g, answer.value.0),
             (Step::guard_lock { g }, Response::guard_lock(answer)) => self.check_guard_lock(*g, answer.as_deref()),
             (Step::remaining { g }, Response::remaining(answer)) => self.check_time_remaining(*g, answer),
             (Step::drop_guard { g }, _) => self.drop_guard(*g),
@@ -187,11 +187,11 @@ impl Model<'_> {
     }
 }
 
-/// Describes a wrong instant without a clock reading, which would vary between runs.
-fn describe_error(actual: At, expected: At) -> &'static str {
+/// Describes a wrong instant in whole minutes, because a clock reading would vary between runs.
+fn describe_error(actual: At, expected: At) -> String {
     if actual < expected {
-        "an earlier instant"
+        format!("an instant that is too early, by {:?}", expected.minus(actual))
     } else {
-        "a later instant"
+        format!("an instant that is too late, by {:?}", actual.minus(expected))
     }
 }

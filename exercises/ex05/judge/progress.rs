@@ -23,8 +23,8 @@ pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) ->
     property.require_progress(verdict, progress)
 }
 
-/// R1, R3, R4, R6: a free lock is granted with a valid token and can be renewed. After a
-/// release or an expiry, then a tick and a cleanup, it is granted again.
+/// R1, R3, R4, R6: `try_acquire` grants a free, released or expired lock, with a token that
+/// `is_valid` accepts.
 pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let reuse = [tick_expired(), cleanup(), NEXT.acquire(LONG), NEXT.validate()];
     let whole_lease = [

@@ -1,12 +1,13 @@
 //! Checks of queries about held locks.
 
 use ex05_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, assuming};
 use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::generators::{client, lock, releasing, script, slot};
+use crate::judge::progress::require_grant;
 use crate::judge::scenarios::{FIRST, LONG, NEXT, expired, many};
-use crate::judge::{CASES, NOTICEABLE_MS, PAST_U8, Rule, check};
+use crate::judge::{CASES, NOTICEABLE_MS, PAST_U8, Rule, check, obeys};
 
 /// Generates `query` among releases and acquisitions with metadata.
 fn among_acquisitions(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -29,8 +30,20 @@ pub fn get_lock_info_describes_the_current_lease(property: &mut PropertyRunner<S
     ];
     let expired_fields_stay = expired(&[cleanup(), NEXT.acquire_with("new"), NEXT.info()]);
 
-    let fixed = [vec![acquired_at_is_another_time, expired_fields_stay]];
-    check(property.cases(CASES), &[Rule::Info], generated, &fixed)
+    let fixed = [acquired_at_is_another_time, expired_fields_stay];
+    let verdict = property
+        .cases(CASES)
+        .forall(generated, obeys(&[Rule::Info]))
+        .and_then(|| property.every(fixed, assuming(replaces_the_expired_lease, obeys(&[Rule::Info]))));
+    require_grant(property, verdict)
+}
+
+/// Returns whether shrinking has kept the acquisition after an expiry. Without that acquisition,
+/// `get_lock_info` may still show the expired lease.
+fn replaces_the_expired_lease(steps: &[&Step]) -> bool {
+    let has_expiry = steps.iter().any(|step| matches!(step, Step::wait {}));
+    let has_successor = steps.iter().any(|step| matches!(step, Step::try_acquire_with { .. }));
+    !has_expiry || has_successor
 }
 
 /// R7: `list_locks` describes each held lock once, and no other lock.

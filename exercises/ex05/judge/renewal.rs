@@ -23,7 +23,7 @@ fn renewing_own_lease(term: impl Strategy<Value = Term>) -> impl Strategy<Value 
     (own_lease(), term).prop_map(|(lease, term)| lease.renew(term))
 }
 
-/// R4: a renewal extends the lease, from now or from its old end, and returns the new end.
+/// R4: `renew` extends the holder's lease, from now or from its old end, and returns the new end.
 pub fn a_renewal_prolongs_the_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     const FIRST_TERM: Term = Term::Exact(200);
 

@@ -27,7 +27,7 @@ fn check(property: &mut PropertyRunner<Script>, invariant: &'static [Rule], fixe
 }
 
 /// R1, R3, R4, R6, R10: a lock is not granted to another client until its holder gives it up or its
-/// lease expires, whatever is done with other tokens, guards and locks.
+/// lease expires.
 pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [
         stale_guard_shortens_the_next_lease(),
@@ -107,8 +107,7 @@ fn age_counts_from_the_first_grant() -> Vec<Step> {
     script
 }
 
-/// R2: each grant of a free lock has a greater token than all earlier grants, after any releases,
-/// expiries and cleanups, with or without a guard.
+/// R2: each grant of a free lock has a greater token than all earlier grants, across all locks.
 pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -> Verdict {
     let counter_wraps = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
     let counter_of_one_lock_wraps = many(PAST_U8, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]);
@@ -122,8 +121,8 @@ pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -
     check(property, &[Rule::Order], fixed.concat())
 }
 
-/// R5, R4, R6, R10: `is_valid` and `renew` refuse the token of a lease that is over, and no
-/// other client can renew a lease.
+/// R5, R4, R6, R10: `is_valid` and `renew` refuse the token of a lease that is over, and only the
+/// holder can renew.
 pub fn stale_token_is_never_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     /// Longer than a [`SHORT`] lease and its slack.
     const POLLING_MS: u8 = 20;

@@ -1,6 +1,6 @@
 //! Building blocks of fixed scripts: large tables and successive leases.
 
-use ex05_protocol::{HOUR_MS, Settings, Slot, Step, Term, Token, steps::*};
+use ex05_protocol::{CONTENDER_SLOT, HOUR_MS, Settings, Slot, Step, Term, Token, steps::*};
 use judge::generators::long_lengths;
 
 /// A lease that outlasts any script.
@@ -13,9 +13,6 @@ pub const TOO_LONG: Term = Term::Exact(10_000 * HOUR_MS);
 
 /// The time between two [`ticks`], in milliseconds.
 pub const TICK_MS: u8 = 4;
-
-/// The slot of the unrelated client of [`Lease::contend`].
-pub const CONTENDER_SLOT: Slot = 200;
 
 /// A client's request for a lock, and the slot of its token.
 #[derive(Debug, Clone, Copy)]

@@ -9,7 +9,7 @@ type Offsets = Vec<(Place, u64)>;
 
 /// Calls `acknowledge`, without changing the record of held messages.
 pub(super) fn call_acknowledge(driver: &mut Driver, client: Client, offsets: Offsets) -> Result<(), Refusal> {
-    trace_request(client, format_args!("ack {offsets:?}"));
+    trace_request(client, format_args!("acknowledge {offsets:?}"));
     let offsets = offsets.into_iter().collect();
     let result = driver
         .broker
@@ -27,7 +27,7 @@ pub(super) fn call_nack(driver: &mut Driver, client: Client, offsets: Offsets) -
 
 /// Calls `commit_offsets`, without changing the record of held messages.
 pub(super) fn call_commit(driver: &mut Driver, client: Client, offsets: Offsets) -> Result<(), Refusal> {
-    trace_request(client, format_args!("commit {offsets:?}"));
+    trace_request(client, format_args!("commit_offsets {offsets:?}"));
     let offsets = offsets.into_iter().collect();
     let result = driver
         .broker

@@ -34,7 +34,7 @@ pub(super) fn join(driver: &mut Driver, client: Client, mut subscription: Subscr
     result.map_err(group_refusal)?;
 
     driver.members.insert(client, subscription);
-    trace_request(client, format_args!("join"));
+    trace_request(client, format_args!("join_group"));
     Ok(())
 }
 
@@ -43,7 +43,7 @@ pub(super) fn leave(driver: &mut Driver, client: Client) -> Result<(), Refusal> 
     driver.members.remove(&client);
     driver.held.remove(&client);
 
-    trace_request(client, format_args!("leave"));
+    trace_request(client, format_args!("leave_group"));
     let result = driver.broker.leave_group(&client.group_id(), &client.consumer_id());
     result.map_err(group_refusal)
 }

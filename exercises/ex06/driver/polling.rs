@@ -52,11 +52,7 @@ pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Ve
 
     if trace::is_on() {
         let ids: Vec<&str> = records.iter().map(|record| record.id.as_str()).collect();
-        trace::message(
-            "broker",
-            node_name(client),
-            format_args!("deliver [{}]", ids.join(", ")),
-        );
+        trace::message("broker", node_name(client), format_args!("poll: [{}]", ids.join(", ")));
     }
     Ok(records)
 }

@@ -29,7 +29,7 @@ fn record_receipt(driver: &mut Driver, receipt: PublishResult) -> Record {
 
     trace::local(
         "broker",
-        format_args!("publish {} to {}:{}", record.id, record.topic, record.partition),
+        format_args!("publish {} ({}:{})", record.id, record.topic, record.partition),
     );
     *driver.published.entry(record.place()).or_default() += 1;
     record

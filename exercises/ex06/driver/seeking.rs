@@ -39,7 +39,7 @@ fn offset_refusal(error: BrokerError, end: u64) -> Refusal {
 /// Records a successful seek, after which `client` holds no message of the partition.
 fn record_seek(driver: &mut Driver, client: Client, place: &Place) {
     let (topic, partition) = place;
-    trace_request(client, format_args!("seek in {topic}:{partition}"));
+    trace_request(client, format_args!("seek {topic}:{partition}"));
 
     let held = driver.held.entry(client).or_default();
     held.retain(|position| position.place != *place);

@@ -50,7 +50,7 @@ pub(super) fn create_dead_letters(driver: &mut Driver, topic: Slot) -> bool {
 pub(super) fn delete(driver: &mut Driver, topic: Slot) -> Result<(), Refusal> {
     let name = topic_name(topic);
     driver.broker.delete_topic(&name).map_err(topic_refusal)?;
-    runner::trace::local("broker", format_args!("delete {name}"));
+    runner::trace::local("broker", format_args!("delete_topic {name}"));
 
     driver.topics.remove(&topic);
     driver.published.retain(|(of_topic, _), _| *of_topic != name);

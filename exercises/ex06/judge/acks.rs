@@ -15,7 +15,8 @@ fn acknowledging() -> impl Strategy<Value = Step> {
     (0..4_u8).prop_map(|nth| acknowledge_up_to(ALICE, nth))
 }
 
-/// R8: a consumer that rejoins resumes right after the last acknowledged offset.
+/// R8: `acknowledge` covers a message and the earlier ones; after `leave_group`, only the others
+/// come again.
 pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => Just(publish(TOPIC, None)),
@@ -32,7 +33,8 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R8: a message rejected by `nack` is redelivered before later messages.
+/// R8: `poll` delivers each message in order, and after `nack` delivers it again before later
+/// messages.
 pub fn nacked_message_is_redelivered_before_later_ones(property: &mut PropertyRunner<Script>) -> Verdict {
     // The step `nack` needs a consumer that holds exactly one message.
     let poll_sizes = prop_oneof![2 => Just(1), 1 => 2..4_usize];

@@ -34,10 +34,12 @@ fn forgets_nothing(case: &Case<'_>) -> Result<(), Violation> {
                 let actual = format!("a message is missing after the first {}", backlog.delivered_in_order);
                 Violation::new(at, expected, actual).rule("R4: each message is delivered, however many are waiting.")
             }
-            Response::return_backlog(missing) if *missing > 0 => {
-                Violation::new(at, "each message is delivered again", format!("{missing} are not"))
-                    .rule("R8: unacknowledged messages are redelivered, however many there are.")
-            }
+            Response::return_backlog(missing) if *missing > 0 => Violation::new(
+                at,
+                "each message is delivered again",
+                format!("messages that never come again: {missing}"),
+            )
+            .rule("R8: unacknowledged messages are redelivered, however many there are."),
             _ => continue,
         };
         return Err(violation);

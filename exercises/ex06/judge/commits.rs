@@ -43,7 +43,7 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R9: a consumer that joins starts at the group's committed offset.
+/// R9: a consumer that joins reads on from the offset of `commit_offsets`, and skips no message.
 pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     let ending = [rejoin(ALICE), drain(GROUP)];
     let scripts = with_suffix(commits_among(rejoin(ALICE)), &ending);

@@ -13,7 +13,7 @@ use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, BOB, BRIEF_MS, Case, GROUP, PA
 /// A payload size that becomes 1 in 16 bits.
 const PAST_U16_BYTES: usize = (1 << 16) + 1;
 
-/// R4: every delivery of a message has the key, payload and headers that were published.
+/// R4: `poll` delivers a message with the key, payload and headers that were published.
 pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let plain = Contents {
         key: Some(b"key".to_vec()),
@@ -59,7 +59,7 @@ fn read_two_copies(contents: Contents) -> Vec<Step> {
 
 /// Requires that the first message of each poll has the contents that were published last.
 fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
-    let mut published = None;
+    let mut published: Option<&Contents> = None;
     for (at, step, response) in case.steps() {
         match (step, response) {
             // Refusing a message does no harm.
@@ -70,7 +70,7 @@ fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
                 let is_intact = pair.is_some_and(|(delivered, original)| preserves(delivered, original));
                 ensure!(
                     is_intact,
-                    Violation::new(at, "the published contents", format!("{delivered:?}"))
+                    Violation::new(at, format!("{:?}", published.as_slice()), format!("{delivered:?}"))
                 );
             }
             _ => {}
@@ -98,7 +98,11 @@ fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
             Response::drain(drained) => {
                 let has_both = drained.records().count() >= 2;
                 let expected = "m1 and m2, which have different IDs";
-                ensure!(has_both, Violation::new(at, expected, format!("{drained:?}")));
+                let violation = Violation::new(at, expected, format!("{drained:?}"));
+                ensure!(
+                    has_both,
+                    violation.rule("R4: two messages with equal contents are both delivered.")
+                );
             }
             _ => {}
         }
@@ -138,7 +142,7 @@ fn delivers_only_published_contents(case: &Case<'_>) -> Result<(), Violation> {
             let is_intact = published.iter().any(|original| preserves(delivered, original));
             ensure!(
                 is_intact,
-                Violation::new(at, "the published contents", format!("{delivered:?}"))
+                Violation::new(at, format!("one of {published:?}"), format!("{delivered:?}"))
             );
         }
     }

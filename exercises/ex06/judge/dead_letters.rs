@@ -19,8 +19,8 @@ fn rejecting_and_reading() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// R15: a group's fifth `nack` of a message moves it unchanged to the dead letter topic, for that
-/// group only.
+/// R15: a group's fifth `nack` moves a message, unchanged, to the dead letter topic, for that group
+/// only.
 pub fn fifth_nack_moves_a_message_to_the_dead_letter_topic(property: &mut PropertyRunner<Script>) -> Verdict {
     let setup = vec![
         create(TOPIC, 1),

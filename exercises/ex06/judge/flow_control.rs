@@ -14,7 +14,8 @@ use crate::judge::{ALICE, ALICE_IN_B, BOB, CASES, FEW_CASES, TOPIC, TOPIC_B};
 /// or finds no room at all, so its result is determined.
 const LIMIT: u8 = 2;
 
-/// R10: each consumer can hold up to `max_unacked_messages` unacknowledged messages, and no more.
+/// R10: `poll` lets each consumer hold up to `max_unacked_messages` unacknowledged messages, and no
+/// more.
 pub fn unacknowledged_messages_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
     let setups = (1..7_u8).prop_map(|limit| vec![limit_unacked(limit), create(TOPIC, 2), subscribe(ALICE, &[TOPIC])]);
     let steps = prop_oneof![
@@ -47,7 +48,8 @@ fn consumers_share_the_limit(full: Client, other: Client) -> Vec<Step> {
     script
 }
 
-/// R10: `max_unacked_messages` never stops an `AtMostOnce` consumer.
+/// R10: with `AtMostOnce`, `poll` delivers each message in order, whatever `max_unacked_messages`
+/// is.
 pub fn at_most_once_ignores_max_unacked_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let join_at_most_once = join(ALICE, vec![TOPIC], Semantics::AtMostOnce);
     let setup = vec![limit_unacked(LIMIT), create(TOPIC, 2), join_at_most_once];

@@ -26,7 +26,7 @@ pub fn everybody_polls() -> Vec<Step> {
     steps
 }
 
-/// R5: each message is delivered to exactly one member of a group.
+/// R5: `poll` delivers each message to exactly one member of a group, in order.
 pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let sizes = (1..=MAX_PARTITIONS, 1..=CONSUMERS.len());
     let setups = sizes.prop_map(|(partitions, member_count)| share_one_topic(partitions, member_count));

@@ -14,7 +14,8 @@ fn join_at_most_once(client: Client) -> Step {
     join(client, vec![TOPIC], Semantics::AtMostOnce)
 }
 
-/// R7: `AtMostOnce` never delivers a message twice, even after timeouts or membership changes.
+/// R7: with `AtMostOnce`, `poll` delivers in order and never twice, even after a timeout or a
+/// rebalance.
 pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verdict {
     const HISTORIES: u32 = 32;
 
@@ -33,7 +34,8 @@ pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verd
     require_delivery(property, Semantics::AtMostOnce, verdict)
 }
 
-/// R8: when a consumer leaves, exactly its unacknowledged messages are redelivered.
+/// R8: a group receives each message, and after `leave_group` exactly the unacknowledged ones
+/// again.
 pub fn unacknowledged_messages_are_redelivered_after_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let setup = vec![create(TOPIC, 2), subscribe(ALICE, &[TOPIC]), subscribe(BOB, &[TOPIC])];
     let steps = prop_oneof![

@@ -93,6 +93,14 @@ pub fn first_broken_rule(case: &Case<'_>, rules: &'static [Rule]) -> Option<Brok
         }
     }
 
+    // A missing message is shown at the last poll of a member.
+    let last_poll = case
+        .steps()
+        .rfind(|(_, _, response)| matches!(response, Response::poll(Ok(_))));
+    if let Some((at, _, _)) = last_poll {
+        model.report.at = at;
+    }
+
     for group in model.groups.values() {
         group.check_nothing_is_missing(&model.logs, Rule::Completion, &mut model.report);
     }

@@ -10,7 +10,7 @@ use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::subscribe;
 use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, CASES, FEW_CASES, TOPIC, TOPIC_B};
 
-/// R5, R4: every group receives every message at its own pace.
+/// R5, R4: `poll` gives every group every message in order, at the group's own pace.
 pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     const ONE_OF_EACH_GROUP: [Client; 3] = [ALICE, ALICE_IN_B, ALICE_IN_C];
 

@@ -29,12 +29,13 @@ pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script
         .and_then(|| compare(property, &[offsets_restart_in_a_long_log]))
 }
 
-/// R2: publishing returns each message's ID and location, in order, or `TopicNotFound`.
+/// R2: `publish` and `publish_batch` return each message's ID and location, in order, or
+/// `TopicNotFound`.
 pub fn publish_returns_the_message_id_and_location(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(CASES).forall(publications(), obeys(&[Rule::Receipt]))
 }
 
-/// R2: many different keys reach every partition.
+/// R2: `publish` spreads many different keys over every partition.
 pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for partitions in [2, 3, 4, 6, 8] {
@@ -73,8 +74,7 @@ fn reaches_every_partition(case: &Case<'_>) -> Result<(), Violation> {
         let has_enough_keys = pattern.contains('#') && *keys >= partition_count * KEYS_PER_PARTITION;
         let all_partitions = Vec::from_iter(0..u32::from(partition_count));
         if has_enough_keys && *reached != all_partitions {
-            let actual = format!("{} partitions: {reached:?}", reached.len());
-            return Err(Violation::new(at, format!("all {partition_count} partitions"), actual));
+            return Err(Violation::wrong_value(at, all_partitions, reached));
         }
     }
     Ok(())

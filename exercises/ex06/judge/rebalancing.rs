@@ -23,7 +23,7 @@ fn member(consumer: Slot) -> Client {
     Client { group: GROUP, consumer }
 }
 
-/// R6: each partition has one owner, and a group of several members shares the partitions.
+/// R6: after `join_group` and `leave_group`, the members share the partitions, each with one owner.
 pub fn partitions_are_split_among_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let setups = (1..9_u16).prop_map(|partitions| share_one_topic(partitions, 1));
     let changes = prop_oneof![
@@ -69,7 +69,7 @@ fn check_shares(at: usize, shares: &[Share], partition_count: u32) -> Result<(),
     let owner_count = shares.iter().filter(|share| !share.partitions.is_empty()).count();
 
     let expected = if owned != Vec::from_iter(0..partition_count) {
-        format!("one owner for each of the {partition_count} partitions")
+        format!("one owner for each partition in 0..{partition_count}")
     } else if can_be_shared && owner_count == 1 {
         "partitions for more than one member".to_owned()
     } else {
@@ -78,8 +78,8 @@ fn check_shares(at: usize, shares: &[Share], partition_count: u32) -> Result<(),
     Err(Violation::new(at, expected, format!("{shares:?}")))
 }
 
-/// R6: `rebalance_group` preserves the sharing and the delivery guarantees, and fails for an
-/// unknown group.
+/// R6: after `rebalance_group`, the members share the partitions, and no message is lost or
+/// repeated.
 pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => publishing(),

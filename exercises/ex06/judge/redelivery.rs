@@ -1,7 +1,7 @@
 //! The critical checks of redelivery: after departures, rejections and timeouts.
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::{PropertyRunner, Verdict};
 
 use crate::judge::bursts::check_consuming_bursts;
 use crate::judge::histories::{
@@ -16,8 +16,8 @@ use crate::judge::scenarios::{configured, published, subscribe};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
 use crate::judge::{ALICE, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TOPIC};
 
-/// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has
-/// not acknowledged, even after a cleanup while it had no member.
+/// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
+/// acknowledged.
 pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let filter = non_member_filter(property);
     let samples = vec![
@@ -79,8 +79,7 @@ fn limit_mistakes() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R8, R7: after a timeout, `AtLeastOnce` delivers the unacknowledged messages again and no other,
-/// and `AtMostOnce` delivers none again.
+/// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let filter = non_member_filter(property);
     let samples = vec![
@@ -98,7 +97,7 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
         ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT),
         published(3, &[poll(ALICE, LOW_LIMIT.into()), wait(), drain(GROUP)]),
     );
-    let fixed = shrink::by_steps([full_consumer_never_times_out]);
+    let fixed = [full_consumer_never_times_out];
 
     let verdict = property
         .every(fixed, timeouts_are_safe)

@@ -16,11 +16,10 @@ fn is_safe(case: &Case<'_>, requirement: &str) -> Result<(), Violation> {
         return Ok(());
     };
 
-    let requirement = match broken.rule {
-        Rule::Key | Rule::OffsetOrder => "R2: keys keep their partition, and offsets are not reused.",
-        _ => requirement,
-    };
-    Err(broken.violation.rule(requirement))
+    match broken.rule {
+        Rule::Delivery => Err(broken.violation.rule(requirement)),
+        _ => Err(broken.violation),
+    }
 }
 
 fn has_step(case: &Case<'_>, is_wanted: fn(&Step) -> bool) -> bool {
@@ -41,9 +40,9 @@ fn is_nack(step: &Step) -> bool {
 /// Enforces the invariants, and blames a wrong delivery on a cleanup or reading.
 pub fn delivery_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let requirement = if has_step(case, is_cleanup) {
-        "R12: a cleanup deletes only expired messages, and the others keep their offsets."
+        "R12: `cleanup_expired` deletes only expired messages, and the others are delivered once, in order."
     } else {
-        "R4: a group receives each message of a partition once, in offset order."
+        "R4: `poll` gives a group each message of its topics in order, and repeats none without cause."
     };
     is_safe(case, requirement)
 }
@@ -51,7 +50,7 @@ pub fn delivery_is_safe(case: &Case<'_>) -> Result<(), Violation> {
 /// Enforces the invariants, and blames a wrong delivery on a rejection or a rebalance.
 pub fn membership_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let requirement = if has_step(case, is_nack) {
-        "R8: a rejected message is delivered again, before the messages that were never delivered."
+        "R8: after `nack`, a message comes again before new messages, and no acknowledged message does."
     } else {
         "R6: whoever owns a partition receives the messages that the group has not acknowledged, and no other."
     };

@@ -50,7 +50,8 @@ pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Sc
     require_expiry(property, verdict)
 }
 
-/// R12: the messages that survive a cleanup are delivered with their original offsets.
+/// R12: after `cleanup_expired`, `poll` delivers exactly the unexpired messages, with their
+/// offsets.
 pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![6 => publishing_anywhere(), 1 => Just(cleanup())];
     let histories = after(
@@ -66,7 +67,7 @@ pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunn
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R12, R11: after a cleanup, reading and seeking use the original offsets of the retained
+/// R12, R11: after `cleanup_expired`, `poll` and the seeks use the original offsets of the retained
 /// messages.
 pub fn poll_and_seek_use_the_original_offsets_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let is_right = obeys(&[

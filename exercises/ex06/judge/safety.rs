@@ -49,9 +49,7 @@ pub fn check_histories(
     verdict
 }
 
-/// R4, R2, R12: each group receives the messages of a partition once and in order, whatever
-/// happens to other topics, groups and partitions. Keys keep their partition, and offsets are not
-/// reused.
+/// R4, R2, R12: each group receives the messages of a partition once and in order.
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let filter = non_member_filter(property);
     let samples = vec![

@@ -20,7 +20,7 @@ fn seeking(partition_count: u8) -> impl Strategy<Value = Step> {
     ]
 }
 
-/// R11: after a seek, reading resumes at the new position.
+/// R11: `poll` reads on in order, from the position of the last seek if there was one.
 pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => Just(publish(TOPIC, None)),
@@ -36,7 +36,7 @@ pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Scri
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R11: a seek affects only one partition of one group.
+/// R11: a seek moves one partition of one group, and loses or repeats no other message.
 pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Script>) -> Verdict {
     const PARTITIONS: u8 = 3;
 
@@ -58,7 +58,7 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R11: seeking to a position that does not exist fails and changes nothing.
+/// R11: `poll` reads on from the last valid seek, since a seek that fails changes nothing.
 pub fn seek_to_invalid_position_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     // Partitions 2 and 3 do not exist.
     let setup = vec![create(TOPIC, 2), subscribe(ALICE, &[TOPIC])];

@@ -1,7 +1,7 @@
 //! Checks of the limits on the size of a message.
 
-use ex06_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use ex06_protocol::{Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::after_any;
@@ -11,7 +11,7 @@ use crate::judge::{FEW_CASES, TOPIC};
 /// The size limit, in bytes.
 const LIMIT: usize = 100;
 
-/// R3: a payload above the limit of the broker or of the topic is refused, also in a batch.
+/// R3: `publish` and `publish_batch` refuse exactly the payloads above `max_message_size`.
 pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let setups = select(vec![
         vec![limit_size(LIMIT), create(TOPIC, 2)],
@@ -23,7 +23,15 @@ pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verd
         vec(size(), 1..4).prop_map(|sizes| publish_batch_sized(TOPIC, sizes)),
     ];
 
-    property
-        .cases(3 * FEW_CASES)
-        .forall(after_any(setups, steps, 8), matches_reference)
+    property.cases(3 * FEW_CASES).forall(
+        after_any(setups, steps, 8),
+        assuming::<Script>(creates_topic, matches_reference),
+    )
+}
+
+/// Returns whether `script` creates its topic. Otherwise a large message has two reasons to fail.
+fn creates_topic(script: &[&Step]) -> bool {
+    script
+        .iter()
+        .any(|step| matches!(step, Step::create { .. } | Step::create_with { .. }))
 }

@@ -10,7 +10,7 @@ use crate::judge::scenarios::subscribe;
 use crate::judge::topics::creating;
 use crate::judge::{CASES, Case, FEW_CASES, GROUP, GROUP_C, TOPIC};
 
-/// R13: the statistics count the topics, the partitions and the published messages.
+/// R13: `stats` counts the topics, the partitions and the published messages.
 pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let queries = vec![
         total_messages(),
@@ -47,7 +47,7 @@ fn matches_reference_except_receipts(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R13: the statistics count consumer groups, not their members.
+/// R13: `stats` counts consumer groups, not their members.
 pub fn stats_count_consumer_groups(property: &mut PropertyRunner<Script>) -> Verdict {
     let clients = (GROUP..=GROUP_C, any_consumer()).prop_map(|(group, namesake)| Client { group, ..namesake });
     let steps = prop_oneof![2 => clients.prop_map(|client| subscribe(client, &[TOPIC])), 1 => Just(total_groups())];

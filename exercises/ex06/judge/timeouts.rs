@@ -19,7 +19,7 @@ struct Holding {
     acknowledged: u8,
 }
 
-/// R8: with `AtLeastOnce`, exactly the unacknowledged messages are redelivered after the timeout.
+/// R8: after `ack_timeout_ms`, `poll` delivers exactly the unacknowledged messages again, in order.
 pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let nothing_times_out = Holding {
         messages: 1,

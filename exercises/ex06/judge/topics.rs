@@ -15,14 +15,14 @@ pub fn creating() -> impl Strategy<Value = Step> {
     (one_of_three_topics(), 1..=4_u16).prop_map(|(topic, partitions)| create(topic, partitions))
 }
 
-/// R1: a topic exists from creation to deletion, and repeating either fails.
+/// R1: a topic exists from `create_topic` to `delete_topic`, and repeating either call fails.
 pub fn duplicate_topic_create_or_delete_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => creating(), 2 => one_of_three_topics().prop_map(delete), 2 => Just(list_topics())];
 
     property.cases(CASES).forall(vec(steps, 1..16), matches_reference)
 }
 
-/// R1: a topic's configuration is that with which it was created; an unknown topic has none.
+/// R1: `get_topic_config` returns the settings of the first `create_topic`, or `None`.
 pub fn topics_keep_their_settings(property: &mut PropertyRunner<Script>) -> Verdict {
     let partitions = 1..9_u16;
     let retentions_ms = (1..100_000_u64).prop_map(Some);
@@ -34,7 +34,7 @@ pub fn topics_keep_their_settings(property: &mut PropertyRunner<Script>) -> Verd
     property.cases(CASES).forall(vec(steps, 1..12), matches_reference)
 }
 
-/// R1: a recreated topic starts empty, at offset 0.
+/// R1: `delete_topic` removes one topic with its messages, and a new topic starts at offset 0.
 pub fn recreated_topic_starts_empty(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => one_of_two_topics().prop_map(|topic| create(topic, 1)),
@@ -46,7 +46,8 @@ pub fn recreated_topic_starts_empty(property: &mut PropertyRunner<Script>) -> Ve
         .forall(after(vec![create(TOPIC, 1)], steps, 16), matches_reference)
 }
 
-/// R1: a group reads a recreated topic from the beginning, and keeps its progress in other topics.
+/// R1: after `delete_topic`, a group reads the new topic from the start, and keeps its place in the
+/// others.
 pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunner<Script>) -> Verdict {
     let recreate_while_empty = |topic| {
         vec![
@@ -70,7 +71,7 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// R1: deleting a topic does not disturb the reading of other topics.
+/// R1: `delete_topic` ends the deliveries of its topic, and does not disturb the other topics.
 pub fn deleting_a_topic_does_not_affect_other_topics(property: &mut PropertyRunner<Script>) -> Verdict {
     let setup = vec![
         create(TOPIC, 2),

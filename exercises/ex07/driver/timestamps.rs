@@ -79,9 +79,22 @@ pub(super) fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> {
         Some(WrongTime::NotCurrent)
     } else if end > timed.after_end + HALF_PAUSE {
         Some(WrongTime::LateEnd)
-    } else if moments.windows(2).any(|pair| pair[1] < pair[0] + HALF_PAUSE) {
-        Some(WrongTime::TooClose)
+    } else if let Some(index) = moments.windows(2).position(|pair| pair[1] < pair[0] + HALF_PAUSE) {
+        let earlier = field_name(index, moments.len());
+        let later = field_name(index + 1, moments.len());
+        Some(WrongTime::TooClose(earlier, later))
     } else {
         None
+    }
+}
+
+/// Returns the field of a span that holds the time at `index`, among `count` times in order.
+fn field_name(index: usize, count: usize) -> String {
+    if index == 0 {
+        "start_time".to_owned()
+    } else if index + 1 == count {
+        "end_time".to_owned()
+    } else {
+        format!("events[{}].timestamp", index - 1)
     }
 }

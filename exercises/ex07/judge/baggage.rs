@@ -24,8 +24,8 @@ fn lookup() -> impl Strategy<Value = Step> {
     (slot(), key()).prop_map(|(bag, key)| get_item(bag, key))
 }
 
-/// R13: `get` returns the last value set, unless it was removed. Removing an absent key does
-/// nothing.
+/// R13: `Baggage::get` returns the last value that `set` gave to this key, unless `remove` took it
+/// away.
 pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => change(), 1 => lookup()];
     property.cases(128).forall(scripts_of(step, 24), matches_reference)

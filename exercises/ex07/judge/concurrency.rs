@@ -78,7 +78,11 @@ fn flushes_wait(case: &Case<'_, Script>) -> Result<(), Violation> {
                 check_racing_flush(at, *second, &raced.results[1])?;
             }
             (_, Response::overlap(outcome)) => {
-                let violation = Violation::new(at, "`flush` waits for the export", "`flush` returned earlier");
+                let violation = Violation::new(
+                    at,
+                    "`flush` waits for the export",
+                    "`flush` returned before the export ended",
+                );
                 ensure!(!outcome.flush_returned_early, violation);
             }
             _ => {}
@@ -99,7 +103,7 @@ fn check_racing_flush(at: usize, call: ExportCall, exported: &[String]) -> Resul
     for due in due_names {
         if !exported.contains(&due) {
             let expected = format!("the exporter has {due:?} when `flush` returns");
-            return Err(Violation::new(at, expected, format!("it has {exported:?}")));
+            return Err(Violation::new(at, expected, format!("{exported:?}")));
         }
     }
     Ok(())

@@ -31,8 +31,8 @@ fn create_contexts(creations: Vec<Creation>) -> Vec<Step> {
     script
 }
 
-/// R2: `new_root` starts a new trace. `child` keeps the trace ID, records its parent's span ID and
-/// gets a new span ID.
+/// R2: `new_root` starts a new trace; `child` keeps the trace, names its parent and has a new span
+/// ID.
 pub fn child_context_has_the_trace_and_id_of_its_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let creation = prop_oneof![
         1 => Just(Creation::Root),

@@ -26,8 +26,8 @@ pub fn spans_are_exported_in_batches(property: &mut PropertyRunner<Script>) -> V
     })
 }
 
-/// R11: an exporter's failure causes no panic, and spans that end after it recovers are exported
-/// once.
+/// R11: an error of `export` causes no panic or duplicate, and spans that end after it are
+/// exported.
 pub fn exporting_resumes_after_an_exporter_failure(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => slot().prop_map(start),

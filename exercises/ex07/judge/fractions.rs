@@ -21,8 +21,7 @@ const DRAWS: u16 = 4096;
 /// that compares uniform IDs, or a hash of them, with a threshold.
 const TOLERANCE: f64 = 0.055;
 
-/// R16: a `RatioSampler`'s decision depends only on its ratio and the trace ID, not on the span ID
-/// or name.
+/// R16: `RatioSampler::should_sample` depends only on the ratio and the trace ID.
 pub fn ratio_sampler_depends_only_on_the_trace_id(property: &mut PropertyRunner<Script>) -> Verdict {
     // There are few traces and ratios, so that a script often repeats a combination.
     let trace = select(vec![
@@ -84,11 +83,7 @@ fn fractions_match_ratios(case: &Case<'_, Script>) -> Result<(), Violation> {
         let fraction = f64::from(*sampled) / f64::from(DRAWS);
         if (fraction - wanted).abs() > TOLERANCE {
             let expected = format!("a sampled fraction of {wanted} ± {TOLERANCE}");
-            let actual = if fraction < wanted {
-                "a smaller fraction"
-            } else {
-                "a larger fraction"
-            };
+            let actual = format!("{fraction:.3}");
             return Err(Violation::new(at, expected, actual));
         }
     }

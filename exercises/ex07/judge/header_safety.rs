@@ -15,8 +15,7 @@ use crate::judge::headers::{
 use crate::judge::model::has_zero_id;
 use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, matches_reference_under};
 
-/// R5, R3: `inject` writes a valid `traceparent`. Such a header is read, whatever the `tracestate`,
-/// and reading never panics, returns an all-zero ID, or misreads the IDs or the sampled flag.
+/// R5, R3: a context passes through `traceparent` unchanged, and reading a header never panics.
 pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let any_header = prop_oneof![
         3 => valid_header(),
@@ -38,12 +37,7 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     property
         .cases(64)
         .forall(scripts, corrupts_no_context)
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([parser_trusts_positions_or_zeros()]),
-                corrupts_no_context,
-            )
-        })
+        .and_then(|| property.every([parser_trusts_positions_or_zeros()], corrupts_no_context))
         .and_then(|| property.cases(32).forall(extractions, &ignores_state))
         .and_then(|| property.every(shrink::never([unusual_state_hides_the_context()]), &ignores_state))
 }
@@ -140,8 +134,8 @@ fn corrupts_no_context(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Requires that a parsed context has no zero ID, and equals `expected` if the header is valid.
 fn check_parsed_context(at: usize, actual: &Remote, expected: Option<&Remote>) -> Result<(), Violation> {
     if has_zero_id(&actual.trace, &actual.span) {
-        let violation = Violation::new(at, "no context with an all-zero ID", format!("{actual:?}"));
-        return Err(violation.rule("R3: a header with a zero trace or span ID is rejected."));
+        let violation = Violation::new(at, "no context with an all-zero ID", format!("Some({actual:?})"));
+        return Err(violation.rule("R3: reading a `traceparent` never gives a zero trace or span ID."));
     }
 
     let is_misread = expected.is_some_and(|expected| actual != expected);

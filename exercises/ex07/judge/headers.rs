@@ -2,7 +2,7 @@
 //! (w3c/trace-context, `test/test.py`).
 
 use ex07_protocol::{Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{SPAN, TRACE, any_context, header_with_flags, one_of, scripts_of, span_id, trace_id};
@@ -141,22 +141,21 @@ pub fn headers_with_a_zero_id(version: &str) -> [String; 2] {
     ]
 }
 
-/// R3: `to_traceparent` writes version 00, both identifiers in lower case, and the sampled flag.
+/// R3: `to_traceparent` writes `00`, then the IDs and the flags in 32, 16 and 2 lower-case digits.
 pub fn to_traceparent_writes_the_w3c_format(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_context().prop_map(|fields| vec![set_context(CTX_A, fields), format_traceparent(CTX_A)]);
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R3: a valid header of version 00 is parsed with any flags, and their lowest bit is the sampled
-/// flag.
+/// R3: `from_traceparent` reads a valid header with any flags, whose lowest bit means sampled.
 pub fn from_traceparent_parses_a_valid_header(property: &mut PropertyRunner<Script>) -> Verdict {
     let parsing = valid_header().prop_map(parse_traceparent);
-    let some_flags_are_misread = (0..=u8::MAX).map(header_with_flags).map(parse_traceparent).collect();
+    let some_flags_are_misread: Vec<Step> = (0..=u8::MAX).map(header_with_flags).map(parse_traceparent).collect();
 
     property
         .cases(128)
         .forall(scripts_of(parsing, 4), matches_reference)
-        .and_then(|| property.every(shrink::by_steps([some_flags_are_misread]), matches_reference))
+        .and_then(|| property.every([some_flags_are_misread], matches_reference))
 }
 
 /// Returns the invalid headers that result from replacing each byte of `valid` in turn. All have
@@ -176,8 +175,8 @@ fn headers_with_a_wrong_byte(valid: &str) -> Vec<String> {
     headers
 }
 
-/// R3: a header with one invalid field is rejected: an all-zero ID, version ff, a wrong length,
-/// upper case or a non-hexadecimal character.
+/// R3: `from_traceparent` rejects a zero ID, version ff, a wrong length, and digits other than 0-9
+/// and a-f.
 pub fn traceparent_with_an_invalid_field_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
     let parsing = header_with_an_invalid_field().prop_map(parse_traceparent);
 
@@ -186,15 +185,15 @@ pub fn traceparent_with_an_invalid_field_is_rejected(property: &mut PropertyRunn
         invalid_headers.extend(headers_with_a_wrong_byte(&format!("{version}-{TRACE}-{SPAN}-01")));
         invalid_headers.extend(headers_with_a_zero_id(version));
     }
-    let some_byte_is_not_validated = invalid_headers.into_iter().map(parse_traceparent).collect();
+    let some_byte_is_not_validated: Vec<Step> = invalid_headers.into_iter().map(parse_traceparent).collect();
 
     let verdict = property.cases(160).forall(scripts_of(parsing, 4), matches_reference);
     require_parsed_header(property, verdict)
-        .and_then(|| property.every(shrink::by_steps([some_byte_is_not_validated]), matches_reference))
+        .and_then(|| property.every([some_byte_is_not_validated], matches_reference))
 }
 
-/// R3: arbitrary text, and a version 00 header with too few or too many fields, is rejected without
-/// a panic.
+/// R3: `from_traceparent` returns `None` unless version 00 has exactly four whole fields between
+/// dashes.
 pub fn traceparent_with_an_invalid_structure_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
     let parsing = header_with_an_invalid_structure().prop_map(parse_traceparent);
 
@@ -202,7 +201,7 @@ pub fn traceparent_with_an_invalid_structure_is_rejected(property: &mut Property
     require_parsed_header(property, verdict)
 }
 
-/// R17: the first four fields of versions 01 to fe are parsed. Anything after them must start with a
+/// R17: `from_traceparent` reads four fields of versions 01 to fe, and accepts more only after a
 /// dash.
 pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Script>) -> Verdict {
     let parsing = header_of_a_later_version().prop_map(parse_traceparent);
@@ -218,12 +217,7 @@ pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Sc
     property
         .cases(160)
         .forall(scripts_of(parsing, 4), matches_if_specified)
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([some_version_or_tail_is_misread]),
-                matches_if_specified,
-            )
-        })
+        .and_then(|| property.every([some_version_or_tail_is_misread], matches_if_specified))
 }
 
 /// Turns a passing `verdict` into a failure if no valid `traceparent` is accepted.

@@ -39,7 +39,7 @@ pub fn from_hex_parses_the_output_of_to_hex(property: &mut PropertyRunner<Script
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R1: generated IDs are never zero and never repeat, even across threads.
+/// R1: `generate` never returns zero or an earlier ID, even across threads.
 pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
     const THREADS: u8 = 2;
     /// Together the threads draw more than 4,096 span IDs, which shows a short period.
@@ -95,8 +95,7 @@ fn ids_have_no_period(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R1: trace IDs are not just counted, which every service would do alike, and two threads
-/// that ask at once get different IDs.
+/// R1: `generate` gives different IDs to two services, and to two threads that ask at once.
 pub fn generated_ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Verdict {
     let ids_are_counted = [generate_traces(1, 16)];
     let generator_is_not_atomic = vec![race_ids(Schedule::default())];

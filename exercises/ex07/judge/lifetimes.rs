@@ -37,8 +37,8 @@ fn full_batches(endings: &'static [StepOn]) -> impl Strategy<Value = Vec<Step>> 
     })
 }
 
-/// R10, R11: after a flush each span that was dropped has been exported once, and no active
-/// span has been.
+/// R10, R11: after `flush`, each sampled span that was dropped has been exported once, and no other
+/// span.
 pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let exports_once = matches_reference_under("R10: a span is exported once, after it is dropped.");
     let exports_all = matches_reference_under("R11: `flush` hands each ended span to its tracer's exporter, once.");

@@ -9,8 +9,8 @@ use crate::judge::histories::{Shape, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B};
 
-/// R7: a child span has its parent's trace ID, records its parent's span ID and gets a new span ID.
-/// A span without a parent starts a new trace.
+/// R7: `start` gives a new span ID; a child keeps the trace and names its parent, and a root starts
+/// a trace.
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let shape = Shape {
         context_queries: &[ids],
@@ -34,7 +34,7 @@ pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
         .and_then(|| property.every(fixed, obeys(&[Rule::Lineage])))
 }
 
-/// R7: an exported span has the IDs that `context` returned.
+/// R7: a span has a new ID and names its parent, and keeps the IDs of `context` when it ends.
 pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let shape = Shape {
         sampler: SamplerKind::On,
@@ -72,7 +72,7 @@ fn request_through_services(services: Slot, decision: bool) -> Vec<Step> {
 
 /// R7, R5: a span started under an extracted context continues the trace that was injected.
 pub fn span_under_an_extracted_context_continues_the_trace(property: &mut PropertyRunner<Script>) -> Verdict {
-    const RULE: &str = "R7: a span whose parent is in another service is in that parent's trace, and names it.";
+    const RULE: &str = "R7: across services too, a span has a new ID, is in its parent's trace, and names that parent.";
 
     let requests =
         (2..8_u8, any::<bool>()).prop_map(|(services, decision)| request_through_services(services, decision));

@@ -94,8 +94,7 @@ fn mixed_calls() -> impl Strategy<Value = Calls> {
     })
 }
 
-/// R6: a span keeps attributes of every type, set before or after it starts. The last value of a
-/// key wins.
+/// R6: a span keeps the last value that `with_attribute` or `set_attribute` gave to each key.
 pub fn span_records_its_attributes(property: &mut PropertyRunner<Script>) -> Verdict {
     let calls = (
         vec(attribute(with_attribute), 0..5),
@@ -112,14 +111,14 @@ pub fn span_records_its_attributes(property: &mut PropertyRunner<Script>) -> Ver
     property.cases(128).forall(scripts, matches_reference)
 }
 
-/// R6: events are kept in order, each with its attributes.
+/// R6: `add_event` and `add_event_with_attrs` append an event, with exactly its attributes.
 pub fn span_records_its_events_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(event(), 0..7).prop_map(|additions| Calls::on_span(additions).then_export(events));
 
     property.cases(128).forall(scripts, matches_reference)
 }
 
-/// R6: a span has the kind given to its builder.
+/// R6: a span has the kind that `with_kind` gave it.
 pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
     let kinds = vec![
         Kind::Internal,
@@ -145,7 +144,7 @@ fn record_links(targets: Vec<FixedContext>) -> Vec<Step> {
     Calls::on_builder(calls).then_export(links)
 }
 
-/// R6: links are kept, in any order.
+/// R6: a span keeps the context of each `with_link`, in any order.
 pub fn span_records_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
     let target = prop_oneof![any_context(), context_in(Just(TraceBits::of(1)))];
     let scripts = vec(target, 0..5).prop_map(record_links);

@@ -51,11 +51,11 @@ pub fn sampling_is_decided_when_the_span_starts(property: &mut PropertyRunner<Sc
     property.cases(160).forall(scripts, matches_reference)
 }
 
-/// R8, R2: the decision on a root reaches its children, here and in other services. All spans of a
-/// sampled trace are exported when dropped, and none of an unsampled one, however it ends.
+/// R8, R2: the sampler's decision on a root reaches all its descendants, here and in other
+/// services.
 pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<Script>) -> Verdict {
     const RULE: &str =
-        "R8: the decision on a root holds for its whole trace, and exactly the sampled spans are exported.";
+        "R8: a whole trace has its root's sampled flag, and a dropped span is exported once if sampled, else never.";
 
     let shape = Shape {
         paths: &[

@@ -38,12 +38,14 @@ fn has_right_times(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Err(match mistake {
             WrongTime::NoEnd => Violation::new(at, "an ended span with an `end_time`", "no span, or no `end_time`"),
             WrongTime::NotCurrent => Violation::new(at, "current times", "a time is off by over a minute"),
-            WrongTime::LateEnd => Violation::new(at, "`end_time` is read when the span ends", "it is later"),
-            WrongTime::TooClose => Violation::new(
+            WrongTime::LateEnd => Violation::new(
                 at,
-                "start, events and end are at least 1 ms apart, like the calls",
-                "they are closer, or out of order",
+                "`end_time` is read when the span ends",
+                "`end_time` is after the end of the span",
             ),
+            WrongTime::TooClose(earlier, later) => {
+                Violation::new(at, format!("{later} >= {earlier} + 1 ms"), format!("{mistake:?}"))
+            }
         });
     }
     Ok(())

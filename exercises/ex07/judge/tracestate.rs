@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use crate::judge::generators::{VALID_STATES, header_with_flags, one_of, set_traceparent, set_tracestate};
 use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, SPAN_A, matches_if_specified};
 
-/// R4: a valid `tracestate` is extracted, inherited by a child, and injected again.
+/// R4: `extract` reads a valid `tracestate`, a child inherits it, and `inject` writes it again.
 pub fn tracestate_reaches_the_next_service(property: &mut PropertyRunner<Script>) -> Verdict {
     let span_under = |building| vec![building, start(SPAN_A), keep_context(CTX_B, SPAN_A)];
     let descent = prop_oneof![

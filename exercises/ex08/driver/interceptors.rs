@@ -89,7 +89,7 @@ pub(super) async fn chain(method: Method, count: u8, rejecter: Option<u8>) -> Ch
 
     trace::message("client", "server", format_args!("{method:?}"));
     for position in &log.requests {
-        trace::local("server", format_args!("request at interceptor {position}"));
+        trace::local("server", format_args!("i{position}.intercept_request"));
     }
     trace::message("server", "client", format_args!("{code:?}"));
 

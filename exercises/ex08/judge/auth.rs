@@ -21,8 +21,8 @@ fn request_histories(request: Request, other_headers: &'static [&str]) -> impl S
     vec(step, 10..16)
 }
 
-/// R7: a missing, invalid or expired token gives `UNAUTHENTICATED`, and a lack of permissions gives
-/// `PERMISSION_DENIED`.
+/// R7: `AuthInterceptor` gives `PermissionDenied` for a lack of permissions, and else rejects with
+/// `Unauthenticated`.
 pub fn auth_interceptor_returns_the_code_of_the_error(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = vec![[auth(None, Invalid)]];
     for validity in [Invalid, Expired, Insufficient] {
@@ -35,7 +35,7 @@ pub fn auth_interceptor_returns_the_code_of_the_error(property: &mut PropertyRun
         .and_then(|| property.every(shrink::never([short_header_panics]), accepts_only_valid_tokens))
 }
 
-/// R7: `AuthInterceptor` accepts only a token that the validator accepts now.
+/// R7: `AuthInterceptor::intercept_request` accepts only a token that the validator accepts now.
 pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     const OTHER_HEADERS: [&str; 10] = [
         "Bearer x2",
@@ -106,7 +106,7 @@ fn accepts_only_valid_tokens(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
         ensure!(
             has_valid_token || !is_accepted,
-            Violation::new(at, "the request is rejected", "it is accepted")
+            Violation::new(at, "the request is rejected", "the request is accepted")
         );
     }
     Ok(())

@@ -8,7 +8,7 @@ use runner::schedule::Schedule;
 
 use crate::judge::each_alone;
 
-/// R18: with `RoundRobin`, n consecutive choices select each of the n servers once.
+/// R18: with `RoundRobin`, n consecutive calls of `acquire` choose each of the n servers once.
 pub fn round_robin_chooses_each_server_in_turn(property: &mut PropertyRunner<Script>) -> Verdict {
     // Connections stay in use for uneven times, which must not affect the choice.
     let round_robin = |servers, choices| balance(RoundRobin, servers, choices, vec![0, 9, 0, 2, 5]);
@@ -24,7 +24,7 @@ pub fn round_robin_chooses_each_server_in_turn(property: &mut PropertyRunner<Scr
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R18: in each round of `WeightedRoundRobin`, a server is chosen as many times as its weight.
+/// R18: in each round of `WeightedRoundRobin`, `acquire` chooses a server as often as its weight.
 pub fn weighted_round_robin_follows_the_weights(property: &mut PropertyRunner<Script>) -> Verdict {
     const ROUNDS: u32 = 3;
 
@@ -46,7 +46,8 @@ pub fn weighted_round_robin_follows_the_weights(property: &mut PropertyRunner<Sc
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R18: `LeastConnections` chooses a server with the fewest connections that have not been dropped.
+/// R18: with `LeastConnections`, `acquire` chooses a server with the fewest connections not yet
+/// dropped.
 pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRunner<Script>) -> Verdict {
     let least_used = |servers, choices, held| balance(LeastConnections, servers, choices, held);
     let arguments = (2..5_u8, 4..60_u16, vec(0..20_u8, 1..8));
@@ -67,7 +68,8 @@ pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRu
         .and_then(|| property.every(each_alone(fixed), follows_the_strategy))
 }
 
-/// R18: `Random` chooses each server with equal probability, independently of the previous choice.
+/// R18: with `Random`, `acquire` chooses each server with equal probability, whatever the previous
+/// choice.
 pub fn random_balancing_is_uniform_and_independent(property: &mut PropertyRunner<Script>) -> Verdict {
     const CHOICES_PER_SERVER: u16 = 1000;
 
@@ -75,7 +77,7 @@ pub fn random_balancing_is_uniform_and_independent(property: &mut PropertyRunner
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R18: the channel of a connection leads to the server that its `endpoint` names.
+/// R18: `acquire` follows the strategy, and `channel` leads to the server that `endpoint` names.
 pub fn connection_leads_to_the_server_of_its_endpoint(property: &mut PropertyRunner<Script>) -> Verdict {
     const CALLS: u8 = 6;
 
@@ -106,7 +108,7 @@ fn chooses_both_servers(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Ok(());
     }
 
-    let actual = format!("the servers {:?}", raced.results);
+    let actual = format!("{:?}", raced.results);
     Err(Violation::new(at, "one connection to each server", actual))
 }
 
@@ -126,7 +128,7 @@ fn follows_the_strategy(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Ok(());
     };
     let Some(chosen) = chosen else {
-        let actual = "connect failed, or endpoint() is unknown";
+        let actual = "`connect` fails, or `endpoint()` is not in `endpoints`";
         return Err(Violation::new(at, "connections to configured endpoints", actual));
     };
 
@@ -168,7 +170,11 @@ impl Choices<'_> {
             let misses_a_server = self.count_by_server(window).contains(&0);
             if misses_a_server {
                 let expected = format!("each of the {} servers once, from choice {first_choice}", self.servers);
-                return Err(Violation::new(self.at, expected, format!("servers {window:?}")));
+                return Err(Violation::new(
+                    self.at,
+                    expected,
+                    format!("the endpoints at the indices {window:?}"),
+                ));
             }
         }
         Ok(())
@@ -208,7 +214,7 @@ impl Choices<'_> {
                     "a least used server at choice {}, with {in_use:?} connections in use",
                     turn + 1
                 );
-                return Err(Violation::new(self.at, expected, format!("server {server}")));
+                return Err(Violation::new(self.at, expected, format!("endpoints[{server}]")));
             }
         }
         Ok(())
@@ -238,7 +244,7 @@ impl Choices<'_> {
         let expected = format!("about {mean} choices repeat the previous one");
         ensure!(
             repeats >= fewest_repeats,
-            Violation::new(self.at, expected, format!("fewer than {fewest_repeats} do"))
+            Violation::new(self.at, expected, format!("fewer than {fewest_repeats}"))
         );
         Ok(())
     }

@@ -9,6 +9,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
+const STATUS_RULE: &str = "R8: `get_status` returns the last status set for the service, or else `Unknown`.";
+
 /// The service that most calls name.
 const SERVICE: &str = "a";
 
@@ -30,7 +32,8 @@ pub fn get_status_returns_the_last_status_set(property: &mut PropertyRunner<Scri
     property.cases(48).forall(scripts, reports_health)
 }
 
-/// R8: each watcher receives its service's changes in order.
+/// R8: a receiver from `watch` gets each later change that `set_status` makes to its service, in
+/// order.
 pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let call = prop_oneof![
         6 => any_set_or_get(),
@@ -58,25 +61,29 @@ fn reports_health(case: &Case<'_, Script>) -> Result<(), Violation> {
     };
 
     let mut statuses = BTreeMap::new();
-    for (index, (call, result)) in calls.iter().zip(results).enumerate() {
-        let wrong = |expected: &[Health]| {
-            let expected = format!("{expected:?} from call {}, {call:?}", index + 1);
-            Violation::new(at, expected, format!("{result:?}"))
-        };
-
+    for (index, (call, result)) in calls.iter().zip(&results.0).enumerate() {
         match call {
             Set(name, status) => {
                 statuses.insert(name, *status);
             }
             Get(name) => {
                 let current = statuses.get(name).copied().unwrap_or(Unknown);
-                ensure!(*result == [current], wrong(&[current]));
+                let shown = |status: &Health| format!("r{index} = {status:?}");
+                let actual = String::from_iter(result.iter().map(shown));
+                ensure!(
+                    *result == [current],
+                    Violation::new(at, shown(&current), actual).rule(STATUS_RULE)
+                );
             }
             Watch(name) => {
                 // A watcher may also receive the current status and repeated ones.
                 let current = statuses.get(name).copied().unwrap_or(Unknown);
                 let expected = changes_from(current, &statuses_set(name, &calls[index..]));
-                ensure!(changes_from(current, result) == expected, wrong(&expected));
+                let shown = |changes: &[Health]| format!("r{index} receives {changes:?}");
+                ensure!(
+                    changes_from(current, result) == expected,
+                    Violation::new(at, shown(&expected), shown(result))
+                );
             }
             WatchAndDrop(_) => {}
         }

@@ -15,8 +15,8 @@ const IDLE_SERVER: Epilogue<Step> = Epilogue {
     is_query: |step| matches!(step, Step::get { .. } | Step::list { .. }),
 };
 
-/// R1, R2, R3, R4: reads and lists show every acknowledged task once, with its fields and its last
-/// acknowledged status.
+/// R1, R2, R3, R4: reads and lists show each acknowledged task once, with its fields and its last
+/// status.
 pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => any_create(),

@@ -15,8 +15,8 @@ const METHODS: [Method; 6] = [
     Method::WatchTask,
 ];
 
-/// R6: a request and its metadata pass through the interceptors in order, and the first rejection
-/// is the response.
+/// R6: a request and its metadata pass the interceptors in order, and the first rejection is the
+/// response.
 pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let chain_is_reordered = chain(Method::GetTask, 5, None);
     let chain_goes_on_after_a_rejection = chain(Method::GetTask, 3, Some(1));
@@ -26,7 +26,7 @@ pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdi
     )
 }
 
-/// R6: a rejected request fails and changes no task, whichever method it calls.
+/// R6: in every method, a request that an interceptor rejects fails and changes no task.
 pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed_calls = Vec::new();
     for (number, method) in (0..).zip(METHODS) {
@@ -65,13 +65,12 @@ fn fails_without_effect(case: &Case<'_, Script>) -> Result<(), Violation> {
     ensure!(
         call.code != Code::Ok && !call.tasks_changed,
         Violation::new(at, "the call fails and changes no task", format!("{call:?}"))
-            .rule("R6: the service never sees a request that an interceptor rejects.")
     );
     Ok(())
 }
 
-/// R16: the metadata of a response passes through the interceptors in reverse order, and a
-/// rejection replaces the response.
+/// R16: a response passes each `intercept_metadata` in reverse order, and a rejection replaces the
+/// response.
 pub fn response_metadata_passes_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut calls = METHODS.map(|method| response_path(method, None)).to_vec();
     calls.push(response_path(Method::CreateTask, Some(1)));

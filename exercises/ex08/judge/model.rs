@@ -7,6 +7,14 @@ use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView};
 use judge::{Case, Violation, ensure};
 use runner::Protocol;
 
+pub(super) const CREATE_RULE: &str =
+    "R1: `create_task` returns a `PENDING` task with a new ID and the request's fields.";
+const GET_RULE: &str =
+    "R1: `get_task` returns the task of an ID, as created or imported, with its last acknowledged status.";
+const LIST_RULE: &str =
+    "R2: `list_tasks` streams each task once, as created or imported, with its last acknowledged status.";
+const IMPORT_RULE: &str = "R3: `import_tasks` returns one ID for each request.";
+
 /// A server that refuses a title of more bytes than this loses nothing, and is not capped.
 const ORDINARY_TITLE_BYTES: usize = 100;
 
@@ -47,6 +55,17 @@ impl Task {
         }
     }
 
+    /// Returns this task as the server must show it, if it is in `slot`.
+    fn to_view(&self, slot: usize) -> TaskView {
+        TaskView {
+            task: Some(slot),
+            title: self.title.clone(),
+            description: self.description.clone(),
+            status: self.status.clone(),
+            metadata: self.metadata.clone(),
+        }
+    }
+
     fn from_view(view: &TaskView) -> Self {
         Self {
             status: view.status.clone(),
@@ -72,13 +91,17 @@ impl Store {
         match (step, response) {
             (Step::create { title, .. }, Response::create(Err(_))) => {
                 let may_be_refused = title.len() > ORDINARY_TITLE_BYTES;
-                ensure!(may_be_refused, wrong("a new task"));
+                ensure!(may_be_refused, wrong("Ok(Task { .. })").rule(CREATE_RULE));
             }
             (Step::get { slot }, Response::get(found)) => {
-                self.check_get(*slot, found).map_err(|expected| wrong(&expected))?;
+                self.check_get(*slot, found)
+                    .map_err(|expected| wrong(&expected).rule(GET_RULE))?;
             }
             (Step::import { titles }, Response::import(Ok(ids))) => {
-                ensure!(*ids == titles.len(), wrong("an ID for each task"));
+                ensure!(
+                    *ids == titles.len(),
+                    wrong(&format!("Ok({})", titles.len())).rule(IMPORT_RULE)
+                );
             }
             (_, Response::list(Ok(listed))) => self.check_list(at, listed)?,
             _ => {}
@@ -91,7 +114,7 @@ impl Store {
         let found = found.as_ref().ok().map(Task::from_view);
 
         match self.tasks.get(usize::from(slot)) {
-            Some(task) if found.as_ref() != Some(task) => Err(format!("{task:?}")),
+            Some(task) if found.as_ref() != Some(task) => Err(format!("Ok({:?})", task.to_view(slot.into()))),
             None if found.is_some() => Err("an error, because no task has this ID".to_owned()),
             _ => Ok(()),
         }
@@ -99,17 +122,23 @@ impl Store {
 
     /// Requires that `listed` has each stored task once, in any order.
     fn check_list(&self, at: usize, listed: &[TaskView]) -> Result<(), Violation> {
-        let mut unlisted: Vec<&Task> = self.tasks.iter().collect();
-        for found in listed.iter().map(Task::from_view) {
-            let Some(index) = unlisted.iter().position(|task| **task == found) else {
-                let expected = "only acknowledged tasks, once each";
-                return Err(Violation::new(at, expected, format!("also {found:?}")));
+        let mut unlisted: Vec<(usize, &Task)> = self.tasks.iter().enumerate().collect();
+        for view in listed {
+            let found = Task::from_view(view);
+            let Some(index) = unlisted.iter().position(|(_, task)| **task == found) else {
+                let violation = match unlisted.iter().find(|(slot, _)| view.task == Some(*slot)) {
+                    Some((slot, task)) => Violation::new(at, format!("{:?}", task.to_view(*slot)), format!("{view:?}")),
+                    None => Violation::new(at, "only acknowledged tasks, once each", format!("also {view:?}")),
+                };
+                return Err(violation.rule(LIST_RULE));
             };
             unlisted.remove(index);
         }
 
-        if let Some(task) = unlisted.first() {
-            return Err(Violation::new(at, format!("a list with {task:?}"), "it is missing"));
+        if let Some((slot, task)) = unlisted.first() {
+            let expected = format!("a list of length {}, with {:?}", self.tasks.len(), task.to_view(*slot));
+            let actual = format!("a list of length {}", listed.len());
+            return Err(Violation::new(at, expected, actual).rule(LIST_RULE));
         }
         Ok(())
     }

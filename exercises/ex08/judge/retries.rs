@@ -33,13 +33,14 @@ fn any_call() -> impl Strategy<Value = Vec<Step>> {
     arguments.prop_map(|(max_retries, retryable, failures)| vec![retry(policy(max_retries, &retryable), failures)])
 }
 
-/// R12: a call ends with its first success, with `GrpcError` for a code that is not retryable, or
-/// with `RetriesExhausted` after `max_retries` retries.
+/// R12: `call_with_retry` retries a retryable code up to `max_retries` times, and reports why it
+/// stops.
 pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyRunner<Script>) -> Verdict {
     property.forall(any_call(), has_the_right_outcome)
 }
 
-/// R12: no attempt follows a success or a code that is not retryable, and a success is returned.
+/// R12: `call_with_retry` returns the first success, and never retries a code outside
+/// `retryable_codes`.
 pub fn retry_returns_the_first_final_result(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
     for &code in &CODES[1..] {
@@ -104,14 +105,15 @@ fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
     let (attempts, outcomes) = required_ending(policy, codes);
     for (number, call) in (1..).zip(calls) {
         let is_right = call.attempts == attempts && outcomes.contains(&call.outcome);
-        let expected = format!("{:?} after attempt {attempts}", outcomes[0]);
+        let expected = format!("{:?} after attempt {}", outcomes[0], attempts);
         let actual = format!("{:?} after attempt {} of call {number}", call.outcome, call.attempts);
         ensure!(is_right, Violation::new(at, expected, actual));
     }
     Ok(())
 }
 
-/// R13: the wait between attempts grows by `backoff_multiplier`, up to `max_backoff_ms`.
+/// R13: `call_with_retry` waits `initial_backoff_ms`, then `backoff_multiplier` times longer, up to
+/// `max_backoff_ms`.
 pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Script>) -> Verdict {
     const RETRIES: u32 = 8;
 
@@ -147,9 +149,9 @@ fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
             // The report does not show the wait, because jitter makes it differ between runs.
             let expected = format!("a wait of about {backoff_ms:.0} ms after attempt {attempt}");
             let actual = if error_ms < 0.0 {
-                "a much shorter wait"
+                format!("less than {:.0} ms", backoff_ms * (1.0 - JITTER))
             } else {
-                "a much longer wait"
+                format!("more than {:.0} ms", backoff_ms * (1.0 + JITTER))
             };
             ensure!(is_close, Violation::new(at, expected, actual));
 

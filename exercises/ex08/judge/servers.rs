@@ -27,34 +27,38 @@ pub fn message_above_max_message_size_is_rejected(property: &mut PropertyRunner<
 
     let limit_of_tonic_remains = message(6 * MIB, 5 * MIB);
     let script = vec![message(1500, 2000), message(1500, 1000), limit_of_tonic_remains];
-    property.every(shrink::by_steps([script]), matches_reference)
+    property.every([script], matches_reference)
 }
 
-/// R10: a request fails if it has no response after `request_timeout_ms`.
+/// R10: a request without a response fails after `request_timeout_ms`, and not before.
 pub fn requests_have_a_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never([[timeout(30)], [timeout(150)]]), matches_reference)
 }
 
-/// R10: beyond `max_concurrent_connections` a connection is not served until another closes.
+/// R10: the server serves up to `max_concurrent_connections`, and a closed connection frees its
+/// place.
 pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![limit_connections(1), limit_connections(3)];
-    property.every(shrink::by_steps([script]), matches_reference)
+    property.every([script], matches_reference)
 }
 
-/// R11: a shutdown finishes the calls in progress, and then `serve_with_shutdown` returns `Ok`.
+/// R11: `serve_with_shutdown` finishes the calls in progress, and then returns `Ok`.
 pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never([[shutdown()]]), matches_reference)
 }
 
-/// R11: if the server supports imports, an import in progress ends before `serve_with_shutdown`
-/// returns, and loses no task.
+/// R11: an import in progress ends with all its tasks before `serve_with_shutdown` returns.
 pub fn shutdown_loses_no_running_call(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never([[import(titles(2)), shutdown()]]), |case| {
         let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
         if let [Response::import(Ok(_)), Response::shutdown(shutdown)] = responses[..] {
             ensure!(
                 !shutdown.returned_early && shutdown.items_served == Ok(SHUTDOWN_ITEMS),
-                Violation::new(1, "the whole import is served first", format!("{shutdown:?}"))
+                Violation::new(
+                    1,
+                    format!("Ok({SHUTDOWN_ITEMS}), before `serve_with_shutdown` returns"),
+                    format!("{shutdown:?}")
+                )
             );
         }
         Ok(())

@@ -2,32 +2,33 @@
 //! other methods as it can.
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
-use ex08_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex08_protocol::{Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{after_creating, any_changes, any_title, task, titles};
+use crate::judge::model::CREATE_RULE;
 use crate::judge::{PAST_U8, T0, T1, T2, UNKNOWN_TASK, W0, W1};
 
-/// R1: a created task is pending, has the request's fields, and can be read by its ID.
+/// R1: `get_task` returns the task that `create_task` has stored under the ID.
 pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = after_creating(3..6, (T0..=T2).prop_map(get), 2..6);
-    property.cases(4).forall(scripts, matches_reference)
+    property.cases(4).forall(scripts, responds_as_the_reference)
 }
 
-/// R1: `GetTask` gives `NOT_FOUND` for an unknown ID.
+/// R1: `get_task` gives `NotFound` for an unknown ID.
 pub fn unknown_id_returns_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![task("a"), get(UNKNOWN_TASK)];
-    property.every(shrink::by_steps([script]), matches_reference)
+    property.every([script], responds_as_the_reference)
 }
 
-/// R1: `StreamUpdates` and `WatchTask` give `NOT_FOUND` for an unknown ID.
+/// R1: `stream_updates` and `watch_task` give `NotFound` for an unknown ID.
 pub fn streams_of_an_unknown_id_return_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![task("a"), update(vec![(UNKNOWN_TASK, Failed)]), watch(W0, UNKNOWN_TASK)];
-    property.every(shrink::by_steps([script]), matches_reference)
+    property.every([script], responds_as_the_reference)
 }
 
-/// R2: `ListTasks` streams each task once, and then ends.
+/// R2: `list_tasks` streams each task once, and then ends.
 pub fn list_streams_every_task(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..12_u16).prop_map(|count| {
         let mut script = vec![list()];
@@ -35,17 +36,17 @@ pub fn list_streams_every_task(property: &mut PropertyRunner<Script>) -> Verdict
         script.push(list());
         script
     });
-    property.cases(4).forall(scripts, matches_reference)
+    property.cases(4).forall(scripts, responds_as_the_reference)
 }
 
-/// R3: `ImportTasks` creates the streamed tasks, and returns their IDs in order.
+/// R3: `import_tasks` stores a task for each request, and returns the IDs in order.
 pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(any_title(), 1..20)
         .prop_map(|first_titles| vec![import(first_titles), import(titles(2)), get(T0), get(T1), get(T2)]);
-    property.cases(4).forall(scripts, matches_reference)
+    property.cases(4).forall(scripts, responds_as_the_reference)
 }
 
-/// R4: each update is answered at once with the changed task, and the stream ends with the
+/// R4: `stream_updates` stores each update, answers at once with the task, and ends with the
 /// client's stream.
 pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_changes(T0..T2).prop_map(|changes| vec![task("a"), task("b"), update(changes), get(T0)]);
@@ -59,11 +60,11 @@ pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) ->
 
     property
         .cases(4)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
+        .forall(scripts, responds_as_the_reference)
+        .and_then(|| property.every(shrink::if_short(fixed), responds_as_the_reference))
 }
 
-/// R5: `WatchTask` streams the current state of its task, and then each change as it happens.
+/// R5: `watch_task` streams its task as it is, and then after each change by `stream_updates`.
 pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![
         task("a"),
@@ -77,5 +78,14 @@ pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Scr
         events(W0, 1),
         events(W1, 1),
     ];
-    property.every(shrink::never([script]), matches_reference)
+    property.every(shrink::never([script]), responds_as_the_reference)
+}
+
+/// Compares with the reference. A wrong `create_task` has its own rule, because most scripts only
+/// prepare their tasks with that method.
+fn responds_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+    matches_reference(case).map_err(|violation| match case.steps().nth(violation.step) {
+        Some((_, Step::create { .. }, _)) => violation.rule(CREATE_RULE),
+        _ => violation,
+    })
 }

@@ -16,8 +16,7 @@ const LONG_LAG: u16 = 13_000;
 /// The number of watchers in a generated history.
 const WATCHERS: u8 = 4;
 
-/// R5: a watch delivers every change of status in order, or ends with an error, however many
-/// watchers there are and however far it lags.
+/// R5: `watch_task` delivers every change of its task's status in order, or ends with an error.
 pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let only_the_last_change_is_kept = watched_changes(1, 2);
     let watchers_share_the_events = watched_changes(3, 9);
@@ -137,7 +136,7 @@ fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (Step::lag { count }, Response::lag(Some((read, end)))) => {
                 let expected = format!("all {count} changes of status, or an error");
-                let actual = format!("{read} changes, then {end:?}");
+                let actual = describe_end(&format!("{} changes of status", *read), *end);
                 ensure!(read == count || end.is_error(), Violation::new(at, expected, actual));
             }
             _ => {}
@@ -184,7 +183,7 @@ impl Watch<'_> {
         }
 
         let expected = format!("{}, or an error", describe_changes(&expected));
-        let actual = format!("{}, then {:?}", describe_changes(&read), events.end);
+        let actual = describe_end(&describe_changes(&read), events.end);
         Err(Violation::new(at, expected, actual))
     }
 }
@@ -210,5 +209,15 @@ fn describe_changes(statuses: &[&str]) -> String {
     if changes.len() > LONGEST_SHOWN {
         return format!("{} changes of status", changes.len());
     }
-    format!("the changes {changes:?}")
+    format!("[{}]", changes.join(", "))
+}
+
+/// Describes a watch that delivers `changes`, and then stops with `end`.
+fn describe_end(changes: &str, end: Code) -> String {
+    match end {
+        Code::Ok => format!("{changes}, then the end of the stream"),
+        Code::NoResponse => format!("{changes}, then nothing more"),
+        Code::StillOpen => changes.to_owned(),
+        _ => format!("{changes}, then Err({end:?})"),
+    }
 }

@@ -15,7 +15,7 @@ pub(super) fn error_kind(error: RegistryError) -> ErrorKind {
 /// Reads one key.
 fn read(driver: &Driver, key: &str) -> Result<KeyValue, ErrorKind> {
     match driver.wait(driver.registry.get(key, GetOptions::default())) {
-        Ok(mut found) => found.kvs.pop().ok_or(ErrorKind::Other),
+        Ok(mut found) => found.kvs.pop().ok_or(ErrorKind::NoEntry),
         Err(error) => Err(error_kind(error)),
     }
 }

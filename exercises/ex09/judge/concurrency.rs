@@ -1,5 +1,8 @@
 //! Checks of concurrent operations.
 
+use std::cmp::Ordering;
+use std::fmt;
+
 use ex09_protocol::Action::{
     self, Compact, Create, Delete, DeleteAll, Deregister, Discover, Get, GetAll, GetBoth, GetPast, KeepAlive, Put,
     PutLeased, Register, Revoke, Swap, TxnLeased, Watch,
@@ -22,9 +25,32 @@ fn racing(before: &[Step], [first, second]: [Action; 2], after: &[Step]) -> Vec<
     steps
 }
 
+/// The texts of the responses to a race and to the later steps.
+struct Outcome(Vec<String>);
+
+impl fmt::Debug for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.join("; "))
+    }
+}
+
+/// Describes the order of consecutive `revisions`, as in `revs[0] < [1] = [2]`.
+fn describe_order(revisions: &[u64]) -> String {
+    let mut text = "revs[0]".to_owned();
+    for (index, pair) in revisions.windows(2).enumerate() {
+        let sign = match pair[0].cmp(&pair[1]) {
+            Ordering::Less => '<',
+            Ordering::Equal => '=',
+            Ordering::Greater => '>',
+        };
+        text += &format!(" {sign} [{}]", index + 1);
+    }
+    text
+}
+
 /// Describes the responses from the race on. Revisions are reduced to their order, because their
 /// values are unspecified.
-fn outcome(case: &Case<'_, Script>) -> Vec<String> {
+fn outcome(case: &Case<'_, Script>) -> Outcome {
     let mut descriptions = Vec::new();
     let mut has_raced = false;
 
@@ -35,13 +61,12 @@ fn outcome(case: &Case<'_, Script>) -> Vec<String> {
         }
 
         if let Response::revisions(revisions) = response {
-            let order: Vec<_> = revisions.windows(2).map(|pair| pair[0].cmp(&pair[1])).collect();
-            descriptions.push(format!("order of revisions: {order:?}"));
+            descriptions.push(describe_order(revisions));
         } else {
             descriptions.push(Script::show(response));
         }
     }
-    descriptions
+    Outcome(descriptions)
 }
 
 /// Returns whether calls that must be refused return. If they do not, a race that may make such a
@@ -104,7 +129,7 @@ fn lease_races(after: &[Step]) -> Vec<Vec<Step>> {
     ]
 }
 
-/// R12: a service is neither lost, found twice nor briefly missing when calls on it are concurrent.
+/// R12: two concurrent calls on a service have the outcome of running one after the other.
 pub fn concurrent_registrations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let service = Service::raced(0);
     let after = [instances(service.name.clone(), service.namespace.clone())];
@@ -120,8 +145,7 @@ pub fn concurrent_registrations_are_linearizable(property: &mut PropertyRunner<S
     verdict.and_then(|| property.atomic_by(scripts, outcome))
 }
 
-/// R12: a watch delivers the commits of concurrent writers once each, in the order of
-/// revisions, even if it is created during a commit.
+/// R12: a watch delivers concurrent commits once each, in revision order.
 pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let watching = [watch(W0, "/x".into())];
     let after = [revisions(), get("/x".into()), drain(W0)];
@@ -177,8 +201,7 @@ fn delivers_writes_in_order(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Requires that each of the concurrent writes of the step `at` has a revision of its own. The
 /// `revisions` are sorted, and 0 stands for an error.
 fn require_distinct_revisions(at: usize, revisions: &[u64]) -> Result<(), Violation> {
-    let rule = "R12: each concurrent write is a commit of its own. Look for a race: taking a revision and \
-                storing the write must be one step.";
+    let rule = "R12: each concurrent `put` gets a revision of its own.";
 
     for pair in revisions.windows(2) {
         let actual = match *pair {
@@ -193,8 +216,7 @@ fn require_distinct_revisions(at: usize, revisions: &[u64]) -> Result<(), Violat
 
 /// Requires that the revisions `delivered` in the step `at` are the first of those `written`.
 fn require_events_in_order(at: usize, written: &[u64], delivered: &[u64]) -> Result<(), Violation> {
-    let rule = "R12: watchers see concurrent commits once each, in revision order. Look for a race: an event \
-                that is sent after the lock is released, or by a task of its own, can overtake another.";
+    let rule = "R12: a watch delivers concurrent commits once each, in revision order.";
 
     for (index, revision) in delivered.iter().enumerate() {
         let number = index + 1;

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use crate::judge::compare;
 use crate::judge::generators::{hot_key, key, moment_or_zero, puts, recorded_changes, relation, script, value, writes};
 
-/// R15: all keys that a transaction writes carry its revision.
+/// R15: all keys that `txn` writes carry its revision.
 pub fn transaction_is_one_commit(property: &mut PropertyRunner<Script>) -> Verdict {
     let operation = (key(), value()).prop_map(|(key, value)| Put(key, value));
     let steps = prop_oneof![
@@ -19,14 +19,13 @@ pub fn transaction_is_one_commit(property: &mut PropertyRunner<Script>) -> Verdi
     compare(property, script(steps, 20), Vec::new())
 }
 
-/// R15: the version is 1 when a key is created, also when it is created again, and rises by 1 with
-/// each put.
+/// R15: `version` is 1 when a key is created or created again, and rises by 1 with each `put`.
 pub fn version_counts_the_puts_since_creation(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => puts(hot_key()), 1 => hot_key().prop_map(delete), 2 => hot_key().prop_map(version)];
     compare(property, script(steps, 20), Vec::new())
 }
 
-/// R15: in a comparison, the version and the revisions of an absent key are 0.
+/// R15: `txn` compares a key's version and revisions, which are 0 for an absent key.
 pub fn absent_key_compares_as_zero(property: &mut PropertyRunner<Script>) -> Verdict {
     let arguments = || (hot_key(), relation(), moment_or_zero());
     let steps = prop_oneof![

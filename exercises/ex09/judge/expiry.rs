@@ -157,7 +157,7 @@ fn grants_a_short_lease() -> Vec<Step> {
 
 /// R10: the keys of an expired lease disappear, and keys that have left that lease stay.
 pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rule = "R10: a key lives as long as its current lease, and an expired lease cannot be used again.";
+    let rule = "R10: a key lives as long as its current lease, and an ended lease cannot be used again.";
     let verdict = require_progress(property, &grants_a_short_lease(), rule);
 
     property.cases(3).epilogue(READ_AFTER_EXPIRY);
@@ -168,10 +168,9 @@ pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> V
     })
 }
 
-/// R10: watchers receive a `Delete` for each key of an expired lease, and the expiry is a
-/// commit in the history.
+/// R10: a watch delivers every event, including a `Delete` for each key of an expired lease.
 pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rule = "R10: watchers receive a `Delete` for each key of an expired lease.";
+    let rule = "R10: a watch delivers every event, including a `Delete` for each key of an expired lease.";
     let mut simple = vec![watch(W0, "/a".into()), drain(W0)];
     simple.extend(grants_a_short_lease());
     let verdict = require_progress(property, &simple, rule);
@@ -224,7 +223,7 @@ fn two_idle_expiries(key: String, idle_ms: u16, pause_ms: u16) -> Vec<Step> {
     [first_expiry, idling, second_expiry].concat()
 }
 
-/// R10: a lease that is renewed in time lasts longer than it was granted for.
+/// R10: a lease keeps its keys until its deadline, which each `lease_keepalive` postpones.
 pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) -> Verdict {
     const LEASE_MS: u16 = 1000;
     const PERIOD_MS: u16 = LEASE_MS / 4;

@@ -11,8 +11,12 @@ use crate::judge::{L0, L1};
 fn reaches_each_status(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         if let (Step::becomes { slot, wanted }, Response::becomes(false)) = (step, response) {
-            let expected = format!("service-{slot} becomes one of {wanted:?}");
-            return Err(Violation::new(at, expected, "it keeps another status, or is not found"));
+            let expected = format!("\"service-{slot}\" gets a status among {wanted:?}");
+            return Err(Violation::new(
+                at,
+                expected,
+                "another status, or the service is not found",
+            ));
         }
     }
     Ok(())

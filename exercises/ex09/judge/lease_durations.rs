@@ -30,7 +30,8 @@ pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) ->
     property.every(shrink::never([&script]), matches_reference)
 }
 
-/// R10: a lease has the requested duration; one below the minimum is raised to it or refused.
+/// R10: `lease_grant` grants the requested duration, but raises or refuses a duration below the
+/// minimum.
 pub fn short_leases_are_raised_or_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for minimum_secs in [2, 5, 90] {

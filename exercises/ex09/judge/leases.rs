@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use crate::judge::generators::{grants, key, leased_puts, script, slot, with_leases};
 use crate::judge::{L0, L1, compare};
 
-/// R10: `lease_info` lists each key that is attached to the lease once, and no other.
+/// R10: `lease_info` lists exactly the keys of the lease, and `get` reports a key's lease.
 pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let changes = [
         put_leased("/a".into(), 0, L0),
@@ -33,7 +33,7 @@ pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>)
     property.every(shrink::if_short(scripts), matches_reference)
 }
 
-/// R10: `put` and `lease_revoke` report an unknown or ended lease.
+/// R10: `put` and `lease_revoke` accept a live lease, and report an unknown or ended lease.
 pub fn unknown_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         grants(),

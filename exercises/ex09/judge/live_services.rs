@@ -19,8 +19,7 @@ const DISCOVER_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
     is_query: |step| matches!(step, Step::instances { .. }),
 };
 
-/// R11: `discover` returns the current address of each registered service, and no service that was
-/// replaced or deregistered, whose lease has ended, or that has another name or namespace.
+/// R11: `discover` returns exactly the live services, at their current addresses.
 pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut refused_calls = refusals();
     refused_calls.push(vec![deregister("i".into(), "p".into())]);

@@ -136,9 +136,14 @@ impl Model {
         match response {
             Response::revisions(_) => Some("R2: each commit has a greater revision than all earlier ones."),
             Response::read_at(_) if self.compacted.is_some() => {
-                Some("R5: after a compaction, a read at a revision returns its state or is refused.")
+                Some("R5: after `compact`, `get` at a revision returns its state or is refused.")
             }
-            Response::read_at(_) => Some("R4: a read at a revision returns the state after that commit."),
+            Response::read_at(_) => Some("R4: `get` at a revision returns the state after that commit."),
+            Response::version(_) => Some("R3: each write of a key changes its `version`."),
+            Response::put_leased(_) | Response::keep_alive(_) => Some("R10: an unknown or ended lease is refused."),
+            Response::commit(_) | Response::branch(_) => {
+                Some("R7: each operation of `txn` sees the earlier operations, and needs its lease to be live.")
+            }
             _ => None,
         }
     }

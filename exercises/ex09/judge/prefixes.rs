@@ -9,7 +9,7 @@ use crate::judge::generators::{key, one_of, prefix, puts, script};
 
 const ORDERS: [Order; 2] = [Order::Ascend, Order::Descend];
 
-/// R6: a prefix read returns and counts exactly the keys that start with the prefix.
+/// R6: with `prefix`, `get` returns and counts exactly the keys that start with the prefix.
 pub fn prefix_get_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     // Keys just inside and outside a prefix, where a computed bound goes wrong.
     let neighbours = one_of(&["/a/é", "/a.", "/a/a", "/`", "/"]);
@@ -23,7 +23,7 @@ pub fn prefix_get_returns_exactly_the_matching_keys(property: &mut PropertyRunne
     compare(property, script(steps, 24), Vec::new())
 }
 
-/// R6: keys are sorted as requested, and `limit` keeps the first ones.
+/// R6: `get` sorts the keys as requested, and `limit` then keeps the first keys.
 pub fn prefix_get_applies_sort_order_and_limit(property: &mut PropertyRunner<Script>) -> Verdict {
     let order = || select(&ORDERS[..]);
     let steps = prop_oneof![
@@ -36,7 +36,7 @@ pub fn prefix_get_applies_sort_order_and_limit(property: &mut PropertyRunner<Scr
     compare(property, script(steps, 24), Vec::new())
 }
 
-/// R6: with `keys_only`, a read returns keys without their values.
+/// R6: with `keys_only`, `get` returns empty values, and leaves the stored values alone.
 pub fn keys_only_leaves_values_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => puts(key()), 1 => prefix().prop_map(keys_only)];
     let stored_value_is_emptied = vec![put("/a".into(), 1), keys_only("/".into()), get("/a".into())];

@@ -15,7 +15,7 @@ fn past_prefix_reads() -> impl Strategy<Value = Step> {
     (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment))
 }
 
-/// R4: reading at a revision shows keys and prefixes as they were right after that commit.
+/// R4: `get` at a revision returns the state after that commit.
 pub fn get_at_a_revision_returns_the_historical_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => recorded_changes(hot_key()),
@@ -27,7 +27,7 @@ pub fn get_at_a_revision_returns_the_historical_value(property: &mut PropertyRun
     compare(property, script(steps, 30), Vec::new())
 }
 
-/// R5: a read below the compacted revision gives `RevisionCompacted` with both revisions.
+/// R5: after `compact`, `get` at a lower revision gives `RevisionCompacted` with both revisions.
 pub fn compacted_revisions_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         4 => recorded_changes(hot_key()),
@@ -38,7 +38,7 @@ pub fn compacted_revisions_are_refused(property: &mut PropertyRunner<Script>) ->
     compare(property, script(steps, 24), Vec::new())
 }
 
-/// R5: compaction does not change the present or later revisions.
+/// R5: `compact` changes neither the present nor later revisions.
 pub fn compaction_preserves_later_revisions(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = prop_oneof![
         hot_key().prop_map(get),
@@ -67,17 +67,13 @@ fn compacts_only_old_revisions(case: &Case<'_, Script>) -> Result<(), Violation>
             aged.short_retention,
             Violation::new(
                 at,
-                "with a retention of 1 s, an old revision is compacted",
-                "it stays readable"
+                "Err(RevisionCompacted) /* revision_retention_secs: 1 */",
+                "the revision is not compacted"
             )
         );
         ensure!(
             !aged.long_retention,
-            Violation::new(
-                at,
-                "with a retention of 300 s, a recent revision stays readable",
-                "it is compacted"
-            )
+            Violation::new(at, "Ok(_) /* revision_retention_secs: 300 */", "Err(RevisionCompacted)")
         );
     }
     Ok(())

@@ -8,8 +8,7 @@ use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, 
 use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, read_all, read_all_at, read_key_at, safe};
 use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
 
-/// R1: a read returns the values of the last acknowledged writes, and a deletion removes
-/// exactly its key or prefix.
+/// R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         6 => puts(key()),
@@ -32,7 +31,7 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
         ignore_value_compares_inexactly,
     ];
 
-    let rule = "R1: a read returns the last acknowledged writes, and a deletion removes exactly its key or prefix.";
+    let rule = "R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.";
     let invariant = Invariant {
         rule,
         simple: vec![write("/a".into(), 1), get("/a".into())],
@@ -63,8 +62,7 @@ fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> 
     steps
 }
 
-/// R4: revisions increase, and a read at a revision returns the state after that commit or
-/// is refused, before and after a compaction.
+/// R4: `get` returns the state after the requested commit, or else after the last commit.
 pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         12 => changes(),
@@ -83,7 +81,7 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
     let mut final_reads = vec![read_all(), revisions()];
     final_reads.extend((1..12).map(read_all_at));
 
-    let rule = "R4: a read returns the state after the commit that it asks for, or after the last one.";
+    let rule = "R4: `get` returns the state after the requested commit, or else after the last commit.";
     let invariant = Invariant {
         rule,
         simple: vec![write("/a".into(), 1), write("/a".into(), 2), read_all_at(1)],

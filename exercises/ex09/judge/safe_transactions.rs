@@ -11,7 +11,7 @@ use crate::judge::generators::{
 use crate::judge::safety::{Invariant, fallible_transactions, grant_two_leases, read_all};
 use crate::judge::{L0, L1};
 
-/// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
+/// R7: `txn` runs the branch that its comparisons select, entirely or not at all.
 pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let change = prop_oneof![
         3 => writes(hot_key()),
@@ -36,7 +36,7 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
     fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
 
     let invariant = Invariant {
-        rule: "R7: a transaction runs the branch that its comparisons select, entirely or not at all.",
+        rule: "R7: `txn` runs the branch that its comparisons select, entirely or not at all.",
         simple: vec![
             commit(vec![Put("/a".into(), 1), Put("/b".into(), 1)]),
             get("/a".into()),

@@ -14,8 +14,7 @@ use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, 
 /// The number of generated scripts with waiting watches, each of which sleeps for about 10 ms.
 const WAITING_CASES: u32 = 12;
 
-/// R8: a watch delivers the events of its keys once each and in order, or ends. It never skips
-/// an event, even if it lags or starts in the past.
+/// R8: a watch delivers each event of its keys once and in order.
 pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = "R8: a watch delivers each event of its keys once and in order.";
     let invariant = Invariant {

@@ -55,8 +55,8 @@ pub fn require_progress(property: &mut PropertyRunner<Script>, script: &[Step], 
 pub fn makes_progress(case: &Case<'_, Script>, rule: &str) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if is_refusal(response) {
-            let expected = "success, because nothing stands in the way of this call";
-            return Err(Violation::new(at, expected, Script::show(response)).rule(rule));
+            let violation = Violation::new(at, "success", Script::show(response));
+            return Err(violation.rule("A valid call succeeds, and a watch that keeps up stays open."));
         }
     }
     is_safe(case, rule)

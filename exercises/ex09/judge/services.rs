@@ -63,7 +63,7 @@ pub fn discover_returns_the_registered_fields(property: &mut PropertyRunner<Scri
     compare(property, script(steps, 12).prop_map(make_services_distinct), Vec::new())
 }
 
-/// R11: the tag filter keeps exactly the services that have the requested tag.
+/// R11: `discover_with_filters` keeps exactly the services that have the requested tag.
 pub fn discover_filters_by_tag(property: &mut PropertyRunner<Script>) -> Verdict {
     let filter = (name(), namespace(), one_of(&TAGS))
         .prop_map(|(name, namespace, tag)| discover_tagged(name, namespace, vec![tag]));
@@ -71,7 +71,7 @@ pub fn discover_filters_by_tag(property: &mut PropertyRunner<Script>) -> Verdict
     compare(property, scripts, Vec::new())
 }
 
-/// R11: the status filter keeps exactly the services that have that status.
+/// R11: `discover_with_filters` keeps exactly the services that have the requested status.
 pub fn discover_filters_by_health_status(property: &mut PropertyRunner<Script>) -> Verdict {
     let status = select(vec![
         Status::Passing,
@@ -99,7 +99,8 @@ fn finds_some_service(case: &Case<'_, Script>) -> Result<(), Violation> {
         let misses_every_service = *actual == nothing && *expected != nothing;
         ensure!(
             !misses_every_service,
-            Violation::new(at, "the registered services", "none")
+            Violation::new(at, "the registered services", "[]")
+                .rule("R11: without a filter, `discover_with_filters` finds the registered services.")
         );
     }
     Ok(())
@@ -111,9 +112,7 @@ fn filters_by_status(case: &Case<'_, Script>) -> Result<(), Violation> {
         if let Response::discover_status(StatusFilter { found, having_status }) = response
             && found != having_status
         {
-            let expected = format!("{having_status:?}, which have that status");
-            let violation = Violation::new(at, expected, format!("{found:?}"));
-            return Err(violation.rule("The status filter keeps exactly the services that have that status."));
+            return Err(Violation::new(at, format!("{having_status:?}"), format!("{found:?}")));
         }
     }
     Ok(())

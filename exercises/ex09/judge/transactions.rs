@@ -4,7 +4,7 @@ use ex09_protocol::Operation::{Delete, DeletePrefix, GetPrefix, Put};
 use ex09_protocol::{Script, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
-/// R7: the operations of either branch run in order, each with its own response.
+/// R7: `txn` runs the operations of a branch in order, each with its own response.
 pub fn transaction_runs_operations_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let operations = vec![
         GetPrefix("/".into()),

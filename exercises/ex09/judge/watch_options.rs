@@ -10,7 +10,7 @@ use crate::judge::{CASES, DEFAULT_BUFFER, W0, W1, W2};
 
 const FILTERS: [Wanted; 3] = [Wanted::All, Wanted::Puts, Wanted::Deletes];
 
-/// R8: a watch delivers every event from `start_revision` inclusive, then new events.
+/// R8: a watch delivers exactly the events of its keys, from `start_revision` inclusive.
 pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     // One key is a prefix of another.
     let key = || one_of(&["/a", "/a/b", "/b"]);
@@ -32,7 +32,7 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
     compare_deliveries(property, steps.boxed(), vec![long_replay_is_cut])
 }
 
-/// R8: `filters` excludes exactly the given kinds of event.
+/// R8: a watch delivers all events of its keys, except the kinds that `filters` excludes.
 pub fn watch_filters_exclude_the_given_event_types(property: &mut PropertyRunner<Script>) -> Verdict {
     let arguments = (slot(), prefix(), select(&FILTERS[..]));
     let steps = prop_oneof![

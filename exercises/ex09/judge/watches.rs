@@ -99,7 +99,8 @@ fn revisions_do_not_decrease(case: &Case<'_, Script>) -> Result<(), Violation> {
         let misses_every_change = responses.is_empty() && actual != expected;
         ensure!(
             !misses_every_change,
-            Violation::new(at, "responses for the changes made", "no response")
+            Violation::new(at, "responses for the changes made", "[]")
+                .rule("R8: a watch delivers each event of its key.")
         );
 
         for &ResponseRevisions { response, latest_put } in responses {

@@ -13,7 +13,7 @@ pub const NO_LEASE: u64 = 0x6f1d_52c3_9a84_e700;
 pub const DEADLINE_SLACK: Duration = Duration::from_millis(5);
 
 /// The outcome of waiting for the short leases to expire.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expiry {
     /// The leases expired during the wait.
     Expired,

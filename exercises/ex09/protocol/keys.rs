@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Moment, Slot};
 
 /// The kind of an error, without its text, which the contract leaves open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorKind {
     /// `KeyNotFound`.
     KeyNotFound,
@@ -15,12 +15,14 @@ pub enum ErrorKind {
     TooManyWatchers,
     /// `ServiceNotFound`.
     ServiceNotFound,
+    /// A read of one key has succeeded without an entry.
+    NoEntry,
     /// Any other error.
     Other,
 }
 
 /// A `KeyValue`, with commit numbers for revisions and a slot for the lease.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Entry {
     /// The key.
     pub key: String,
@@ -33,6 +35,14 @@ pub struct Entry {
     /// The lease.
     pub lease: Option<Slot>,
 }
+
+/// A revision in a response, given by its moment.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RevisionName(pub Moment);
+
+/// A lease in a response, given by its slot.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaseName(pub Slot);
 
 /// An order of keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,7 +91,7 @@ pub enum Operation {
 }
 
 /// The answer to one operation.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Done {
     /// It wrote.
     Put,
@@ -99,7 +109,7 @@ impl Done {
 }
 
 /// Whether two registries have compacted their early revisions by themselves.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Aged {
     /// The registry that retains revisions for 1 second.
     pub short_retention: bool,

@@ -4,6 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Service;
+
 /// One call on a thread of its own. `r1` is the first revision of the script, `l0` its lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
@@ -37,7 +39,7 @@ pub enum Action {
     Compact,
     /// Watches `/x` from `r1`, as watch 1.
     Watch,
-    /// Registers [`Service::raced`](crate::Service::raced) with this number.
+    /// Registers [`Service::raced`] with this number.
     Register(u8),
     /// Deregisters that service.
     Deregister,
@@ -48,22 +50,27 @@ pub enum Action {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let call = match self {
-            Self::Put(value) => format!(r#"put("/x", vec![{value}], Default::default())"#),
-            Self::PutLeased => r#"put("/x", vec![1], /* lease l0 */)"#.to_owned(),
-            Self::TxnLeased => r#"txn(/* put "/x" = 1 with lease l0 */)"#.to_owned(),
-            Self::Get => r#"get("/x", Default::default())"#.to_owned(),
-            Self::GetPast => r#"get("/x", /* at revision r1 */)"#.to_owned(),
-            Self::GetAll => r#"get("/", /* prefix */)"#.to_owned(),
-            Self::GetBoth => r#"txn(/* get "/x", get "/y" */)"#.to_owned(),
+            Self::Put(value) => format!(r#"put("/x", [{value}], ..)"#),
+            Self::PutLeased => r#"put("/x", [1], PutOptions { lease: Some(l0), .. })"#.to_owned(),
+            Self::TxnLeased => r#"txn({ success: [Put("/x", [1], lease: l0)], .. })"#.to_owned(),
+            Self::Get => r#"get("/x", ..)"#.to_owned(),
+            Self::GetPast => r#"get("/x", GetOptions { revision: Some(revs[0]), .. })"#.to_owned(),
+            Self::GetAll => r#"get("/", GetOptions { prefix: true, .. })"#.to_owned(),
+            Self::GetBoth => r#"txn({ success: [Get("/x"), Get("/y")], .. })"#.to_owned(),
             Self::Delete => r#"delete("/x", false)"#.to_owned(),
             Self::DeleteAll => r#"delete("/", true)"#.to_owned(),
-            Self::Swap(value) => format!(r#"txn(/* if mod_revision of "/x" is r1, put "/x" and "/y" = {value} */)"#),
-            Self::Create(value) => format!(r#"txn(/* if version of "/z" is 0, put "/z" = {value} */)"#),
+            Self::Swap(value) => {
+                let writes = format!(r#"[Put("/x", [{value}]), Put("/y", [{value}])]"#);
+                format!(r#"txn({{ compare: [("/x", Equal, ModRevision(revs[0]))], success: {writes}, .. }})"#)
+            }
+            Self::Create(value) => {
+                format!(r#"txn({{ compare: [("/z", Equal, Version(0))], success: [Put("/z", [{value}])], .. }})"#)
+            }
             Self::Revoke => "lease_revoke(l0)".to_owned(),
             Self::KeepAlive => "lease_keepalive(l0)".to_owned(),
-            Self::Compact => "compact(/* the latest revision */)".to_owned(),
-            Self::Watch => r#"watch("/x", /* from r1, as w1 */)"#.to_owned(),
-            Self::Register(number) => format!(r#"register_service(/* "api-1" of "prod" at 10.0.0.{number} */)"#),
+            Self::Compact => "compact(revs.last())".to_owned(),
+            Self::Watch => r#"watch("/x", WatchOptions { start_revision: Some(revs[0]), .. }) /* w1 */"#.to_owned(),
+            Self::Register(number) => format!("register_service({{ {}, .. }})", Service::raced(*number)),
             Self::Deregister => r#"deregister_service("api-1", "prod")"#.to_owned(),
             Self::Discover => r#"discover("api", "prod")"#.to_owned(),
         };
@@ -72,7 +79,7 @@ impl fmt::Display for Action {
 }
 
 /// The result of an [`Action`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
     /// The call succeeded. For a transaction, its comparison held.
     Done,

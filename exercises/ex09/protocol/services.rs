@@ -74,7 +74,7 @@ impl Service {
 }
 
 /// A discovered service.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Instance {
     /// Its id.
     pub id: String,
@@ -102,7 +102,7 @@ pub enum Status {
 }
 
 /// A health check of a test server.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Probe {
     /// A `Tcp` check.
     Tcp(Slot),
@@ -113,7 +113,7 @@ pub enum Probe {
 }
 
 /// The duration that a registry has chosen for the lease of a service.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Lifetime {
     /// The script can wait for the lease to expire.
     Short,
@@ -124,7 +124,7 @@ pub enum Lifetime {
 }
 
 /// The result of filtering services by status.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusFilter {
     /// The IDs that the filter returns, sorted.
     pub found: Vec<String>,
@@ -134,5 +134,5 @@ pub struct StatusFilter {
 
 /// Describes where a service is found, as in [`Instance::address`].
 pub fn location(name: &str, namespace: &str, host: &str, port: u16) -> String {
-    format!("{name} of {namespace} at {host}:{port}")
+    format!("{namespace}/{name}, {host}:{port}")
 }

@@ -25,7 +25,7 @@ pub enum Event {
 }
 
 /// The events read from a watch.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
     /// The events, in the order in which they arrived.
     pub events: Vec<Event>,
@@ -34,7 +34,7 @@ pub struct Delivery {
 }
 
 /// How the reading of a watch stopped.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum End {
     /// Everything was delivered: a write made after all others arrived.
     Complete,
@@ -47,7 +47,7 @@ pub enum End {
 }
 
 /// The outcome of several watches that wait for the same event.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waited {
     /// How the reading of each watch stopped. `Complete` means that the event arrived.
     pub ends: Vec<End>,
@@ -56,7 +56,7 @@ pub struct Waited {
 }
 
 /// The revisions in one `WatchResponse`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResponseRevisions {
     /// The revision of the response.
     pub response: u64,

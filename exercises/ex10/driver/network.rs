@@ -5,7 +5,7 @@ use ex10::{
     DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator,
     PartitionType,
 };
-use ex10_protocol::{Delay, Kind, Lifetime, NODES, Node, Sent};
+use ex10_protocol::{BlockedLink, Delay, Kind, Lifetime, NODES, Node, Sent};
 use runner::trace;
 use std::time::{Duration, Instant};
 
@@ -67,7 +67,7 @@ pub(super) fn partition(group_a: Vec<Node>, group_b: Vec<Node>, kind: Kind, life
 }
 
 /// Returns the links `(from, to)` between the first nodes for which `can_communicate` is false.
-pub(super) fn blocked_links(driver: &Driver) -> Vec<(Node, Node)> {
+pub(super) fn blocked_links(driver: &Driver) -> Vec<BlockedLink> {
     driver.runtime.block_on(async {
         let mut blocked = Vec::new();
         for from in 0..NODES {
@@ -75,9 +75,9 @@ pub(super) fn blocked_links(driver: &Driver) -> Vec<(Node, Node)> {
                 if from == to || driver.network.can_communicate(&name(from), &name(to)).await {
                     continue;
                 }
-                blocked.push((from, to));
+                blocked.push(BlockedLink(from, to));
 
-                let arrow = trace::send(format_args!("n{from}"), format_args!("n{to}"), "blocked");
+                let arrow = trace::send(format_args!("n{from}"), format_args!("n{to}"), "!can_communicate");
                 trace::lose(arrow);
             }
         }

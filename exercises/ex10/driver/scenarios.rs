@@ -94,13 +94,13 @@ pub(super) fn build(plan: Vec<Plan>) -> Vec<String> {
 fn describe(steps: &[ChaosStep], lines: &mut Vec<String>) {
     for step in steps {
         match step {
-            ChaosStep::Wait(time) => lines.push(format!("wait {time:?}")),
-            ChaosStep::InjectFault(fault) => lines.push(format!("inject {}", fault.id)),
-            ChaosStep::RemoveFault(id) => lines.push(format!("remove {id}")),
-            ChaosStep::CheckInvariant(name) => lines.push(format!("check {name}")),
-            ChaosStep::Action(name) => lines.push(format!("action {name}")),
+            ChaosStep::Wait(time) => lines.push(format!("Wait({time:?})")),
+            ChaosStep::InjectFault(fault) => lines.push(format!("InjectFault({})", fault.id)),
+            ChaosStep::RemoveFault(id) => lines.push(format!("RemoveFault({id})")),
+            ChaosStep::CheckInvariant(name) => lines.push(format!("CheckInvariant({name})")),
+            ChaosStep::Action(name) => lines.push(format!("Action({name})")),
             ChaosStep::Loop { count, steps } => (0..*count).for_each(|_| describe(steps, lines)),
-            _ => lines.push("another step".to_owned()),
+            _ => lines.push("/* another step */".to_owned()),
         }
     }
 }

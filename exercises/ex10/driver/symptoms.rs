@@ -6,7 +6,7 @@ use ex10::{
     ChaosStep, ClockSimulator, FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant, InvariantViolation,
     NetworkSimulator,
 };
-use ex10_protocol::{PAIRS, Pair, Plan, Symptom, WATCH};
+use ex10_protocol::{AffectedPair, PAIRS, Pair, Plan, Symptom, WATCH};
 use runner::aio::{Flavor, Runtime};
 
 use super::{Driver, HOUR, faults, network, scenarios};
@@ -17,7 +17,7 @@ struct Watcher {
     network: Arc<NetworkSimulator>,
     clock: Arc<ClockSimulator>,
     registry: Arc<FailpointRegistry>,
-    observations: Arc<Mutex<Vec<Vec<Pair>>>>,
+    observations: Arc<Mutex<Vec<Vec<AffectedPair>>>>,
 }
 
 /// Returns every link among the nodes of `pair` and node 0.
@@ -65,9 +65,10 @@ impl Watcher {
         node_time > self.clock.now().await + HOUR / 2
     }
 
-    fn affected_pairs(&self, runtime: &Runtime) -> Vec<Pair> {
+    fn affected_pairs(&self, runtime: &Runtime) -> Vec<AffectedPair> {
         (0..PAIRS)
             .filter(|pair| runtime.block_on(self.has_symptom(*pair)))
+            .map(AffectedPair)
             .collect()
     }
 }
@@ -104,7 +105,7 @@ fn name_every_node() -> Vec<ChaosStep> {
 }
 
 /// Runs `plan`, and returns the pairs that have `symptom` at each check of [`WATCH`].
-pub(super) fn run_watched(driver: &Driver, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<Pair>>> {
+pub(super) fn run_watched(driver: &Driver, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>> {
     let observations = Arc::default();
     let watcher = Watcher {
         symptom,

@@ -27,8 +27,7 @@ fn nested_action() -> impl Strategy<Value = Action> {
     })
 }
 
-/// R2: `Probability` at 0 or 100 percent and `CountedAction` work alone and nested, and a
-/// `Sequence` reaches each of its actions.
+/// R2: `maybe_fail` runs `Probability`, `CountedAction` and `Sequence` as defined, alone or nested.
 pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         1 => (any_point(), nested_action()).prop_map(|(name, action)| register(name, action, None, None)),
@@ -79,7 +78,7 @@ fn check_error_rate(property: &mut PropertyRunner<Script>, registration: Step, p
                     count: *errors as usize,
                     draws: DRAWS.into(),
                 };
-                tally.check(at, "calls fail", probability(percent))?;
+                tally.check_unseeded(at, "failed calls", probability(percent))?;
             }
         }
         Ok(())

@@ -1,7 +1,7 @@
 //! Checks of `ClockSimulator`.
 
-use ex10_protocol::{NODES, Reading, Response, Script, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use ex10_protocol::{NODES, Reading, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -16,7 +16,7 @@ pub fn advance_and_sleep_add_to_the_clock(property: &mut PropertyRunner<Script>)
     verdict.and_then(|| property.atomic(vec![advance_is_lost]))
 }
 
-/// R8: `now_for_node` adds the node's latest skew to `now`.
+/// R8: `now_for_node` adds to `now` the milliseconds of the node's last `set_clock_skew`.
 pub fn now_for_node_adds_the_clock_skew(property: &mut PropertyRunner<Script>) -> Verdict {
     const MAX_SKEW_MS: i64 = 200_000;
 
@@ -30,10 +30,15 @@ pub fn now_for_node_adds_the_clock_skew(property: &mut PropertyRunner<Script>) -
         }
         script
     });
-    property.cases(96).forall(generated, has_the_expected_skews)
+
+    // Without the `advance`, a negative skew may lead before the clock's origin.
+    let advances_first = |steps: &[&Step]| matches!(steps.first(), Some(Step::advance { .. }));
+    property
+        .cases(96)
+        .forall(generated, assuming(advances_first, has_the_expected_skews))
 }
 
-/// Judges only the comparisons that the reference passes, since shrinking can change the skews.
+/// Judges only the comparisons that the reference passes, since shrinking can remove a skew.
 fn has_the_expected_skews(case: &Case<'_>) -> Result<(), Violation> {
     let on_time = Response::compare_skew(Reading::OnTime);
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {

@@ -22,7 +22,7 @@ fn any_condition() -> impl Strategy<Value = Condition> {
     ]
 }
 
-/// R3: a failpoint runs its action exactly when its condition holds.
+/// R3: `maybe_fail` runs the action exactly if the failpoint's condition holds at that hit.
 pub fn failpoint_fires_when_its_condition_holds(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (any_condition(), 1..10_usize).prop_map(|(condition, hits)| {
         let mut script = vec![register_error(Some(condition), None)];
@@ -74,7 +74,8 @@ fn thread_names_are_compared_inexactly() -> Vec<Step> {
     script
 }
 
-/// R3: `hit_count` counts the hits of each failpoint, until the counts are reset.
+/// R3: `hit_count` counts a failpoint's hits, and `reset_counts` resets all counts and nothing
+/// else.
 pub fn hit_count_includes_every_call(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![4 => any_hit(), 2 => any_point().prop_map(hit_count), 1 => Just(reset_counts())];
     compare_after_registrations(property, step)

@@ -39,11 +39,11 @@ fn second_network_repeats_the_first(case: &Case<'_>) -> Result<(), Violation> {
 
     let first_calls = case.steps().take(second_start).skip(first_start);
     let second_calls = case.steps().skip(second_start);
-    for ((earlier, first_step, first), (at, second_step, second)) in first_calls.zip(second_calls) {
+    for ((_, first_step, first), (at, second_step, second)) in first_calls.zip(second_calls) {
         if first_step != second_step {
             break;
         }
-        let expected = format!("the same random results as step {}", earlier + 1);
+        let expected = "the results of the same call after the first `new`, with the same seed";
         ensure!(
             has_same_draws(first, second),
             Violation::new(at, expected, "different results")
@@ -136,7 +136,7 @@ pub fn same_seed_gives_same_results(property: &mut PropertyRunner<Script>) -> Ve
     property.require_progress(verdict, progress)
 }
 
-/// R7: networks with different seeds give different sequences of losses.
+/// R7: different seeds in `NetworkSimulator::new` give different sequences of losses.
 pub fn different_seeds_give_different_results(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [1, 42, 12_345, 67_890]
         .map(|seed| [lossy_network(seed, HALF), send(0, 1, 64)])

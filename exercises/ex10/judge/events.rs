@@ -7,7 +7,8 @@ use crate::judge::comparison::is_subsequence;
 use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, long_loop, run_plan};
 use crate::judge::{Case, SEEDS};
 
-/// R10: the report has the scenario's name and the seed, and it and `event_log` list the events.
+/// R10: `run` reports the scenario's name, the seed and the events, and `event_log` keeps the
+/// events.
 pub fn report_and_log_record_the_run(property: &mut PropertyRunner<Script>) -> Verdict {
     use EventKind::{
         FaultInjected, FaultRemoved, InvariantChecked, InvariantViolated, ScenarioCompleted, ScenarioStarted,
@@ -32,9 +33,10 @@ fn records(kinds: &'static [EventKind]) -> impl Fn(&Case<'_>) -> Result<(), Viol
         for (at, step, response) in case.steps() {
             match (step, response) {
                 (Step::run_seeded { seed, .. }, Response::run_seeded(Some(report))) => {
-                    let expected = ("scenario", *seed);
-                    let actual = (report.name.as_str(), report.seed);
-                    ensure!(actual == expected, Violation::wrong_value(at, expected, actual));
+                    let shown = |name: &str, seed: u64| format!("scenario_name: {name:?}, seed: {seed}");
+                    let expected = shown("scenario", *seed);
+                    let actual = shown(&report.name, report.seed);
+                    ensure!(actual == expected, Violation::new(at, expected, actual));
                     check_events(at, &report.events, kinds)?;
                 }
                 (_, Response::run(Some(report))) => check_events(at, &report.events, kinds)?,
@@ -47,8 +49,10 @@ fn records(kinds: &'static [EventKind]) -> impl Fn(&Case<'_>) -> Result<(), Viol
 }
 
 fn check_events(at: usize, events: &[Event], kinds: &[EventKind]) -> Result<(), Violation> {
-    let actual = Vec::from_iter(events.iter().map(|event| event.kind));
-    let expected = format!("{kinds:?} among the events");
+    let mut actual = Vec::from_iter(events.iter().map(|event| event.kind));
+    actual.retain(|kind| *kind != EventKind::Other);
+
+    let expected = format!("{kinds:?} in order among the events");
     ensure!(
         is_subsequence(kinds, &actual),
         Violation::new(at, expected, format!("{actual:?}"))

@@ -15,7 +15,8 @@ use crate::judge::generators::named;
 use crate::judge::model::is_safe;
 use crate::judge::{CERTAIN, Case};
 
-const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no hit or change, and exceed no count.";
+const CONCURRENCY_RULE: &str =
+    "R13: concurrent calls of `maybe_fail` fire as `count` and `remaining` allow, and undo no `disable`.";
 
 /// The generated values of `count` and `remaining`.
 const LIMITS: Range<u32> = 0..3;
@@ -128,8 +129,8 @@ fn exact_limits() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R1, R2, R3: a failpoint without a condition fires at every hit until its limit. A failpoint that
-/// is unknown or disabled, or whose count has run out, never fires.
+/// R1, R2, R3: `maybe_fail` fires at each hit until the failpoint is disabled, or its `count` or
+/// `remaining` is used up.
 pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -> Verdict {
     let harmless_panics = [
         vec![disable("unknown".into())],
@@ -144,7 +145,7 @@ pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -
     verdict.and_then(|| property.cases(64).forall(exact_limits(), matches_reference))
 }
 
-/// R13: concurrent hits never exceed a `count` or the `remaining` of a `CountedAction`, and undo no
+/// R13: concurrent calls of `maybe_fail` fire as `count` and `remaining` allow, and undo no
 /// `disable`.
 pub fn concurrent_hits_never_exceed_a_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let hit_during = |rival| race(Op::Check, rival, Schedule::default());

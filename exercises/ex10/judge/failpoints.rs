@@ -33,7 +33,7 @@ pub fn simple_action() -> impl Strategy<Value = Action> {
     ]
 }
 
-/// R1: `register` and `set` replace a failpoint's action, and `disable` turns it off.
+/// R1: a hit runs the action from the last `register` or `set`, unless `disable` has followed.
 pub fn failpoint_follows_register_set_and_disable(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
             1 => (any_point(), simple_action()).prop_map(|(name, action)| register(name, action, None, None)),
@@ -75,7 +75,7 @@ pub fn panic_action_signals_a_panic(property: &mut PropertyRunner<Script>) -> Ve
     compare(property, &[vec![hit_panic()]])
 }
 
-/// R13, R1: a sleeping failpoint delays its caller by the given time, and no other task.
+/// R13, R1: `Sleep` delays the caller of `maybe_fail` by its duration, and no other task.
 pub fn sleep_action_delays_only_its_caller(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (1..100_u32).prop_map(|hundredths| {
         vec![
@@ -90,7 +90,7 @@ pub fn sleep_action_delays_only_its_caller(property: &mut PropertyRunner<Script>
     property.cases(8).forall(generated, same_delays)
 }
 
-/// R13: concurrent hits are all counted.
+/// R13: concurrent calls of `maybe_fail` act as consecutive calls, and `hit_count` counts them all.
 pub fn concurrent_hits_are_all_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let hit_is_lost = vec![
         register_error(None, None),

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use ex10_protocol::{
-    Fault, Injection, Kind, PAIRS, Pair, Plan, Response, Script, Step, Symptom, Target, WATCH, steps::*,
+    AffectedPair, Fault, Injection, Kind, PAIRS, Pair, Plan, Response, Script, Step, Symptom, Target, WATCH, steps::*,
 };
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
@@ -122,20 +122,40 @@ fn symptoms_follow_the_faults(case: &Case<'_>) -> Result<(), Violation> {
     let mut expected = Vec::new();
     for step in plan {
         if *step == check_invariant(WATCH) {
-            expected.push(Vec::from_iter(model.minutes_left.keys().copied()));
+            expected.push(Vec::from_iter(model.minutes_left.keys().copied().map(AffectedPair)));
         } else if !model.apply(step, *symptom) {
             return Ok(());
         }
     }
 
     let Some(observed) = observed else {
-        return Err(Violation::new(at, "a report", "an error"));
+        return Err(Violation::new(at, "Ok(ChaosReport { .. })", "Err(_)"));
     };
     ensure!(
         is_subsequence(&expected, observed),
-        Violation::wrong_value(at, &expected, observed)
+        wrong_symptoms(at, plan, &expected, observed)
     );
     Ok(())
+}
+
+/// Describes the first wrong observation, with the step of `plan` before it. If the runner has made
+/// another number of checks, all observations are shown.
+fn wrong_symptoms(
+    at: usize,
+    plan: &[Plan],
+    expected: &[Vec<AffectedPair>],
+    observed: &[Vec<AffectedPair>],
+) -> Violation {
+    let parts = plan.split(|step| *step == check_invariant(WATCH));
+    for ((part, wanted), seen) in parts.zip(expected).zip(observed) {
+        if expected.len() == observed.len()
+            && wanted != seen
+            && let Some(step) = part.last()
+        {
+            return Violation::new(at, format!("{wanted:?} affected after {step:?}"), format!("{seen:?}"));
+        }
+    }
+    Violation::new(at, format!("{expected:?}"), format!("{observed:?}"))
 }
 
 fn check_lasting_faults(property: &mut PropertyRunner<Script>, symptom: Symptom, cases: u32) -> Verdict {
@@ -144,7 +164,8 @@ fn check_lasting_faults(property: &mut PropertyRunner<Script>, symptom: Symptom,
         .forall(watched_run(symptom, Just(None)), symptoms_follow_the_faults)
 }
 
-/// R12: a partition, loss or latency affects its target from its injection until its own removal.
+/// R12: in `run`, a network fault affects only its target, from `InjectFault` until its own
+/// `RemoveFault`.
 pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = causes(Symptom::LostMessages)
         .iter()
@@ -176,18 +197,23 @@ fn removal_heals_too_much(fault: Fault) -> Vec<Step> {
 fn affects_the_first_pair(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::run_watched(Some(observed)) = response {
-            ensure!(observed.iter().any(|pairs| pairs.contains(&0)), case.wrong_response(at));
+            ensure!(
+                observed.iter().any(|pairs| pairs.contains(&AffectedPair(0))),
+                case.wrong_response(at)
+            );
         }
     }
     Ok(())
 }
 
-/// R12: a `ClockSkew` moves its target's clock from its injection until its own removal.
+/// R12: in `run`, a `ClockSkew` moves its target's clock from `InjectFault` until its own
+/// `RemoveFault`.
 pub fn clock_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     check_lasting_faults(property, Symptom::SkewedClock, 12)
 }
 
-/// R12: a fault with a duration lasts until the scenario has waited that long.
+/// R12: in `run`, a fault acts until its `RemoveFault`, or until `Wait` steps have covered its
+/// `duration`.
 pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
     let minutes = option::weighted(0.8, (0..3_u32).prop_map(|ticks| ticks * TICK + TICK / 2));
     property
@@ -195,7 +221,7 @@ pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
         .forall(watched_run(Symptom::LostMessages, minutes), symptoms_follow_the_faults)
 }
 
-/// R12: a fault is injected with its probability.
+/// R12: `run` injects and logs a fault with its `probability`.
 pub fn injection_follows_its_probability(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
     for percent in [0, 25, 75, CERTAIN] {
@@ -212,14 +238,14 @@ fn check_injection_rate(property: &mut PropertyRunner<Script>, percent: u8) -> V
     property.every(shrink::never([[run(plan)]]), |case| {
         for (at, _, response) in case.steps() {
             let Response::run(Some(report)) = response else {
-                return Err(Violation::new(at, "a report", "an error"));
+                return Err(Violation::new(at, "Ok(ChaosReport { .. })", "Err(_)"));
             };
 
             let tally = Tally {
                 count: injections(report).len(),
                 draws: ATTEMPTS as usize,
             };
-            tally.check(at, "faults are injected", probability(percent))?;
+            tally.check(at, "`FaultInjected` events", probability(percent))?;
         }
         Ok(())
     })

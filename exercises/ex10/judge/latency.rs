@@ -19,7 +19,7 @@ fn slow_network(base: u32, jitter: u32) -> Step {
     new_network(SEED, 0, base, jitter)
 }
 
-/// R5: a rule delays the matching messages, and other messages have the base latency.
+/// R5: `get_latency` applies a rule if both its ends match, and otherwise gives the base latency.
 pub fn latency_rule_delays_only_matching_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = (endpoint(), endpoint(), 10_000..100_000_u32).prop_map(|(from, to, micros)| delay_all(from, to, micros));
     let draw = link().prop_map(|(from, to)| latency_of(from, to));
@@ -46,8 +46,6 @@ fn follows_a_matching_rule(case: &Case<'_>) -> Result<(), Violation> {
                 },
                 _,
             ) => rules.push((*from, *to, *micros)),
-            // Shrinking has made a rule uncertain.
-            (Step::add_latency { .. }, _) => break,
             (Step::latencies { from, to, .. }, Response::latencies(latencies)) => {
                 let mut delays = Vec::new();
                 for &(sender, receiver, micros) in &rules {
@@ -93,15 +91,21 @@ fn check_bounds(at: usize, latencies: &[u64], bounds: RangeInclusive<u32>) -> Re
 
     for &latency in latencies {
         let is_within = min.saturating_sub(1) <= latency && latency <= max;
-        ensure!(
-            is_within,
-            Violation::new(at, format!("latencies from {min} to {max} µs"), format!("{latency} µs"))
-        );
+        if is_within {
+            continue;
+        }
+
+        let expected = if min == max {
+            format!("{min} µs")
+        } else {
+            format!("latencies from {min} to {max} µs")
+        };
+        return Err(Violation::new(at, expected, format!("{latency} µs")));
     }
     Ok(())
 }
 
-/// R5: without rules, the latency varies around the base latency, on the scale of `jitter`.
+/// R5: without rules, `get_latency` varies around the base latency, on the scale of `jitter`.
 pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     const JITTER_DRAWS: u16 = 500;
 
@@ -132,7 +136,7 @@ fn check_jitter(at: usize, latencies: &[u64], base: u32, jitter: u32) -> Result<
     Ok(())
 }
 
-/// R5: each rule adds a latency from its distribution, with its own probability.
+/// R5: with a rule's `probability`, `get_latency` adds a draw from the rule's distribution.
 pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>) -> Verdict {
     let rules = [
         (Delay::Uniform(20_000, 90_000), 40),
@@ -163,7 +167,7 @@ fn check_distribution(at: usize, latencies: &[u64], delay: Delay, percent: u8) -
         let expected_share = applies * share_below + (1.0 - applies);
         // Rounding to microseconds is negligible for these distributions.
         let below = Tally::of(latencies, |latency| (*latency as f64) < bound);
-        below.check(at, &format!("latencies are below {bound} µs"), expected_share)?;
+        below.check(at, &format!("latencies below {bound} µs"), expected_share)?;
     }
 
     if let Delay::Uniform(min, max) = delay {

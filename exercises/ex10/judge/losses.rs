@@ -13,7 +13,8 @@ use crate::judge::statistics::{Tally, probability};
 /// Enough messages to detect a rate that is off by 0.1.
 const MESSAGES: u16 = 3000;
 
-/// R6: messages are lost at the base rate, and lost or corrupted at the rates of a rule.
+/// R6: `send` gives `Dropped` at `base_drop_rate` or `drop_rate`, and `Corrupted` at
+/// `corrupt_rate`.
 pub fn losses_follow_their_rates(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
     for percent in [0, 1, 30, 70, 100] {
@@ -36,14 +37,14 @@ fn check_rate(property: &mut PropertyRunner<Script>, cause: Step, failure: Sent,
             let Response::send(results) = response else { continue };
             for (outcome, probability) in [(failure, rate), (Sent::Arrived, 1.0 - rate)] {
                 let tally = Tally::of(results, |sent| *sent == outcome);
-                tally.check(at, &format!("results are {outcome:?}"), probability)?;
+                tally.check(at, &format!("{outcome:?}"), probability)?;
             }
         }
         Ok(())
     })
 }
 
-/// R6: a loss rule applies exactly to the matching messages.
+/// R6: `send` applies a `DropRule` exactly if both its ends match, and `None` matches any node.
 pub fn loss_rule_applies_only_to_matching_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = (endpoint(), endpoint()).prop_map(|(from, to)| drop_all(from, to));
     let messages = link().prop_map(|(from, to)| send(from, to, 2));

@@ -15,7 +15,7 @@ use crate::judge::{CERTAIN, Case};
 use failpoints::Failpoints;
 use network::{Link, Network};
 
-const CONTENT_RULE: &str = "R6: a message that gets through arrives unchanged.";
+const CONTENT_RULE: &str = "R6: `send` returns a message that gets through unchanged.";
 
 /// The property that partitions, certain losses and failpoints have their effect.
 pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
@@ -74,7 +74,7 @@ impl Model {
         if results.contains(&Sent::Arrived) {
             self.network.check_arrival(at, link)
         } else {
-            self.network.check_failure(at)
+            self.network.check_failure(at, "Ok(message)", "Err(_)")
         }
     }
 

@@ -1,7 +1,7 @@
 //! Critical checks: partitions and certain losses stop every message.
 
 use ex10_protocol::{Kind, Lifetime, Op, Response, Script, Sent, Step, steps::*};
-use judge::{BURST, Progress, PropertyRunner, Verdict, shrink};
+use judge::{BURST, Progress, PropertyRunner, Verdict};
 use proptest::sample::select;
 use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
@@ -11,7 +11,7 @@ use crate::judge::generators::{PROBED_NODES, effective_partition, probe_links};
 use crate::judge::model::is_safe;
 use crate::judge::{CERTAIN, DELAY_MICROS, HALF, SEED};
 
-const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no partition.";
+const CONCURRENCY_RULE: &str = "R13: a partition holds during and after a concurrent `partition` or `heal_expired`.";
 
 /// Enough messages to detect a certain loss that spares one in a hundred.
 const MANY_MESSAGES: u16 = 1000;
@@ -93,8 +93,8 @@ fn fragile_losses() -> Vec<Vec<Step>> {
     vec![base_loss_spares_some, rule_spares_some, other_rule_hides_the_base]
 }
 
-/// R4, R6: no message crosses an active partition or escapes a loss rate of 1, whatever else is
-/// added, ends or is healed. After `heal_all`, messages arrive again.
+/// R4, R6: `send` fails across an active partition or at a loss rate of 1, and `heal_all` ends all
+/// partitions.
 pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [fragile_partitions(), fragile_losses()].concat();
 
@@ -103,7 +103,7 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     oldest_partition_is_evicted.push(send_one(0, 1));
 
     let verdict = property
-        .every(shrink::by_steps(fixed), is_safe)
+        .every(fixed, is_safe)
         .and_then(|| property.cases(64).forall(histories(), is_safe))
         .and_then(|| property.burst(&oldest_partition_is_evicted, is_safe));
 
@@ -112,8 +112,7 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     property.require_progress(verdict, progress)
 }
 
-/// R13, R4: a partition holds even if another is added or expired ones are removed at the same
-/// time.
+/// R13, R4: a partition holds during and after a concurrent `partition` or `heal_expired`.
 pub fn concurrent_calls_lose_no_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for rival in [Op::Separate(2), Op::HealExpired] {

@@ -12,7 +12,8 @@ use crate::judge::generators::effective_partition;
 /// The lifetimes of partitions that do not end during a script.
 const LASTING: [Lifetime; 2] = [Lifetime::Forever, Lifetime::OneHour];
 
-/// R4: until healed, partitions block exactly the directions of their type between their groups.
+/// R4: until `heal_all`, `can_communicate` is false exactly in the directions that a partition
+/// blocks.
 pub fn partition_blocks_exactly_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => effective_partition(&LASTING),

@@ -1,7 +1,9 @@
 //! Checks of how scenarios are built, and of which steps they run.
 
-use ex10_protocol::{Plan, Response, Script, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use std::cell::Cell;
+
+use ex10_protocol::{Plan, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
@@ -14,16 +16,16 @@ fn injects_as_often(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
         Response::run(Some(report)) | Response::run_built(Some(report)) => {
             format!(
-                "{} `FaultInjected` events, success: {}",
+                "`FaultInjected` events: {}, success: {}",
                 injections(report).len(),
                 report.success
             )
         }
-        _ => "an error".to_owned(),
+        _ => "Err(_)".to_owned(),
     })
 }
 
-/// R9: a `Loop` runs its steps `count` times, and a `Parallel` runs every branch.
+/// R9: `run` runs and logs every step: a `Loop` `count` times, and each branch of a `Parallel`.
 pub fn loops_and_branches_run_every_step(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = plan_of((0..3_u32).prop_map(brief_fault)).prop_map(|plan| vec![run(plan)]);
 
@@ -64,7 +66,7 @@ pub fn wait_follows_the_mode(property: &mut PropertyRunner<Script>) -> Verdict {
     verdict.and_then(|| property.cases(2).forall(real, matches_reference))
 }
 
-/// R9: `ScenarioBuilder` adds the steps in the order of the calls.
+/// R9: `ScenarioBuilder` keeps the name, and adds the step of each call in order.
 pub fn scenario_builder_adds_steps_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (1..60_u32).prop_map(Plan::Wait),
@@ -83,5 +85,14 @@ pub fn if_step_branches_on_its_invariant(property: &mut PropertyRunner<Script>) 
     let generated = (named(&[HOLDS, FAILS]), branch(), branch())
         .prop_map(|(name, then, else_)| vec![holding(HOLDS), failing(FAILS), run(vec![Plan::If(name, then, else_)])]);
 
-    property.cases(48).forall(generated, injects_as_often)
+    // An unknown name is unspecified, so shrinking must keep the registrations. Scripts lack them
+    // from the start if `register_invariant` is not written, and must not then pass unchecked.
+    let longest = Cell::new(0);
+    let is_whole = |steps: &[&Step]| {
+        longest.set(steps.len().max(longest.get()));
+        steps.len() == longest.get()
+    };
+    property
+        .cases(48)
+        .forall(generated, assuming(is_whole, injects_as_often))
 }

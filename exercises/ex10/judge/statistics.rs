@@ -23,20 +23,30 @@ impl Tally {
         }
     }
 
-    /// Requires that the tally of the step `at` fits an `outcome` of this `probability`. The
-    /// message omits the count, which may be unseeded.
+    /// Requires that the tally of the step `at` fits an `outcome` of this `probability`.
     pub fn check(&self, at: usize, outcome: &str, probability: f64) -> Result<(), Violation> {
+        self.check_showing(at, outcome, probability, &self.count.to_string())
+    }
+
+    /// Like [`Self::check`], but the message omits a count that differs from run to run.
+    pub fn check_unseeded(&self, at: usize, outcome: &str, probability: f64) -> Result<(), Violation> {
+        let actual = if self.count == 0 || self.count == self.draws {
+            self.count.to_string()
+        } else if (self.count as f64) < self.draws as f64 * probability {
+            "fewer than chance can explain".to_owned()
+        } else {
+            "more than chance can explain".to_owned()
+        };
+        self.check_showing(at, outcome, probability, &actual)
+    }
+
+    fn check_showing(&self, at: usize, outcome: &str, probability: f64, actual: &str) -> Result<(), Violation> {
         if self.fits(probability) {
             return Ok(());
         }
 
         let mean = self.draws as f64 * probability;
-        let expected = format!("about {mean:.0} of {} {outcome}", self.draws);
-        let actual = if (self.count as f64) < mean {
-            "fewer than chance can explain"
-        } else {
-            "more than chance can explain"
-        };
+        let expected = format!("{outcome}: about {mean:.0} out of {}", self.draws);
         Err(Violation::new(at, expected, actual))
     }
 

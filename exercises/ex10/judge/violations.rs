@@ -12,7 +12,8 @@ use crate::judge::plans::{HOLDS, answering, check_invariant, failing, holding, l
 /// The invariant that may fail.
 const RULE: &str = "rule";
 
-/// R11: a run is a success exactly if the invariants that it checks hold.
+/// R11: `run` succeeds if each of its `CheckInvariant` steps holds, and otherwise reports a
+/// violation.
 pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (nested_check(RULE), weighted(0.2), weighted(0.2)).prop_map(|(plan, holds, is_untraced)| {
         let mut script = Vec::from_iter(is_untraced.then(turn_tracing_off));
@@ -47,9 +48,12 @@ fn registers_both(steps: &[&Step]) -> bool {
 fn has_the_same_outcomes(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
         Response::run(Some(report)) if report.success || report.violations.is_empty() => {
-            format!("success: {}, violations: {:?}", report.success, report.violations)
+            format!(
+                "success: {}, invariant_violations: {:?}",
+                report.success, report.violations
+            )
         }
-        _ => "an error, or a failed report with a violation".to_owned(),
+        _ => "`success: false` with a violation, or `Err(_)`".to_owned(),
     })
 }
 

@@ -29,8 +29,7 @@ pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRun
     property.every(all_small_quorums(), matches_reference)
 }
 
-/// R1: `is_strongly_consistent` is never true for quorums that can miss each other, and `strong`
-/// never returns such quorums.
+/// R1: `strong` returns, and `is_strongly_consistent` accepts, only quorums with `w + r > n`.
 pub fn disjoint_quorums_are_never_strongly_consistent(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut small_clusters = all_small_quorums();
     small_clusters.extend((1..=MEDIUM_CLUSTER).map(|n| vec![strong(n)]));
@@ -56,10 +55,10 @@ fn calls_no_disjoint_quorums_strong(case: &Case<'_>) -> Result<(), Violation> {
             (Step::overlaps { n, w, r }, Response::overlaps(true)) => {
                 ensure!(w + r > *n, Violation::wrong_value(at, false, true));
             }
-            (Step::strong { n }, Response::strong(Quorums { w, r, .. })) => {
+            (Step::strong { n }, Response::strong(quorums @ Quorums { w, r, .. })) => {
                 ensure!(
                     w.saturating_add(*r) > *n,
-                    Violation::new(at, "w + r > n", format!("w = {w}, r = {r}"))
+                    Violation::new(at, "w + r > n", format!("{quorums:?}"))
                 );
             }
             _ => {}
@@ -68,8 +67,8 @@ fn calls_no_disjoint_quorums_strong(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R1: the quorums of `strong(n)` and `available(n)` have from 1 to `n` nodes, and those of
-/// `available(n)` are too small to overlap.
+/// R1: `strong(n)` and `available(n)` give quorums of 1 to `n` nodes, with `w + r <= n` for
+/// `available`.
 pub fn presets_fit_the_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..=MEDIUM_CLUSTER).map(|n| vec![strong(n), available(n)]);
     property.every(scripts, gives_fitting_quorums)

@@ -1,30 +1,70 @@
 //! Checks of the extensions. Each partition heals before the next, so the nodes of one side agree
 //! and each call has one right result.
 
+use std::cell::Cell;
+
 use ex11_protocol::{Guarantees, Kind, Level, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::Case;
 use crate::judge::generators::{after_each_healing, any_key, default_system, history, strong_cp_system, write_or_read};
 
 /// The levels whose quorums are specified.
 const WEAKEST_AND_STRONGEST: [Level; 2] = [Level::Eventual, Level::Linearizable];
 
-/// R9: a CP side answers writes with `w` nodes, `Linearizable` reads with `r` nodes, and `Eventual`
-/// reads always.
+/// Returns the property that compares a history with the reference. If `heal_partition` is not
+/// written, no script heals, and each script is compared in full.
+fn matches_where_specified() -> impl Fn(&Case<'_>) -> Result<(), Violation> {
+    let can_heal = Cell::new(false);
+    move |case| {
+        if case.steps().any(|(_, step, _)| matches!(step, Step::heal {})) {
+            can_heal.set(true);
+        }
+
+        if can_heal.get() {
+            matches_while_sides_are_known(case)
+        } else {
+            matches_reference(case)
+        }
+    }
+}
+
+/// Compares with the reference until a partition follows another without healing. Shrinking can
+/// produce such a script, whose results the statement leaves open.
+fn matches_while_sides_are_known(case: &Case<'_>) -> Result<(), Violation> {
+    let Err(violation) = matches_reference(case) else {
+        return Ok(());
+    };
+
+    let mut is_partitioned = false;
+    for (_, step, _) in case.steps().take(violation.step) {
+        match step {
+            Step::partition { .. } if is_partitioned => return Ok(()),
+            Step::partition { .. } => is_partitioned = true,
+            Step::heal {} => is_partitioned = false,
+            _ => {}
+        }
+    }
+    Err(violation)
+}
+
+/// R9: a CP side serves its last write, and refuses exactly the writes below `w` and strong reads
+/// below `r` nodes.
 pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(strong_cp_system(), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
     let scripts = histories.prop_map(|script| after_each_healing(script, &[survey]));
-    property.forall(scripts, matches_reference)
+    property.forall(scripts, matches_where_specified())
 }
 
-/// R9: in an AP system, a read returns the last write that has reached its side.
+/// R9: in an AP system, `write` succeeds, and `read` returns the last write that has reached its
+/// side.
 pub fn the_last_write_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| write_or_read(n, &[Level::Eventual]));
-    property.forall(histories, matches_reference)
+    property.forall(histories, matches_where_specified())
 }
 
-/// R10: the PACELC class follows from the CAP classification and from whether the quorums overlap.
+/// R10: `pacelc` gives `PC` for CP and `PA` for AP, then `EC` if `w + r > n` and `EL` otherwise.
 pub fn pacelc_follows_from_cap_class_and_quorums(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for kind in [Kind::CP, Kind::AP] {
@@ -57,10 +97,11 @@ fn check_sessions(property: &mut PropertyRunner<Script>, guarantees: impl Strate
         script.insert(1, new_session(guarantees));
         script
     });
-    property.forall(scripts, matches_reference)
+    property.forall(scripts, matches_where_specified())
 }
 
-/// R11: with `read_your_writes`, a read never misses the session's last write of that key.
+/// R11: a session answers like the simulator of R9, but refuses a read older than its own last
+/// write of the key.
 pub fn sessions_read_their_own_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let guarantees = Guarantees {
         read_your_writes: true,
@@ -69,7 +110,8 @@ pub fn sessions_read_their_own_writes(property: &mut PropertyRunner<Script>) -> 
     check_sessions(property, Just(guarantees))
 }
 
-/// R11: with `monotonic_reads`, a read is never older than an earlier read of that key.
+/// R11: a session answers like the simulator of R9, but refuses a read older than its earlier reads
+/// of the key.
 pub fn session_reads_are_monotonic(property: &mut PropertyRunner<Script>) -> Verdict {
     let guarantees = Guarantees {
         monotonic_reads: true,
@@ -78,7 +120,8 @@ pub fn session_reads_are_monotonic(property: &mut PropertyRunner<Script>) -> Ver
     check_sessions(property, Just(guarantees))
 }
 
-/// R11: with `monotonic_writes`, a write fails on a side that lacks an earlier write of the session.
+/// R11: a session answers like the simulator of R9, but refuses to write on a side that lacks its
+/// earlier writes.
 pub fn session_writes_are_monotonic(property: &mut PropertyRunner<Script>) -> Verdict {
     let guarantees = Guarantees {
         monotonic_writes: true,
@@ -87,7 +130,8 @@ pub fn session_writes_are_monotonic(property: &mut PropertyRunner<Script>) -> Ve
     check_sessions(property, Just(guarantees))
 }
 
-/// R11: a session enforces all the requested guarantees and no others.
+/// R11: a session answers like the simulator of R9, but refuses the calls that break a requested
+/// guarantee.
 pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let guarantees = any::<[bool; 3]>().prop_map(|[read_your_writes, monotonic_reads, monotonic_writes]| Guarantees {
         read_your_writes,

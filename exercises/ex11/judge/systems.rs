@@ -24,12 +24,11 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
         read(1, "x".into(), Level::Eventual),
     ];
     let has_the_value = |response: &Response| *response == Response::read(Ok(Some(vec![1])));
-    let progress = Progress::new(&script, "the value cannot be written and read back", has_the_value);
+    let progress = Progress::new(&script, "`read` does not return the written value", has_the_value);
     property.require_progress(verdict, progress)
 }
 
-/// R2: a read returns only values that were written to its key, and no value that was written on
-/// the other side during the current partition.
+/// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition.
 pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![3 => default_system(Kind::AP), 1 => strong_cp_system()];
     let histories = history(systems, |n| write_or_read(n, &LEVELS));
@@ -55,7 +54,7 @@ fn reads_its_own_side(model: &Model, step: &Step, response: &Response) -> Result
         if write.period < model.period || model.may_be_connected(*node, write.node) {
             known.push(write);
         } else if write.value == *value {
-            return Err("no value from the other side of the partition".to_owned());
+            return Err(format!("not {value:?}, which was written on the other side"));
         }
     }
     require(
@@ -70,7 +69,7 @@ fn may_result_from(value: &[u8], writes: &[&Write]) -> bool {
     may_conflict || writes.iter().any(|write| write.value == value)
 }
 
-/// R2: without a partition, and again after healing, CP and CA systems answer every request.
+/// R2: without a partition, also after `heal_partition`, `read` and `write` succeed.
 pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP), default_system(Kind::CA)];
     let histories = history(systems, |n| write_or_read(n, &LEVELS));
@@ -84,11 +83,11 @@ fn is_refusal(response: &Response) -> bool {
 fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
     require(
         model.is_partitioned || !is_refusal(response),
-        "Ok, because there is no partition",
+        "Ok(..), because there is no partition",
     )
 }
 
-/// R3: a CP system acknowledges no write without `w` reachable nodes.
+/// R3: in a CP system, `write` fails if fewer than `w` nodes are reachable.
 pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.forall(history(any_cp_system(), any_write), obeys(writes_to_a_quorum));
     require_storage(property, verdict, Kind::CP)
@@ -100,12 +99,12 @@ fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result
     };
 
     let reachable = model.reachable(*node);
-    let expected = format!("an error, because w = {w} and the client reaches only {reachable}");
+    let expected = format!("Err(..), because w = {w} and the client reaches only {reachable}");
     require(reachable >= w || is_refusal(response), expected)
 }
 
-/// R3, R7: in a CA system, or a CP system with overlapping quorums, a `Linearizable` read returns
-/// the latest acknowledged write, or an error. If that write is on the other side, the read must fail.
+/// R3, R7: a `Linearizable` read fails, or returns the latest acknowledged write without crossing a
+/// partition.
 pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = || prop_oneof![6 => strong_cp_system(), 2 => default_system(Kind::CP), 1 => default_system(Kind::CA)];
     let with_healing = history(systems(), |n| write_or_read(n, &[Level::Linearizable]));
@@ -143,10 +142,7 @@ fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Re
     }
 
     let latest = model.writes(key).last().map(|write| write.value.clone());
-    require(
-        *value == latest,
-        format!("the latest acknowledged write, {latest:?}, or an error"),
-    )
+    require(*value == latest, format!("Ok({latest:?}) or an error"))
 }
 
 /// R4: an AP system with its default quorums answers writes and `Eventual` reads on both sides.
@@ -157,11 +153,11 @@ pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
 }
 
 fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
-    require(!is_refusal(response), "Ok, because an AP system stays available")
+    require(!is_refusal(response), "Ok(..), because an AP system stays available")
 }
 
-/// R5: after healing and a read through each node, all nodes of an AP system have the same value,
-/// which no later write has replaced.
+/// R5: after `heal_partition` and strong reads, all AP nodes hold the same value, which no write
+/// has replaced.
 pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verdict {
     const MANY_KEYS: u8 = 100;
     const LONG_BURST: u16 = 17_000;
@@ -182,7 +178,7 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     let mut divergence = isolated_write.to_vec();
     divergence.push(read(2, "x".into(), Level::Eventual));
     let lacks_the_value = |response: &Response| matches!(response, Response::read(Ok(None) | Err(_)));
-    let diverges = Progress::new(&divergence, "the two sides never differ", lacks_the_value);
+    let diverges = Progress::new(&divergence, "`read` finds a value from the other side", lacks_the_value);
 
     let verdict = property
         .forall(generated, obeys(converges))
@@ -213,11 +209,13 @@ fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), Stri
         return require(writes.is_empty(), "a value, because a write was acknowledged");
     };
     for (index, write) in writes.iter().enumerate() {
-        let is_replaced = writes[index + 1..].iter().any(|later| replaces(later, write));
-        require(
-            write.value != *value || !is_replaced,
-            "a value that no later write has replaced",
-        )?;
+        if write.value != *value {
+            continue;
+        }
+        if let Some(later) = writes[index + 1..].iter().find(|later| replaces(later, write)) {
+            let (node, newer) = (later.node, &later.value);
+            return Err(format!("not {value:?}, which node-{node} has replaced by {newer:?}"));
+        }
     }
     require(
         may_result_from(value, &writes),
@@ -231,7 +229,8 @@ fn replaces(later: &Write, earlier: &Write) -> bool {
     is_from_the_same_place || (earlier.is_settled && !later.is_settled)
 }
 
-/// R6: `consistent` is false while one side lacks a write, and true once the nodes have converged.
+/// R6: `check_consistency` gives false while a side lacks a write, and true before any write or
+/// after healing.
 pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| {
         prop_oneof![any_write(n), any_key().prop_map(is_consistent)].boxed()
@@ -257,7 +256,7 @@ fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result
     }
 }
 
-/// R7: a CA system refuses writes during a partition.
+/// R7: in a CA system, `write` fails on both sides of a partition.
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::CA), any_write);
     let verdict = property.forall(histories, obeys(needs_the_whole_network));
@@ -266,5 +265,5 @@ pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Ve
 
 fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
     let is_wrongly_accepted = model.has_known_sides() && *response == Response::write(Ok(()));
-    require(!is_wrongly_accepted, "an error, because there is a partition")
+    require(!is_wrongly_accepted, "Err(..), because there is a partition")
 }

@@ -1,11 +1,11 @@
 //! A simulated cluster. The script decides when and how often each message arrives.
 
 use ex12::{Acceptor, Learner, Phase1Message, Phase2Message, Proposer, Value};
-use ex12_protocol::{AcceptorSet, Event, Events, LEARNERS, PROPOSERS, Reply, RoleIndex, ValueId, Vote, is_in};
+use ex12_protocol::{AcceptorSet, Event, Events, LEARNERS, Named, PROPOSERS, Reply, RoleIndex, ValueId, Vote, is_in};
 use runner::collections::VecMap;
 use runner::network::{Id, Network};
 
-use super::messages::{Address, Message, label, label_proposal, name};
+use super::messages::{Address, Message, label, label_number, label_proposal, name};
 use super::{decode, encode};
 
 /// The number of attempts that R12 allows.
@@ -22,7 +22,7 @@ pub(super) struct Cluster {
     learners: Vec<Learner>,
     network: Network<Address, Message>,
     /// The events of the current step.
-    events: Events,
+    events: Vec<Event>,
 }
 
 /// A proposer and the driver's records about it.
@@ -55,13 +55,13 @@ impl Cluster {
             proposers: (0..PROPOSERS as u64).map(ProposerState::new).collect(),
             learners: (0..LEARNERS as u64).map(Learner::new).collect(),
             network: Network::new(name, label),
-            events: Events::new(),
+            events: Vec::new(),
         }
     }
 
     /// Returns the events since the last call.
     pub(super) fn take_events(&mut self) -> Events {
-        std::mem::take(&mut self.events)
+        Events(std::mem::take(&mut self.events))
     }
 
     /// Runs phase 1 with the acceptors of `reach`, of which only `back` get their reply through.
@@ -174,7 +174,8 @@ impl Cluster {
             proposer,
             number: Some(number),
         });
-        self.network.state(sender, || format!("proposal {number:?}"));
+        self.network
+            .state(sender, || format!("prepares {}", label_number(number)));
 
         for acceptor in 0..self.acceptors.len() {
             let prepare = self
@@ -216,7 +217,8 @@ impl Cluster {
             reply,
         });
         if let Reply::Promise { number, .. } = reply {
-            self.network.state(sender, || format!("promised {number:?}"));
+            self.network
+                .state(sender, || format!("has promised {}", label_number(number)));
         }
 
         let receiver = Address::Proposer(proposer);
@@ -291,11 +293,11 @@ impl Cluster {
 
         let sender = Address::Acceptor(acceptor);
         if !matches!(vote, Vote::Accepted(_)) {
-            self.network.local(sender, "rejects");
+            self.network.local(sender, "Rejected");
             return false;
         }
         self.network
-            .state(sender, || format!("accepted {}", label_proposal(proposal)));
+            .state(sender, || format!("has accepted {}", label_proposal(proposal)));
 
         for learner in 0..LEARNERS {
             let message = Message::Accepted(number, value.clone());
@@ -324,7 +326,7 @@ impl Cluster {
         let value_id = learned.as_ref().map(encode::value);
         self.events.push(Event::Learned { learner, value_id });
         self.network.state(Address::Learner(learner), || match value_id {
-            Some(value_id) => format!("learned {value_id}"),
+            Some(value_id) => format!("has learned {:?}", Named(value_id)),
             None => "undecided".to_owned(),
         });
     }

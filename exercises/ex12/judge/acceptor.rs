@@ -8,29 +8,32 @@ use crate::judge::histories::{SMALL_ROUNDS, role_ids, small_numbers};
 use crate::judge::model::acceptor::{Rule, obeys};
 use crate::judge::progress;
 
-/// R2: an acceptor never promises a number below one that it has promised.
+/// R2: `receive_prepare` promises only the number that it gets, and never a number below an earlier
+/// promise.
 pub fn acceptor_never_promises_a_lower_number(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, Rule::SafePromise, only_prepares()).and_then(|| check(property, Rule::SafePromise, both_phases()))
 }
 
-/// R2: a lower number gets a `Nack` with the highest number that the acceptor has promised.
+/// R2: `receive_prepare` answers a lower number with a `Nack` that has the highest promised number.
 pub fn nack_reports_the_highest_promised_number(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, Rule::Nack, only_prepares())
 }
 
-/// R3: an acceptor rejects a proposal below a number that it has promised.
+/// R3: `receive_accept` accepts only the number that it gets, and never a number below the promise.
 pub fn acceptor_rejects_proposals_below_its_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check(property, Rule::SafeAcceptance, both_phases());
     property.require_progress(verdict, progress::acceptor_accepts())
 }
 
-/// R4: a promise reports the highest-numbered proposal that the acceptor has accepted, if any.
+/// R4: `receive_prepare` reports the highest-numbered proposal that `receive_accept` has accepted,
+/// if any.
 pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check(property, Rule::Report, both_phases());
     property.require_progress(verdict, progress::acceptor_accepts())
 }
 
-/// R3, R2: an acceptor promises a number above all that it has seen, and then accepts that number.
+/// R3, R2: `receive_prepare` promises a number above all earlier numbers, and `receive_accept` then
+/// accepts it.
 pub fn an_eligible_proposal_is_never_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, Rule::Consent, both_phases())
 }

@@ -1,7 +1,7 @@
 //! Agreement and termination of a cluster under random schedules.
 
 use ex12_protocol::{AcceptorSet, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::{PropertyRunner, Verdict};
 
 use crate::judge::histories::cluster::{set_of, settling_schedules};
 use crate::judge::model::cluster::{Rule, obeys};
@@ -12,7 +12,7 @@ const SCHEDULES: u32 = 320;
 
 /// R11: two different values are never both accepted by a majority.
 pub fn at_most_one_value_is_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = shrink::by_steps([own_report_beats_a_newer_report()]);
+    let fixed = [own_report_beats_a_newer_report()];
 
     let verdict = property
         .cases(SCHEDULES)
@@ -22,8 +22,8 @@ pub fn at_most_one_value_is_chosen(property: &mut PropertyRunner<Script>) -> Ver
     property.require_progress(verdict, progress::cluster_accepts())
 }
 
-/// R12: after any schedule, a proposer that is alone with a majority has a value chosen and learned
-/// in two attempts.
+/// R12: a proposer that is alone with a majority gets a value chosen and learned within two
+/// attempts.
 pub fn sole_proposer_with_a_majority_gets_a_value_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(SCHEDULES)

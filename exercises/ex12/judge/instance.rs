@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ex12_protocol::{EMPTY, Number, Response, Script, Step, Vote, steps::*};
+use ex12_protocol::{EMPTY, Number, Response, RivalVote, Script, Step, Vote, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
@@ -15,7 +15,7 @@ use crate::judge::progress;
 /// below all numbers of the instance.
 const OWN_ID: u64 = 7;
 
-/// R7: if a majority of acceptors is up, the first proposal reaches these acceptors and is chosen.
+/// R7: `propose` gets a value chosen if a majority of the acceptors is up.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=7_usize).prop_flat_map(|total| proposals_between(total, 0..=total));
     let late_rival = rival(0, Number { round: 0, proposer: 1 });
@@ -27,16 +27,19 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
 }
 
 fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected = "Rejected, because the acceptor has promised the instance's higher number";
+    let rule = "R7: `propose` runs its phases on `acceptors`, which then reject a lower number.";
     for (at, _, response) in case.steps() {
-        let is_accepted = matches!(response, Response::rival(Some(Vote::Accepted(_))));
-        ensure!(!is_accepted, Violation::new(at, expected, "Accepted"));
+        let is_accepted = matches!(response, Response::rival(RivalVote(Some(Vote::Accepted(_)))));
+        ensure!(
+            !is_accepted,
+            Violation::new(at, "Rejected { .. }", "Accepted { .. }").rule(rule)
+        );
     }
     Ok(())
 }
 
-/// R7: the chosen value was proposed, and later proposals never return another value, even if
-/// another proposer got the value chosen.
+/// R7: `propose` chooses a proposed value, and never another value once a majority has accepted
+/// one.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total - 1));
 
@@ -49,7 +52,7 @@ pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verd
     property.require_progress(verdict, progress::instance_chooses())
 }
 
-/// R7: nothing is chosen unless more than half of the acceptors are up.
+/// R7: `propose` chooses nothing unless more than half of all acceptors are up.
 pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=7_usize).prop_flat_map(|total| {
         let lost_majority = failures(total, total.div_ceil(2)..=total);

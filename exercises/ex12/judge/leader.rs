@@ -9,8 +9,8 @@ use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
 use crate::judge::model::leader::{Rule, obeys};
 use crate::judge::progress;
 
-/// R13: with a majority up, `append` succeeds, except for one `Conflict` after another
-/// proposer has intervened.
+/// R13: `append` succeeds exactly if a majority is up, except that a replaced leader gets
+/// `Conflict` once.
 pub fn append_succeeds_whenever_a_majority_is_up(property: &mut PropertyRunner<Script>) -> Verdict {
     const RULES: &[Rule] = &[Rule::Decisions];
 
@@ -20,7 +20,7 @@ pub fn append_succeeds_whenever_a_majority_is_up(property: &mut PropertyRunner<S
         .and_then(|| property.every(observe_each(outages(), Observer::Results), obeys(RULES)))
 }
 
-/// R14: a leader runs phase 1 for its first entry, and not for those that follow.
+/// R14: `prepares` counts phase 1, which a leader runs for its first `append` only.
 pub fn stable_leader_runs_phase_one_once(property: &mut PropertyRunner<Script>) -> Verdict {
     const RULES: &[Rule] = &[Rule::NeededPhaseOne, Rule::NoNeedlessPhaseOne];
 
@@ -47,7 +47,7 @@ fn one_leader(total: usize, leader: u64) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R14: a proposer runs phase 1 before it takes over from another leader.
+/// R14: `prepares` never decreases, and counts the phase 1 that `append` runs for each new leader.
 pub fn new_leader_runs_phase_one(property: &mut PropertyRunner<Script>) -> Verdict {
     const RULES: &[Rule] = &[Rule::NeededPhaseOne];
 
@@ -57,8 +57,8 @@ pub fn new_leader_runs_phase_one(property: &mut PropertyRunner<Script>) -> Verdi
     property.require_progress(verdict, progress::append_succeeds())
 }
 
-/// R14, R13: a replaced leader gets `Conflict` and adds nothing, then takes over with its next
-/// append.
+/// R14, R13: with all acceptors up, `append` gives a replaced leader `Conflict` once, and otherwise
+/// succeeds.
 pub fn append_by_a_replaced_leader_returns_conflict(property: &mut PropertyRunner<Script>) -> Verdict {
     const RULES: &[Rule] = &[Rule::Decisions, Rule::Entries];
 

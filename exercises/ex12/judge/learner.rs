@@ -11,8 +11,8 @@ use crate::judge::progress;
 /// A value that may be accepted under several numbers.
 const VALUE: ValueId = 7;
 
-/// R6: a value is learned only after a majority of distinct acceptors has accepted it under one
-/// number, and then stays learned.
+/// R6: `learned_value` gives only a value that a majority of distinct acceptors took under one
+/// number, and keeps it.
 pub fn learner_waits_for_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .forall(duplicates(), obeys(Rule::Safe))
@@ -22,7 +22,8 @@ pub fn learner_waits_for_a_majority(property: &mut PropertyRunner<Script>) -> Ve
     property.require_progress(verdict, progress::learner_learns())
 }
 
-/// R6: a value is learned once a majority has accepted it, whatever the order of the messages.
+/// R6: `learned_value` gives a value exactly if `learn` got it from a majority under one number, in
+/// any order.
 pub fn majority_of_acceptances_is_learned(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.forall(rival_proposals(), obeys(Rule::Exact));
     verdict.and_then(|| property.cases(96).forall(each_acceptor_once(), obeys(Rule::Exact)))

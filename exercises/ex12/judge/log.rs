@@ -20,8 +20,8 @@ const LEADER: u64 = 1;
 /// The proposer that takes over in fixed scripts.
 const RIVAL: u64 = 2;
 
-/// R13: the log has each chosen value once and in order, and its entries never change, whatever
-/// the failures, recoveries and leaders.
+/// R13: `append` needs a majority, and `log` keeps exactly the chosen values, once each and in
+/// order.
 pub fn log_entries_never_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = prop_oneof![
         4 => observed(shifting_majorities(), Observer::LogAround),
@@ -36,7 +36,7 @@ pub fn log_entries_never_change(property: &mut PropertyRunner<Script>) -> Verdic
     property.require_progress(verdict, progress::log_grows())
 }
 
-/// R13: without a majority, no value is chosen or added to the log.
+/// R13: without a majority `append` chooses nothing, and `log` holds exactly the chosen values.
 pub fn append_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = (1..=6_usize).prop_flat_map(lost_majorities);
     let scripts = observed(histories, Observer::LogAround);

@@ -22,7 +22,8 @@ pub fn prepare_returns_increasing_numbers_with_own_id(property: &mut PropertyRun
     property.forall(histories(REFUSED_PROPOSALS), obeys(Rule::UniqueNumbers))
 }
 
-/// R9: after a refusal, also of an older proposal, the next number exceeds its `highest_seen`.
+/// R9: `prepare` returns a number of its own, above its earlier numbers and the `highest_seen` of
+/// every `Nack`.
 pub fn prepare_after_a_nack_exceeds_highest_seen(property: &mut PropertyRunner<Script>) -> Verdict {
     property.forall(histories(REFUSED_PROPOSALS), obeys(Rule::Outbidding))
 }

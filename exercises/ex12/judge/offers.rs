@@ -70,12 +70,14 @@ const ALL_ANSWERS: Shape = Shape {
     query: Query::Accept,
 };
 
-/// R10: `accept` returns a message only when a majority has promised the current proposal.
+/// R10: `accept` returns a message only for the current number, once a majority has promised that
+/// number.
 pub fn accept_needs_a_majority_of_promises(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, LATE_PROMISES, Vec::new())
 }
 
-/// R10: `accept` never passes over the highest-numbered value that a majority of promises reports.
+/// R10: `accept` takes the highest-numbered value that the promises report, or `own` if they report
+/// none.
 pub fn accept_adopts_the_highest_numbered_value(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, MANY_REPORTS, Vec::new())
         .and_then(|| check(property, TWO_PROPOSALS, vec![earlier_offer_beats_a_newer_report()]))

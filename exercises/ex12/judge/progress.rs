@@ -3,7 +3,7 @@
 //!
 //! Where possible, a script uses only one role.
 
-use ex12_protocol::{Decision, Event, Number, Reply, Response, Script, Step, ValueId, Vote, steps::*};
+use ex12_protocol::{Decision, Event, Named, Number, Reply, Response, Script, Step, ValueId, Vote, steps::*};
 use judge::Progress;
 
 use crate::judge::histories::cluster::set_of;
@@ -69,7 +69,7 @@ pub fn learner_learns() -> Progress<'static, Script> {
     let mut script = Vec::from_iter((0..TOTAL).map(|from| learn(NUMBER, VALUE, from)));
     script.push(learned(TOTAL));
 
-    let has_learned = |response: &Response| *response == Response::learned(Some(VALUE));
+    let has_learned = |response: &Response| *response == Response::learned(Some(Named(VALUE)));
     Progress::new(
         &script,
         "all acceptors have accepted a value, and the learner has not learned it",
@@ -120,7 +120,7 @@ pub fn append_succeeds() -> Progress<'static, Script> {
 pub fn log_grows() -> Progress<'static, Script> {
     let script = [new_log(TOTAL), append(LEADER, VALUE), append(LEADER, NEXT_VALUE), log()];
     let has_entry = |response: &Response| match response {
-        Response::log(entries) => entries.contains(&VALUE) || entries.contains(&NEXT_VALUE),
+        Response::log(entries) => entries.contains(&Named(VALUE)) || entries.contains(&Named(NEXT_VALUE)),
         _ => false,
     };
     Progress::new(&script, "the log has none of the appended values", has_entry)

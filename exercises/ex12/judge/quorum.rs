@@ -33,8 +33,8 @@ const REFUSALS: Shape = Shape {
     ..PROMISES
 };
 
-/// R5: a quorum needs more than half of the acceptors. Duplicates, refusals and promises for an
-/// older proposal do not count.
+/// R5: `has_promise_quorum` needs a `Promise` of the current number from over half of the
+/// acceptors, each once.
 pub fn quorum_needs_a_majority_of_current_promises(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
     for shape in [REPEATED_PROMISES, LATE_PROMISES, REFUSALS] {
@@ -43,7 +43,8 @@ pub fn quorum_needs_a_majority_of_current_promises(property: &mut PropertyRunner
     property.require_progress(verdict, progress::proposer_finds_a_quorum())
 }
 
-/// R5: there is a quorum once more than half of the acceptors have promised the current proposal.
+/// R5: `has_promise_quorum` is true once more than half of the acceptors have promised the current
+/// number.
 pub fn majority_of_promises_is_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let shape = Shape {
         proposals: 1..=3,

@@ -91,7 +91,7 @@ async fn send_request(node: &RaftNode, action: Action) -> Option<Reply> {
     let write = match action {
         Action::Set(key, value) => set_request(&key, vec![value]),
         Action::Delete(key) => Request::Delete { key },
-        Action::Get(key) => return node.client_read(&key).await.ok().map(Reply::Value),
+        Action::Get(key) => return node.client_read(&key).await.ok().map(Reply::Read),
         Action::Isolate(_) | Action::Reconnect => return Some(Reply::Ok),
     };
     node.client_write(write).await.ok().map(from_response)

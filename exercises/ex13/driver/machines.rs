@@ -128,7 +128,7 @@ impl Machines {
         let last_index = machine.last_index;
         trace::local(
             format_args!("m{slot}"),
-            format_args!("apply {first_index}..={last_index}"),
+            format_args!("apply({first_index}..={last_index})"),
         );
         machine.apply_from(first_index).await
     }
@@ -147,7 +147,7 @@ impl Machines {
     /// entries that the machine says it lacks. Returns the applied state afterwards.
     pub(super) async fn reopen(&mut self, slot: Slot) -> AppliedState {
         let machine = self.get_or_open(slot).await;
-        trace::local(format_args!("m{slot}"), "reopen");
+        trace::local(format_args!("m{slot}"), "open(..)");
         machine.state_machine = open_machine(&machine.storage).await;
 
         let resumed = machine.reported_state().await;

@@ -60,7 +60,7 @@ pub(super) async fn write_once(node: &RaftNode, request: Request, leader: Option
 
 /// Sends one read to `node`. `leader` is the ID that a `NotLeader` error should give.
 pub(super) async fn read_once(node: &RaftNode, key: &str, leader: Option<u64>) -> Reply {
-    await_reply(node.client_read(key), leader, Reply::Value).await
+    await_reply(node.client_read(key), leader, Reply::Read).await
 }
 
 pub(super) fn set_request(key: &str, value: Vec<u8>) -> Request {

@@ -96,7 +96,7 @@ impl Machines {
             trace::message(
                 format_args!("m{}", sent.source),
                 format_args!("m{target}"),
-                format_args!("Snapshot at {}", sent.last_index),
+                format_args!("install_snapshot(..={})", sent.last_index),
             );
 
             // These entries keep the log free of gaps if `purge` is unwritten.

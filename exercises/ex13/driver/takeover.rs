@@ -83,7 +83,7 @@ async fn wait_for_election(storage: &MemStorage) -> bool {
 /// Reads `a` at node 1 as soon as node 1 leads, while its `writes` entries are not yet applied.
 pub(super) async fn get_at_new_leader(writes: u8) -> Reply {
     let storage = storage_with_unapplied_writes(writes).await;
-    trace::message("n3", "n1", format_args!("Append a = [{writes}]"));
+    trace::message("n3", "n1", format_args!("append_entries(.., Set(\"a\", [{writes}]))"));
     trace::crash("n3");
 
     let router = Router::new();
@@ -99,7 +99,7 @@ pub(super) async fn get_at_new_leader(writes: u8) -> Reply {
     if !wait_for_election(&storage).await {
         return Reply::NoSuchNode;
     }
-    trace::message("n2", "n1", "Vote granted");
+    trace::message("n2", "n1", "vote granted");
     trace::state("n1", "leader");
     read_once(&new_leader, "a", Some(NEW_LEADER)).await
 }

@@ -9,17 +9,14 @@ use crate::judge::generators::{
 };
 use crate::judge::in_cluster::InCluster;
 use crate::judge::model::keeps_data;
-use crate::judge::{LONG_VALUE, check_each_response, with_rule};
-
-const READ_RULE: &str = "R3: the leader serves reads, which see every acknowledged write.";
+use crate::judge::{LONG_VALUE, check_each_response};
 
 /// A node that follows after the first election, because node 1 initializes the cluster.
 const FOLLOWER: u8 = 2;
 
-/// R3, R2: a read returns the last acknowledged write. A node that is isolated
-/// returns that value or none.
+/// R3, R2: `client_read` returns the last acknowledged write, or an error if the node cannot be
+/// sure.
 pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let reads_last_write = with_rule(READ_RULE, keeps_data);
     let request = prop_oneof![
         8 => leader_request(),
         1 => any_write(set_at_follower),
@@ -51,14 +48,10 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
 
     property
         .cases(6)
-        .forall_in_cluster(requests, reads_last_write)
-        .and_then(|| property.every_in_cluster(fixed, reads_last_write))
-        .and_then(|| property.every(shrink::never([long_value_is_not_replicated]), reads_last_write))
-        .and_then(|| {
-            property
-                .cases(3)
-                .forall_in_cluster(reads_at_absent_node(), reads_last_write)
-        })
+        .forall_in_cluster(requests, keeps_data)
+        .and_then(|| property.every_in_cluster(fixed, keeps_data))
+        .and_then(|| property.every(shrink::never([long_value_is_not_replicated]), keeps_data))
+        .and_then(|| property.cases(3).forall_in_cluster(reads_at_absent_node(), keeps_data))
 }
 
 /// Generates scripts in which a node leaves, misses some requests, and is then asked for every key.
@@ -122,7 +115,7 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
 fn redirects_or_forwards(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_each_response(
         case,
-        "`NotLeader` with the leader's ID, or success",
+        "Err(NotLeader(Some(leader))), or success",
         |response| match response {
             Response::set_at_follower(reply)
             | Response::delete_at_follower(reply)

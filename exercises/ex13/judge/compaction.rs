@@ -4,17 +4,15 @@ use ex13_protocol::{FILLED_KEYS, Response, Script, Step, filled_key, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::check_each_response;
 use crate::judge::generators::{ending_with, leader_request, read_keys};
 use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
-use crate::judge::{check_each_response, with_rule};
 
 /// The number of entries between snapshots.
 const SNAPSHOT_INTERVAL: u8 = 8;
 /// The number of writes after which every node has certainly purged its log.
 const WRITES_FOR_PURGE: u8 = 30;
-
-const SNAPSHOT_RULE: &str = "R7: a snapshot takes the place of the purged entries, without loss.";
 
 /// Generates enough writes for several snapshots, a deletion, and a few more requests.
 fn many_writes() -> impl Strategy<Value = Vec<Step>> {
@@ -34,9 +32,7 @@ fn check_all_keys_after(property: &mut PropertyRunner<Script>, histories: impl S
     reads.extend(read_keys(get));
 
     let scripts = ending_with(histories, reads);
-    let verdict = property
-        .cases(6)
-        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data));
+    let verdict = property.cases(6).forall_in_cluster(scripts, keeps_data);
     property.require_progress(verdict, serves_requests())
 }
 
@@ -52,7 +48,7 @@ pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Scr
         ]
     });
 
-    property.cases(4).forall(generated, every_node_purges)
+    property.cases(4).forall_in_cluster(generated, every_node_purges)
 }
 
 /// Requires that every node has purged its log, unless shrinking has removed the writes or the
@@ -77,7 +73,7 @@ fn every_node_purges(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// R7, R9: a node that joins after the log was purged receives all the data.
+/// R7, R9: a node that joins after the log was purged gets all the data through `install_snapshot`.
 pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = (many_writes(), 2..=5_u8).prop_map(|(writes, new_node)| {
         let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(1)];
@@ -90,7 +86,8 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
     check_all_keys_after(property, histories)
 }
 
-/// R7, R8: a node that missed purged entries catches up with all writes and deletions.
+/// R7, R8: a node that missed purged entries gets all writes and deletions through
+/// `install_snapshot`.
 pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let choices = (many_writes(), 1..=3_u8, many_writes());
     let histories = choices.prop_map(|(earlier_writes, lagging_node, missed_writes)| {
@@ -98,6 +95,9 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
         script.extend(earlier_writes);
         script.push(isolate(lagging_node));
         script.extend(missed_writes);
+
+        // Random elections shift the indices. These writes put the deletion into a snapshot anyway.
+        script.extend((0..SNAPSHOT_INTERVAL).map(|value| set("last".to_owned(), vec![value])));
 
         // The node returns and then becomes the only voter, so the reads show its data.
         script.extend([rejoin(), change(vec![lagging_node])]);

@@ -10,10 +10,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::aio::Call;
 
+use crate::judge::check_each_response;
 use crate::judge::in_cluster::serves_requests;
-use crate::judge::{check_each_response, with_rule};
-
-const READ_RULE: &str = "R3: each operation takes effect at one instant between its call and its response.";
 
 /// The nodes of the cluster that `together` starts.
 const NODES: RangeInclusive<u8> = 1..=3;
@@ -23,7 +21,7 @@ const BEAT_MS: u16 = 50;
 /// The number of entries that a new leader holds but has not applied.
 const UNAPPLIED_WRITES: u8 = 70;
 
-/// R3, R8: reads and writes are linearizable, including across changes of leader.
+/// R3, R8: `client_read` and `client_write` are linearizable, also across changes of leader.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (vec(client(), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
         programs.push(faults);
@@ -33,13 +31,8 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
 
     let verdict = property
         .cases(34)
-        .forall(generated, with_rule(READ_RULE, is_linearizable))
-        .and_then(|| {
-            property.every(
-                read_does_not_wait_for_apply,
-                with_rule(READ_RULE, new_leader_is_current),
-            )
-        });
+        .forall(generated, is_linearizable)
+        .and_then(|| property.every(read_does_not_wait_for_apply, new_leader_is_current));
     property.require_progress(verdict, serves_requests())
 }
 
@@ -83,7 +76,7 @@ fn network_faults() -> impl Strategy<Value = Vec<TimedAction>> {
 fn is_linearizable(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::together(calls) = response {
-            let history: Vec<_> = calls.iter().filter_map(to_history_entry).collect();
+            let history: Vec<_> = calls.0.iter().filter_map(to_history_entry).collect();
             history::check(at, SequentialStore::default(), &history)?;
         }
     }
@@ -92,9 +85,9 @@ fn is_linearizable(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Requires that a new leader reads the last write of its predecessor, or refuses the read.
 fn new_leader_is_current(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected = format!("Value(Some([{UNAPPLIED_WRITES}])), or an error");
+    let expected = format!("Ok(Some([{UNAPPLIED_WRITES}])), or an error");
     check_each_response(case, &expected, |response| match response {
-        Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![UNAPPLIED_WRITES]),
+        Response::get_at_new_leader(Reply::Read(value)) => *value == Some(vec![UNAPPLIED_WRITES]),
         _ => true,
     })
 }
@@ -130,9 +123,16 @@ fn to_history_entry(call: &Call<Completed>) -> Option<Recorded<Action, Outcome>>
 }
 
 /// The specification of the store for the linearizability checker.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct SequentialStore {
     values: BTreeMap<String, u8>,
+}
+
+impl fmt::Debug for SequentialStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let values = self.values.iter().map(|(key, value)| (key, [value]));
+        f.debug_map().entries(values).finish()
+    }
 }
 
 impl Sequential for SequentialStore {
@@ -152,7 +152,7 @@ impl Sequential for SequentialStore {
             }
             Action::Get(key) => {
                 let current = self.values.get(key).map(|value| vec![*value]);
-                if outcome.0 != Some(Reply::Value(current)) {
+                if outcome.0 != Some(Reply::Read(current)) {
                     return None;
                 }
             }
@@ -170,8 +170,6 @@ impl fmt::Debug for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
             None => f.write_str("unknown"),
-            Some(Reply::Value(None)) => f.write_str("absent"),
-            Some(Reply::Value(Some(value))) if value.len() == 1 => write!(f, "{}", value[0]),
             Some(reply) => write!(f, "{reply:?}"),
         }
     }

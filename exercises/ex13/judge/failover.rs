@@ -30,8 +30,7 @@ pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<
         .and_then(|| property.every_in_cluster(vec![returning_leader_serves_its_cache], keeps_data))
 }
 
-/// R8: acknowledged writes stay readable, and no node returns an older value, through any sequence
-/// of isolations and snapshots.
+/// R8: `client_read` returns only the last acknowledged write, through isolations and snapshots.
 pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunner<Script>) -> Verdict {
     let size = select(vec![3, 3, 5]);
     let snapshot_interval = select(vec![NO_SNAPSHOTS, FREQUENT_SNAPSHOTS]);
@@ -65,7 +64,7 @@ fn write_at_other_node() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// R2, R8: an isolated leader acknowledges no write, and those writes never become visible.
+/// R2, R8: reads show the acknowledged writes, and never the writes of an isolated leader.
 pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => leader_request(),

@@ -1,7 +1,7 @@
 //! Checks of the log in stable storage, through openraft's traits.
 
 use ex13_protocol::{Op, Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{any_op, binary_value, ending_with, joint, query_after_each};
@@ -40,8 +40,8 @@ fn any_purge() -> impl Strategy<Value = Step> {
     prop_oneof![2 => (0..6_u8).prop_map(purge), 1 => (1..4_u64).prop_map(purge_beyond)]
 }
 
-/// R4: a range returns only the entries that the log holds, even if the range reaches outside the
-/// log or covers purged entries.
+/// R4: the log returns exactly the entries and ends that `append`, `truncate` and `purge` have
+/// left.
 pub fn openraft_traits_return_the_appended_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => openraft_write(), 2 => any_purge(), 3 => openraft_read()];
     let changes = empty_the_log_in_every_way(&append(1, 1, each_kind()));
@@ -50,7 +50,7 @@ pub fn openraft_traits_return_the_appended_entries(property: &mut PropertyRunner
     property
         .cases(2 * QUICK_CASES)
         .forall(vec(step, 1..16), matches_reference)
-        .and_then(|| property.every(shrink::by_steps([range_is_not_clamped]), matches_reference))
+        .and_then(|| property.every([range_is_not_clamped], matches_reference))
 }
 
 /// Returns changes that empty the log by purges, by a truncation and by a purge beyond the end.
@@ -69,8 +69,7 @@ fn empty_the_log_in_every_way(append_four: &Step) -> Vec<Step> {
     ]
 }
 
-/// R4: openraft reads back every entry that was appended and neither truncated nor purged, and
-/// finds where the log begins and ends.
+/// R4: `try_get_log_entries` returns the entries of its range that were appended and not removed.
 pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let append_two = || append(1, 1, vec![Op::Blank; 2]);
 
@@ -123,5 +122,5 @@ fn check_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(2 * QUICK_CASES)
         .forall(generated, keeps_entries)
-        .and_then(|| property.every(shrink::by_steps([empty_log_loses_its_offset]), keeps_entries))
+        .and_then(|| property.every([empty_log_loses_its_offset], keeps_entries))
 }

@@ -9,7 +9,7 @@ use crate::judge::generators::{ending_with, get_a, leader_request, query_after_e
 use crate::judge::in_cluster::InCluster;
 use crate::judge::model::keeps_data;
 
-/// R9: the voters are exactly those that were asked for.
+/// R9: after `initialize` or `change_membership`, `metrics` shows exactly the given voters.
 pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(voter_change(), 1..5).prop_map(|changes| query_after_each(&changes, &[reported_voters()]));
 
@@ -27,8 +27,7 @@ pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Scr
         .and_then(|| property.every_in_cluster(vec![some_kind_of_change_fails], matches_reference))
 }
 
-/// R9: nodes that become voters have everything that was written before, and removed voters no
-/// longer count towards the majority.
+/// R9: after `change_membership`, the new voters hold all earlier writes.
 pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         8 => leader_request(),
@@ -64,7 +63,7 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
     property.require_progress(verdict, progress)
 }
 
-/// R12: the membership survives a restart of all nodes.
+/// R12: after a restart of all nodes, the cluster has a leader, the same voters and the same data.
 pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (voter_change(), voter_change()).prop_map(|(first_change, second_change)| {
         vec![
@@ -80,7 +79,7 @@ pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Scrip
     property.cases(8).forall_in_cluster(scripts, matches_reference)
 }
 
-/// R13: a new node that cannot be reached does not become a voter, and the cluster keeps serving.
+/// R13: `change_membership` makes no unreachable node a voter, and the cluster keeps serving.
 pub fn unreachable_node_does_not_become_a_voter(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut promotion_does_not_wait = Vec::new();
     for cluster_size in [3, 1] {

@@ -1,5 +1,7 @@
 //! Checks of the metrics of nodes.
 
+use std::fmt::Debug;
+
 use ex13_protocol::{LEADER, Metrics, Response, Role, Script, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
@@ -9,8 +11,8 @@ use crate::judge::generators::{ending_with, leader_request, query_after_each, se
 use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
 
-/// R10: `metrics` describes the node, and the nodes of an idle cluster agree. The term rises with
-/// each election, and the indices follow the log.
+/// R10: in an idle cluster, `metrics`, `is_leader` and `current_leader` agree, and the whole log is
+/// applied.
 pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
     const SNAPSHOT_INTERVAL: u8 = 4;
 
@@ -49,52 +51,77 @@ fn idle_nodes_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Checks the metrics of an idle cluster. Elections are random, so messages name no leader or term.
+/// Checks the metrics of an idle cluster.
 fn check_idle_cluster(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violation> {
     let ids: Vec<u64> = nodes.iter().map(|node| node.id).collect();
     ensure!(
         ids == voters,
-        Violation::new(at, format!("the IDs {voters:?}"), format!("{ids:?}"))
+        Violation::new(at, format!("id: {voters:?}"), format!("id: {ids:?}"))
     );
 
     let leaders: Vec<_> = nodes.iter().filter(|node| node.role == Role::Leader).collect();
     let [leader] = leaders[..] else {
-        return Err(Violation::new(at, "1 leader", format!("{} leaders", leaders.len())));
+        return Err(Violation::new(
+            at,
+            "1 node with `state: Leader`",
+            format!("{} nodes", leaders.len()),
+        ));
     };
 
     for node in nodes {
         ensure!(
             node.voters == voters,
-            Violation::new(at, format!("the membership {voters:?}"), format!("{:?}", node.voters))
-        );
-        if let Some(expected) = unmet_expectation(node, leader) {
-            return Err(Violation::new(
+            Violation::new(
                 at,
-                expected,
-                "false on at least one node of the idle cluster",
-            ));
-        }
+                format!("membership: {voters:?}"),
+                format!("membership: {:?}", node.voters)
+            )
+        );
+        check_idle_node(at, node, leader)?;
     }
     Ok(())
 }
 
-/// Returns the first statement that should be true of `node` in an idle cluster, but is not.
-fn unmet_expectation(node: &Metrics, leader: &Metrics) -> Option<&'static str> {
-    if node.leader != Some(leader.id) {
-        Some("`current_leader` is the leader's ID")
-    } else if !accessors_match_metrics(node) {
-        Some("`is_leader()` and `current_leader()` match the metrics")
-    } else if node.role == Role::Candidate {
-        Some("`state` is Leader or Follower")
-    } else if node.term != leader.term || node.term == 0 {
-        Some("`current_term` is the leader's, above 0")
-    } else if node.last_log != leader.last_log {
-        Some("`last_log_index` is the leader's")
-    } else if node.last_applied != node.last_log {
-        Some("`last_applied` equals `last_log_index`")
-    } else {
-        None
-    }
+/// Compares the metrics of `node` with its accessors, and with the metrics of the `leader`.
+fn check_idle_node(at: usize, node: &Metrics, leader: &Metrics) -> Result<(), Violation> {
+    let wrong = |field: &str, expected: &dyn Debug, actual: &dyn Debug| {
+        let name = format!("n{}.{field}", node.id);
+        Violation::new(at, format!("{name}: {expected:?}"), format!("{name}: {actual:?}"))
+    };
+    let leader_id = Some(leader.id);
+    let has_leader_role = node.role == Role::Leader;
+
+    ensure!(
+        node.leader == leader_id,
+        wrong("metrics().current_leader", &leader_id, &node.leader)
+    );
+    ensure!(
+        node.current_leader == leader_id,
+        wrong("current_leader()", &leader_id, &node.current_leader)
+    );
+    ensure!(
+        node.is_leader == has_leader_role,
+        wrong("is_leader()", &has_leader_role, &node.is_leader)
+    );
+    ensure!(
+        node.role != Role::Candidate,
+        wrong("metrics().state", &Role::Follower, &node.role)
+    );
+
+    ensure!(node.term > 0, Violation::new(at, "current_term > 0", "current_term: 0"));
+    ensure!(
+        node.term == leader.term,
+        wrong("metrics().current_term", &leader.term, &node.term)
+    );
+    ensure!(
+        node.last_log == leader.last_log,
+        wrong("metrics().last_log_index", &leader.last_log, &node.last_log)
+    );
+    ensure!(
+        node.last_applied == node.last_log,
+        wrong("metrics().last_applied", &node.last_log, &node.last_applied)
+    );
+    Ok(())
 }
 
 /// Returns whether `is_leader()` and `current_leader()` say the same as `metrics()`.
@@ -109,12 +136,20 @@ fn tells_appended_from_applied(case: &Case<'_, Script>) -> Result<(), Violation>
     let mut applied_when_isolated = None;
     for (at, _, response) in case.steps() {
         match response {
-            Response::last_index_matches(false) => return Err(Violation::wrong_value(at, true, false)),
+            Response::last_index_matches(false) => {
+                let rule = "R10: `last_log_index` is the index of the last entry, whether applied or not.";
+                return Err(Violation::wrong_value(at, true, false).rule(rule));
+            }
             Response::isolated_metrics(Some(node)) => {
                 let first_reported = *applied_when_isolated.get_or_insert(node.last_applied);
                 ensure!(
                     node.last_applied == first_reported,
-                    Violation::new(at, "`last_applied` is unchanged", "it counts an uncommitted write")
+                    Violation::new(
+                        at,
+                        format!("last_applied: {first_reported}"),
+                        format!("last_applied: {}", node.last_applied)
+                    )
+                    .rule("R10: `last_applied` does not count a write that no majority holds.")
                 );
             }
             _ => {}
@@ -153,7 +188,8 @@ fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
             let is_same_leadership = now.term == before.term && now.leader == before.leader;
             if now.term <= before.term && !is_same_leadership {
                 let expected = format!("a term above {}, or the same term and leader", before.term);
-                return Err(Violation::new(at, expected, format!("term {}", now.term)));
+                let violation = Violation::new(at, expected, format!("current_term: {}", now.term));
+                return Err(violation.rule("`current_term` never falls, and rises with each new leader."));
             }
         }
         previous = current;
@@ -161,12 +197,12 @@ fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: an isolated follower becomes a candidate and reports that role.
+/// R10: an isolated follower reports that it is a candidate and knows no leader.
 pub fn isolated_follower_becomes_a_candidate(property: &mut PropertyRunner<Script>) -> Verdict {
     // At least one of these nodes is almost certainly a follower.
     let scripts = (1..=3).map(|node| vec![isolate(node), isolated_metrics()]).collect();
 
-    let expected = "a candidate that knows no leader, with `is_leader()` false (or the former leader)";
+    let expected = "state: Candidate, current_leader: None, is_leader(): false /* unless it was the leader */";
     let verdict = property.every_in_cluster(scripts, |case| {
         check_each_response(case, expected, has_stopped_following)
     });

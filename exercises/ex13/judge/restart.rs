@@ -9,8 +9,7 @@ use crate::judge::generators::{any_key, any_pause, ending_with, get_a, leader_re
 use crate::judge::in_cluster::{CLUSTER_RUNS_ON, InCluster};
 use crate::judge::model::keeps_data;
 
-/// R12: acknowledged writes survive restarts of one node or of all nodes, and a stopped node
-/// returns no older value.
+/// R12: `client_read` returns only the last acknowledged write, also after `shutdown` and `start`.
 pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         8 => leader_request(),
@@ -38,8 +37,7 @@ pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunn
         .and_then(|| property.cases(8).forall_in_cluster(generated, keeps_data))
 }
 
-/// R12: a leader that resumes after a restart of all nodes returns no value that a write after its
-/// last snapshot has replaced.
+/// R12: a restarted leader returns no value that a write after its last snapshot has replaced.
 pub fn restarted_leader_serves_no_stale_read(property: &mut PropertyRunner<Script>) -> Verdict {
     // At most one of two consecutive writes is the last entry of a snapshot.
     let commit_index_is_forgotten = vec![

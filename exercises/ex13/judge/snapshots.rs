@@ -10,7 +10,7 @@ use crate::judge::model::keeps_state;
 use crate::judge::state_machine::{
     SOURCE, TARGET, any_machine, apply_batch, read_related_keys, similar_memberships, write_related_keys,
 };
-use crate::judge::{LONG_VALUE, MANY, QUICK_CASES, check_each_response, with_rule};
+use crate::judge::{LONG_VALUE, MANY, QUICK_CASES, check_each_response};
 
 /// The machine that gets a snapshot from another machine's storage.
 const THIRD_MACHINE: Slot = 2;
@@ -18,8 +18,6 @@ const THIRD_MACHINE: Slot = 2;
 const BUILT: Slot = 0;
 /// The slot of a snapshot that `get_current_snapshot` has returned.
 const FETCHED: Slot = 1;
-
-const RESUME_RULE: &str = "R12: `open` resumes from the newest snapshot, built or installed.";
 
 /// Reads every generated key on both machines.
 fn read_both_machines() -> Vec<Step> {
@@ -100,7 +98,7 @@ fn snapshot_exchanges(query: fn(Slot) -> Step) -> impl Strategy<Value = Vec<Step
     vec(round, 1..10).prop_map(|rounds| rounds.concat())
 }
 
-/// R7: a snapshot carries the whole map, the last entry and the voters to an empty machine.
+/// R7: `build_snapshot` and `install_snapshot` carry the whole map, the last entry and the voters.
 pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(any_op(), 1..12).prop_map(|ops| {
         let mut script = transfer_after(apply(SOURCE, ops));
@@ -160,7 +158,8 @@ fn large_map_is_cut() -> Vec<Step> {
     script
 }
 
-/// R7: installing a snapshot replaces the whole state of the machine.
+/// R7: only `apply` and `install_snapshot` change a machine, and a snapshot replaces its whole
+/// state.
 pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = ending_with(snapshot_exchanges(applied_state), read_both_machines());
     let similar_or_empty_snapshot_is_ignored = repeated_transfers(|machine| value(machine, "a".into()));
@@ -168,12 +167,11 @@ pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<S
     property
         .cases(QUICK_CASES)
         .forall(generated, keeps_state)
-        .and_then(|| property.every(shrink::by_steps([similar_or_empty_snapshot_is_ignored]), keeps_state))
+        .and_then(|| property.every([similar_or_empty_snapshot_is_ignored], keeps_state))
 }
 
-/// R12: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
+/// R12: `KvStateMachine::open` resumes from the newest snapshot, built or installed.
 pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let resumes = with_rule(RESUME_RULE, keeps_state);
     let generated = ending_with(snapshot_exchanges(reopen), read_both_machines());
 
     let late_build_replaces_a_newer_snapshot = vec![
@@ -199,12 +197,12 @@ pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>
     ];
     property
         .cases(QUICK_CASES)
-        .forall(generated, resumes)
-        .and_then(|| property.every(fixed, resumes))
+        .forall(generated, keeps_state)
+        .and_then(|| property.every(fixed, keeps_state))
 }
 
-/// R7: a snapshot holds the data of the entry that it names, even if another entry is applied
-/// before or while it is built.
+/// R7: `build_snapshot` returns the data of the entry that it names, even if `apply` runs
+/// meanwhile.
 pub fn snapshot_is_consistent_with_a_concurrent_apply(property: &mut PropertyRunner<Script>) -> Verdict {
     let builder_copies_only_a_part = [build_after_apply()];
     let build_reads_the_state_twice = vec![build_during_apply(Schedule::default())];
@@ -216,7 +214,7 @@ pub fn snapshot_is_consistent_with_a_concurrent_apply(property: &mut PropertyRun
 
 /// Requires that each snapshot holds the effect of every entry that it claims to cover.
 fn snapshots_are_consistent(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected = "index 1 with a = [1] or [2], or index 2 with a = [2]";
+    let expected = "index 1 with \"a\" = [1] or [2], or index 2 with \"a\" = [2]";
     check_each_response(case, expected, |response| match response {
         Response::build_after_apply(contents) => value_matches_index(contents),
         Response::build_during_apply(raced) => raced.results.iter().flatten().all(value_matches_index),

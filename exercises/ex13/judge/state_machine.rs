@@ -64,7 +64,7 @@ fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: requests and memberships take effect in the order of the log, on the machine that applies them.
+/// R6: `apply` executes the entries in order, as `get` and `applied_state` then show.
 pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => apply_batch(any_op()),
@@ -78,10 +78,10 @@ pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>
     property
         .cases(QUICK_CASES)
         .forall(vec(step, 1..16), keeps_state)
-        .and_then(|| property.every(shrink::by_steps([related_keys_are_confused]), keeps_state))
+        .and_then(|| property.every([related_keys_are_confused], keeps_state))
 }
 
-/// R6: there is one response for each entry, in order: `Ok` for a `Set` of a new key.
+/// R6: `apply` returns one response for each entry, and `Ok` for a `Set` of a new key.
 pub fn apply_returns_one_response_per_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(apply_batch(any_op()), 1..12);
     let long_batch_is_cut = [apply(SOURCE, vec![Op::Delete("a".into()); MANY])];
@@ -135,10 +135,5 @@ pub fn applied_state_returns_last_entry_and_membership(property: &mut PropertyRu
     property
         .cases(QUICK_CASES)
         .forall(vec(step, 1..12), matches_except_apply)
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([entry_without_effect_is_skipped]),
-                matches_except_apply,
-            )
-        })
+        .and_then(|| property.every([entry_without_effect_is_skipped], matches_except_apply))
 }

@@ -15,7 +15,7 @@ fn any_vote(terms: impl Strategy<Value = u64>) -> impl Strategy<Value = StoredVo
     (terms, 0..4_u64, any::<bool>()).prop_map(|(term, node, committed)| StoredVote { term, node, committed })
 }
 
-/// R5: the term and the candidate of the last saved vote survive changes of the log.
+/// R5: `read_vote` returns the last vote given to `save_vote`, whatever happens to the log.
 pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let votes = vec(any_vote(1..4_u64), 1..=MAX_VOTES);
     let log_change = prop_oneof![3 => openraft_write(), 1 => (1..4_u64).prop_map(purge_beyond)];
@@ -52,7 +52,7 @@ fn keeps_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
             };
             ensure!(
                 *found == Some(saved) || *found == Some(without_flag),
-                Violation::new(at, format!("the last vote, {saved:?}"), format!("{found:?}"))
+                Violation::new(at, format!("Some({saved:?})"), format!("{found:?}"))
             );
         }
     }

@@ -6,7 +6,7 @@ use ex14::{Dht, Key};
 use ex14_protocol::{ErrorKind, Id, Stored};
 use runner::aio::{Flavor, Runtime};
 
-/// The addresses that `Dht::new` gets until it accepts one. The course text gives no format.
+/// The addresses that `Dht::new` gets until it accepts one. The statement gives no format.
 const LISTEN_ADDRESSES: [&str; 3] = ["/ip4/127.0.0.1/tcp/0", "127.0.0.1:0", "/ip4/127.0.0.1/tcp/4001"];
 
 /// Returns the `Dht` with the runtime for its calls. Creates the `Dht` on first use.

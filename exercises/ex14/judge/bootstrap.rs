@@ -29,7 +29,8 @@ fn add_member(members: &mut BTreeSet<u16>, newcomer: u16, through: u16) -> bool 
     members.contains(&through) && members.insert(newcomer)
 }
 
-/// R10: after `bootstrap`, a node knows its neighbours and they know it.
+/// R10: `bootstrap` through a live node succeeds, and the newcomer and its neighbours then know
+/// each other.
 pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (joins(2..=15), any_id()).prop_map(|(joins, target)| {
         let members = 0..=joins.len() as u16;
@@ -44,7 +45,8 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
     property.cases(8).forall(scripts, members_know_each_other)
 }
 
-/// R10: lookups find a node that has joined through a far node, even if a neighbour is dead.
+/// R10: after `bootstrap` through a far node, `find_node` finds the newcomer, even if a neighbour
+/// is dead.
 pub fn find_node_finds_a_node_that_has_joined(property: &mut PropertyRunner<Script>) -> Verdict {
     const NEWCOMER: u16 = 128;
 
@@ -87,7 +89,7 @@ fn ids_of_others(members: &BTreeSet<u16>, node: u16) -> Vec<Id> {
     others.map(node_id).collect()
 }
 
-/// R10: `bootstrap` through a node that does not answer fails.
+/// R10: `bootstrap` succeeds exactly if the given node answers.
 pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [join(3, 2), kill(0), join(1, 0), join(1, 0), join(1, 2)];
     property.every(shrink::never([script]), |case| {
@@ -95,14 +97,16 @@ pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunne
             if let (Step::join { through, .. }, Response::join(result)) = (step, response)
                 && result.is_ok() == (*through == 0)
             {
-                return Err(Violation::new(at, "an error only through n0", format!("{result:?}")));
+                let expected = if result.is_ok() { "Err(..)" } else { "Ok(())" };
+                return Err(Violation::new(at, expected, format!("{result:?}")));
             }
         }
         Ok(())
     })
 }
 
-/// R10, R11: in a network built by `bootstrap`, every node finds a value that was put.
+/// R10, R11: in a network built by `bootstrap`, `get` on any node finds the value that `put`
+/// stored.
 pub fn get_finds_values_in_a_bootstrapped_network(property: &mut PropertyRunner<Script>) -> Verdict {
     /// More nodes than store a value.
     const MEMBERS: u16 = 25;
@@ -133,7 +137,8 @@ fn members_find_all_values(case: &Case<'_, Script>) -> Result<(), Violation> {
                     return Ok(());
                 }
             }
-            (Step::put { node, key, value }, _) if members.contains(node) => {
+            // Shrinking may leave n0 alone, and `put` need not keep a local copy.
+            (Step::put { node, key, value }, _) if members.contains(node) && members.len() > 1 => {
                 values.insert(key, value);
             }
             (Step::get { node, key }, Response::get(actual)) if members.contains(node) => {

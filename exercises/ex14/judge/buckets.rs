@@ -6,7 +6,7 @@ use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// R3: a bucket keeps every contact until it is full, and never holds more than `k`.
+/// R3: `KBucket::add` keeps up to `k` contacts, and `is_full` is true exactly with `k` contacts.
 pub fn bucket_holds_at_most_k_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..8_u16, 0..12_u16).prop_map(|(capacity, count)| fill_bucket(capacity, 0..count));
 
@@ -42,7 +42,11 @@ fn has_the_right_size(case: &Case<'_, Script>) -> Result<(), Violation> {
                 return Err(Violation::wrong_value(at, !is_full, is_full));
             }
             (_, Response::bucket_nodes(contacts)) if contacts.len() != size => {
-                return Err(Violation::new(at, format!("{size} contacts"), contacts.len()));
+                return Err(Violation::new(
+                    at,
+                    format!("a list of length {size}"),
+                    format!("{contacts:?}"),
+                ));
             }
             _ => {}
         }
@@ -50,8 +54,8 @@ fn has_the_right_size(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R3: a bucket lists each contact once. A newcomer to a full bucket is discarded or replaces the
-/// least recently seen contact.
+/// R3: `KBucket::add` keeps each contact once; a full bucket drops the newcomer or the least
+/// recently seen.
 pub fn full_bucket_evicts_only_the_least_recently_seen(property: &mut PropertyRunner<Script>) -> Verdict {
     let addition = (0..10_u16).prop_map(|node| bucket_add(node_id(node)));
     let scripts = (1..6_u16, vec(addition, 1..24)).prop_map(|(capacity, additions)| {

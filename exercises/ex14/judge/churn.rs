@@ -15,8 +15,8 @@ const FAILING_RANKS: [usize; 3] = [0, 2, 4];
 /// The number of nodes that may join.
 const NEWCOMERS: u16 = 4;
 
-/// R11, R9: values are found, and lookups reach the closest live nodes, while some nodes die,
-/// come back and join between the operations.
+/// R11, R9: `get` finds values, and `find_node` the closest live nodes, while nodes die, come back
+/// and join.
 pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = fixed_key();
     let bootstrap_clears_the_values = vec![network(1), put(0, key, vec![1]), join(0, 1), get(0, key)];
@@ -30,7 +30,7 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
     let put_and_get = [network(4), put(0, key, vec![1]), get(1, key)];
     property.require_progress(
         verdict,
-        Progress::new(&put_and_get, "the value is not found", is_found_value),
+        Progress::new(&put_and_get, "`get` does not find the value", is_found_value),
     )
 }
 
@@ -154,8 +154,8 @@ fn check_read(at: usize, network: &Model, key: &Id, result: &Read) -> Result<(),
     }
 
     let expected = match values {
-        [] => "no value".to_owned(),
-        [value] => format!("the value {value:?}"),
+        [] => "Ok(None)".to_owned(),
+        [value] => format!("Ok(Some({value:?}))"),
         _ => format!("one of the values {values:?}"),
     };
     Err(Violation::new(at, expected, format!("{result:?}")).rule(VALUE_RULE))

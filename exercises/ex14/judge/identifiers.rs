@@ -1,13 +1,13 @@
 //! Checks of IDs and the XOR metric.
 
-use ex14_protocol::{Id, Response, Script, Step, pseudo_random_id, steps::*};
+use ex14_protocol::{Id, Response, Script, Step, bytes_text, pseudo_random_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::judge::metric::{BITS, any_id, is_bit_set, with_common_prefix};
 
-/// R1: the distance of two identifiers is their XOR.
+/// R1: `xor_distance` is the XOR of all 256 bits.
 pub fn distance_is_the_xor_of_the_ids(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (any_id(), prop_oneof![Just(0), 0..BITS]).prop_map(|(id, shared_bits)| {
         let other = with_common_prefix(id, shared_bits, 1);
@@ -16,7 +16,7 @@ pub fn distance_is_the_xor_of_the_ids(property: &mut PropertyRunner<Script>) -> 
     property.cases(32).forall(scripts, matches_reference)
 }
 
-/// R1: the common prefix is counted in bits.
+/// R1: `common_prefix_length` counts the common leading bits.
 pub fn common_prefix_is_counted_in_bits(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for shared_bits in 0..BITS {
@@ -39,7 +39,7 @@ pub fn bit_at_counts_from_the_most_significant_bit(property: &mut PropertyRunner
     property.every(scripts, matches_reference)
 }
 
-/// R1: random IDs are distinct, and each of their bits varies.
+/// R1: `NodeId::random` gives distinct IDs, in which every bit varies.
 pub fn random_ids_vary_in_every_bit(property: &mut PropertyRunner<Script>) -> Verdict {
     /// More IDs than one random byte can tell apart.
     const COUNT: u16 = 300;
@@ -79,7 +79,7 @@ pub fn from_public_key_gives_each_key_its_own_id(property: &mut PropertyRunner<S
 
 /// Checks that two public keys have the same ID if and only if they are equal.
 fn is_injective(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut earlier_ids = BTreeMap::new();
+    let mut earlier_ids = BTreeMap::<&Vec<u8>, &Id>::new();
     for (at, step, response) in case.steps() {
         let (Step::public_key_id { key }, Response::public_key_id(id)) = (step, response) else {
             continue;
@@ -89,9 +89,12 @@ fn is_injective(case: &Case<'_, Script>) -> Result<(), Violation> {
             let is_same_key = earlier_key == key;
             let is_same_id = earlier_id == id;
             if is_same_key != is_same_id {
-                let relation = if is_same_key { "the same" } else { "a different" };
-                let expected = format!("{relation} ID for this key and for {earlier_key:?}");
-                return Err(Violation::new(at, expected, format!("{id:?} and {earlier_id:?}")));
+                let expected = if is_same_key {
+                    format!("{earlier_id:?}, as before for this key")
+                } else {
+                    format!("another ID than for {}", bytes_text(earlier_key))
+                };
+                return Err(Violation::new(at, expected, format!("{id:?}")));
             }
         }
         earlier_ids.insert(key, id);

@@ -1,6 +1,8 @@
 //! The values that a single node or a `Dht` keeps.
 
-use ex14_protocol::{FIRST_SIMILAR, Id, Message, Response, Script, Step, node_id, pseudo_random_id, steps::*};
+use ex14_protocol::{
+    FIRST_SIMILAR, Id, Message, Response, Script, Step, bytes_text, node_id, pseudo_random_id, steps::*,
+};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
@@ -84,12 +86,12 @@ fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 fn describe(value: Option<&Vec<u8>>) -> String {
     match value {
-        Some(value) => format!("the value {value:?}"),
-        None => "no value".to_owned(),
+        Some(value) => format!("Some(ValueFound {{ value: {value:?} }})"),
+        None => "Some(ValueNotFound { .. })".to_owned(),
     }
 }
 
-/// R5: `FindValue` is answered with the value stored last under that key.
+/// R5: `handle_message` answers `FindValue` with the value of the last `Store` of that key, if any.
 pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts =
         (no_or_many_contacts(), vec(any_message(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
@@ -118,18 +120,23 @@ fn fetches_accepted_data(case: &Case<'_, Script>) -> Result<(), Violation> {
         if let (Step::dht { data }, Response::dht(Some(stored))) = (step, response)
             && stored.fetched.as_ref() != Ok(data)
         {
-            return Err(Violation::new(at, "the stored data", format!("{:?}", stored.fetched)));
+            return Err(Violation::new(
+                at,
+                format!("Some((.., Ok({})))", bytes_text(data)),
+                format!("Some({stored:?})"),
+            ));
         }
     }
     Ok(())
 }
 
-/// R12: a `Dht` starts without peers.
+/// R12: `known_peers` is 0 for a new `Dht`.
 pub fn new_dht_has_no_peers(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every([vec![dht_peers()]], matches_reference)
 }
 
-/// R12: a `Dht` stores data under its SHA-256, and gives `NotFound` for other keys.
+/// R12: `store` keeps data under its SHA-256; `fetch` returns the data, or `NotFound` for other
+/// keys.
 pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -> Verdict {
     let items = vec(vec(any::<u8>(), 1..200), 1..5);
     property

@@ -10,7 +10,7 @@ use crate::judge::network::SIZE;
 /// The most requests that R8 allows a lookup. Kademlia needs about 25.
 const MAX_REQUESTS: usize = 100;
 
-/// R8: a lookup sends at most 100 requests in a network of 256 nodes.
+/// R8: `find_node` queries other nodes, with at most 100 requests in a network of 256 nodes.
 pub fn lookup_queries_a_bounded_number_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(4).forall(random_lookups(256), bounds_its_requests)
 }
@@ -26,7 +26,7 @@ fn bounds_its_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// R8: a lookup has several requests in flight at a time.
+/// R8: `find_node` has several requests in flight at a time.
 pub fn lookup_sends_requests_in_parallel(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(5).forall(random_lookups(SIZE), overlaps_its_requests)
 }

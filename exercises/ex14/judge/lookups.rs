@@ -105,7 +105,7 @@ pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>
         .and_then(|| property.every(shrink::if_short(with_failures), misses_no_close_node))
 }
 
-/// R7: `find_node` returns at most 20 nodes, each once.
+/// R7: in a network, `find_node` returns 1 to 20 nodes, each once.
 pub fn find_node_returns_at_most_k_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [4, SIZE].map(lookup_stops_at_the_target);
     property.every(shrink::never(scripts), |case| {

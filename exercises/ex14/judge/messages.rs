@@ -29,7 +29,7 @@ fn all_responses(listed: &[Id]) -> Vec<Message> {
     ]
 }
 
-/// R5: `Ping` is answered with `Pong`, `Store` with `StoreAck`.
+/// R5: `handle_message` answers `Ping` with `Pong`, and `Store` with `StoreAck`.
 pub fn ping_and_store_are_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
     let store = vec(0..2_u8, 0..2).prop_map(|value| Message::Store(fixed_key(), value));
     let step = prop_oneof![Just(Message::Ping), store].prop_map(|request| receive(1, request));
@@ -82,8 +82,8 @@ fn lists_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
             | (Message::FindValue(target), Some(Message::ValueNotFound(listed))) => {
                 check_listed_contacts(at, &contacts, &sender, target, listed)?;
             }
-            (Message::FindNode(_), _) => return wrong_reply("Some(NodesFound(..))"),
-            (Message::FindValue(_), _) => return wrong_reply("Some(ValueNotFound(..))"),
+            (Message::FindNode(_), _) => return wrong_reply("Some(NodesFound { .. })"),
+            (Message::FindValue(_), _) => return wrong_reply("Some(ValueNotFound { .. })"),
             _ => {}
         }
     }
@@ -116,12 +116,16 @@ fn check_listed_contacts(
     if allowed.contains(&actual) {
         return Ok(());
     }
-    let expected = format!("{closest:?} in any order; the requester may be left out");
-    Err(Violation::new(at, expected, format!("{actual:?}")))
+    let expected = format!("{closest:?}, with or without {requester:?}");
+    Err(Violation::new(
+        at,
+        expected,
+        format!("length {}: {actual:?}", actual.len()),
+    ))
 }
 
-/// R5, R6: the sender of a request becomes a contact. `FindNode`, and `FindValue` for an unknown
-/// key, return the 20 closest contacts.
+/// R5, R6: `handle_message` adds each requester as a contact, and lists the 20 closest contacts in
+/// any order.
 pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = prop_oneof![
         pings_then_request(Message::FindNode),

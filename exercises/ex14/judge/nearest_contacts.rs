@@ -12,7 +12,8 @@ use crate::judge::tables::{
     one_contact_per_bucket, similar_target,
 };
 
-/// R4: `closest` includes the nearest of all contacts, in any order.
+/// R4: `closest` returns the `count` added contacts that are nearest to the target by XOR, in any
+/// order.
 pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
     let sparse_tables = (vec(any_contact(), 1..K), vec(queries(), 1..4))
         .prop_map(|(contacts, queries)| filled_table(USUAL_K, contacts, &queries));

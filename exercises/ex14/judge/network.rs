@@ -45,6 +45,8 @@ struct Writes {
     values: Vec<Vec<u8>>,
     /// Whether a call on a live member has succeeded.
     is_acknowledged: bool,
+    /// The nodes that a `Store` of the last call has reached.
+    recipients: Vec<Id>,
 }
 
 /// The state that the steps of a script have given the network.
@@ -95,6 +97,7 @@ impl Model {
                 let writes = self.writes.entry(*key).or_default();
                 writes.values.push(value.clone());
                 writes.is_acknowledged |= is_acknowledged;
+                writes.recipients = result.clone().unwrap_or_default();
             }
             _ => {}
         }
@@ -125,6 +128,15 @@ impl Model {
         self.writes.get(key).map_or(&[], |writes| &writes.values)
     }
 
+    /// Counts the live nodes that the last `put` with `key` has reached.
+    pub fn count_live_recipients(&self, key: &Id) -> usize {
+        let Some(writes) = self.writes.get(key) else { return 0 };
+        let live_nodes = self.members.iter().filter(|node| self.is_live(**node));
+        live_nodes
+            .filter(|node| writes.recipients.contains(&node_id(**node)))
+            .count()
+    }
+
     /// Returns whether a `put` with `key` has succeeded on a live member.
     pub fn is_acknowledged(&self, key: &Id) -> bool {
         self.writes.get(key).is_some_and(|writes| writes.is_acknowledged)
@@ -137,7 +149,7 @@ pub fn require_ids(at: usize, expected: &[Id], returned: &[Id]) -> Result<(), Vi
         Some(missing) => Err(Violation::new(
             at,
             format!("a result that includes {missing:?}"),
-            format!("{returned:?}"),
+            format!("length {}: {returned:?}", returned.len()),
         )),
         None => Ok(()),
     }

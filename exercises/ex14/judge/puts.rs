@@ -130,7 +130,11 @@ fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
             let expected = format!("a Store to {close_node:?}, one of the 20 closest nodes");
             ensure!(
                 recipients.contains(&close_node),
-                Violation::new(at, expected, format!("Stores to {recipients:?}"))
+                Violation::new(
+                    at,
+                    expected,
+                    format!("Store to {} nodes: {recipients:?}", recipients.len())
+                )
             );
         }
     }

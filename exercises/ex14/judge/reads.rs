@@ -40,17 +40,22 @@ fn check_reads(case: &Case<'_, Script>, if_missing: IfMissing) -> Result<(), Vio
             // Shrinking has left the writer outside the network, so the value may be anywhere.
             (Step::put { node, .. }, _) if !network.is_live(*node) => return Ok(()),
             (_, Response::put(result)) => {
-                ensure!(result.is_ok(), Violation::new(at, "Ok(())", format!("{result:?}")));
+                ensure!(
+                    result.is_ok(),
+                    Violation::new(at, "Ok(())", format!("{result:?}")).rule("R11: without failures, `put` succeeds.")
+                );
             }
             (Step::get { node, key }, Response::get(actual)) if network.is_live(*node) && network.dead.len() < K => {
                 let last_value = network.values(key).last();
                 let is_allowed_error = actual.is_err() && last_value.is_none() && if_missing == IfMissing::NoneOrError;
 
                 let expected: Read = Ok(last_value.cloned());
-                ensure!(
-                    *actual == expected || is_allowed_error,
-                    Violation::wrong_value(at, expected, actual).rule(VALUE_RULE)
-                );
+                if *actual != expected && !is_allowed_error {
+                    // The number of recipients tells a fault of `put` from a fault of `get`.
+                    let count = network.count_live_recipients(key);
+                    let expected = format!("{expected:?} /* live recipients of Store: {count} */");
+                    return Err(Violation::new(at, expected, format!("{actual:?}")).rule(VALUE_RULE));
+                }
             }
             _ => {}
         }
@@ -66,7 +71,7 @@ fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation>
     check_reads(case, IfMissing::OnlyNone)
 }
 
-/// R11: a value is found from any node of the network, not only from those that keep it.
+/// R11: `get` finds a value from any node, by following `closer_nodes`.
 pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(8)
@@ -162,7 +167,7 @@ fn closer_nodes_are_not_followed() -> Vec<Step> {
     script
 }
 
-/// R11, R9: a value is still found when all but one of the 20 nodes that keep it are gone.
+/// R11, R9: `get` finds a value even if only one of its 20 replicas is alive.
 pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Script>) -> Verdict {
     /// The rank of a reader that keeps no copy.
     const READER_RANK: usize = 25;

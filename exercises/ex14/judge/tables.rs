@@ -104,7 +104,7 @@ fn starts_with_a_table(steps: &[&Step]) -> bool {
     matches!(steps.first(), Some(Step::table { .. }))
 }
 
-/// R4: the local node is never a contact, even if it is added.
+/// R4: `RoutingTable::add` ignores only the local node, and `all_nodes` lists each contact once.
 pub fn routing_table_excludes_the_local_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let nearest_neighbour = with_common_prefix(LOCAL, BITS - 1, 0);
     let ending = [
@@ -120,8 +120,7 @@ pub fn routing_table_excludes_the_local_node(property: &mut PropertyRunner<Scrip
         .forall(scripts, assuming(starts_with_a_table, matches_reference))
 }
 
-/// R4: identifiers have the same bucket if and only if they share equally many leading bits with
-/// the local one.
+/// R4: `bucket_index` gives each length of common prefix with the local ID its own bucket.
 pub fn each_prefix_length_has_a_bucket(property: &mut PropertyRunner<Script>) -> Verdict {
     let queries = vec(any_contact().prop_map(table_bucket), 2..12);
     let scripts = queries.prop_map(|queries| filled_table(USUAL_K, [], &queries));
@@ -155,17 +154,12 @@ fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
             let is_same_length = length == earlier_length;
             let is_same_index = index == earlier_index;
             if is_same_length != is_same_index {
-                let relation = if is_same_length {
-                    "the same bucket"
+                let expected = if is_same_length {
+                    format!("{earlier_index}, as before for a common prefix of {length} bits")
                 } else {
-                    "different buckets"
+                    format!("not {index}: the common prefix has {length} bits, not {earlier_length}")
                 };
-                let expected = format!("{relation} for prefix lengths {length} and {earlier_length}");
-                return Err(Violation::new(
-                    at,
-                    expected,
-                    format!("buckets {index} and {earlier_index}"),
-                ));
+                return Err(Violation::new(at, expected, index));
             }
         }
         index_of_length.insert(length, index);
@@ -173,8 +167,8 @@ fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R4, R3: each bucket holds up to `k` of the contacts of its prefix length, whatever happens to
-/// the others.
+/// R4, R3: `RoutingTable::add` keeps up to `k` contacts per prefix length, and `all_nodes` lists
+/// each once.
 pub fn full_bucket_does_not_affect_other_buckets(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..6_u16, vec(far_contact(0..1000), 1..40))
         .prop_map(|(capacity, contacts)| filled_table(capacity, contacts, &[table_all()]));
@@ -219,7 +213,10 @@ fn check_bucket_sizes(at: usize, table: &Table, listed: &[Id]) -> Result<(), Vio
             actual == expected,
             Violation::new(
                 at,
-                format!("{expected} contacts with a common prefix of {bucket} bits"),
+                format!(
+                    "contacts that share {bucket} leading bits with the local ID: {expected} (k = {})",
+                    table.capacity
+                ),
                 actual
             )
         );

@@ -3,7 +3,7 @@
 
 use super::messages::{describe_leader, new_node, to_algorithm, to_node_ids};
 use ex15::{ElectionMessage, LeaderElection, NodeId};
-use ex15_protocol::{Algorithm, Crash, MAX_DELIVERIES, Outcome};
+use ex15_protocol::{Algorithm, Crash, MAX_DELIVERIES, Node, Outcome};
 use runner::collections::VecMap;
 use runner::network::{Envelope, Network, RandomOrder};
 
@@ -87,7 +87,7 @@ impl Cluster {
         let mut order = RandomOrder::new(seed.into());
         let mut is_quiet = true;
         for id in running.into_iter().rev() {
-            self.network.local(id, "timeout");
+            self.network.local(id, "on_timeout");
             self.call_node(id, LeaderElection::on_timeout);
             is_quiet &= self.deliver(&mut order, MAX_DELIVERIES);
         }
@@ -155,10 +155,10 @@ fn label(message: &ElectionMessage) -> String {
         ElectionMessage::Ok { .. } => "Ok".to_owned(),
         ElectionMessage::Coordinator { leader } => format!("Coordinator n{}", leader.0),
         ElectionMessage::Token { candidates } => {
-            format!("Token {:?}", candidates.iter().map(|id| id.0).collect::<Vec<_>>())
+            format!("Token {:?}", candidates.iter().map(|id| Node(id.0)).collect::<Vec<_>>())
         }
         ElectionMessage::Elected { leader } => format!("Elected n{}", leader.0),
-        _ => "other".to_owned(),
+        _ => "another variant".to_owned(),
     }
 }
 

@@ -1,7 +1,7 @@
 //! A `ClusterManager` with a scripted clock.
 
 use ex15::{ClusterConfig, ClusterManager, LeaderElectionAlgorithm, NodeId, NodeState};
-use ex15_protocol::State;
+use ex15_protocol::{Node, State};
 use runner::aio::{Flavor, Runtime};
 use runner::sorting::{sort, sort_by_key};
 use std::time::{Duration, Instant};
@@ -48,7 +48,7 @@ impl Manager {
 
         for checks in 1..=MAX_CHECKS {
             self.now += Duration::from_millis(CHECK_PERIOD_MS.into());
-            if !self.check().contains(&(SENDER, State::Trusted)) {
+            if !self.check().contains(&(Node(SENDER), State::Trusted)) {
                 return Some(checks * CHECK_PERIOD_MS);
             }
         }
@@ -61,15 +61,15 @@ impl Manager {
     }
 
     /// Checks the members, and returns the ID and the state of each member, sorted by ID.
-    pub(super) fn check(&mut self) -> Vec<(u64, State)> {
+    pub(super) fn check(&mut self) -> Vec<(Node, State)> {
         self.runtime.block_on(async { self.manager.check_members_at(self.now) });
 
         let mut members = Vec::new();
         for member in self.manager.members() {
-            members.push((member.id.0, to_state(&member.state)));
+            members.push((Node(member.id.0), to_state(&member.state)));
         }
 
-        sort_by_key(&mut members, |(id, _)| *id);
+        sort_by_key(&mut members, |(id, _)| id.0);
         members
     }
 

@@ -6,6 +6,7 @@ use judge::generators::swarm;
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
+use runner::Protocol;
 
 use crate::judge::distinct_ids;
 use crate::judge::messages::{claims_to_lead, coordinator_from, election_from, ok_from, sends_election, sent_messages};
@@ -77,9 +78,10 @@ fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
 
         if claims_to_lead(node.id, response) && !node.may_lead {
-            let expected = "with higher peers, a node does not lead unless its election has timed out unanswered";
-            let violation = Violation::new(at, expected, format!("node {id} claims to lead"));
-            return Err(violation.rule("R3: a node yields to a higher node that answers or leads."));
+            let expected = format!("n{id} does not claim to lead");
+            let violation = Violation::new(at, expected, Script::show(response));
+            let rule = "R3: a node yields to its higher peers, unless its election has timed out unanswered.";
+            return Err(violation.rule(rule));
         }
     }
     Ok(())
@@ -96,9 +98,9 @@ fn require_answer(at: usize, candidate: u64, response: &Response) -> Result<(), 
         }
     }
 
-    let expected = format!("an answer to node {candidate}, which otherwise wins at its timeout");
+    let expected = format!("an Ok or a Coordinator for n{candidate}");
     let violation = Violation::new(at, expected, format!("{sent:?}"));
-    Err(violation.rule("R3: a node answers an `Election` from a lower node."))
+    Err(violation.rule("R3: `handle_message` answers each `Election` from a lower node."))
 }
 
 /// Generates the middle node of five, and any inputs to that node, each followed by `queries`.
@@ -129,14 +131,13 @@ fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<
     })
 }
 
-/// R3: a bully node answers lower candidates, does not take the lead over a higher peer, and steps
-/// down for a higher leader.
+/// R3: a bully node answers lower candidates, and yields to higher peers.
 pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = histories(vec![start()], vec![leader(), is_leader()]);
     property.cases(192).forall(scripts, yields_to_higher_nodes)
 }
 
-/// R14: a timeout does not let a node win after a higher node has answered.
+/// R14: `on_timeout` does not let a node win after a higher node has answered.
 pub fn bully_waits_for_a_coordinator_after_ok(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = histories(vec![start(), timeout()], vec![leader()]);
     property.cases(192).forall(scripts, yields_to_higher_nodes)

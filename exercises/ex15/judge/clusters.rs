@@ -76,11 +76,11 @@ fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         for &winner in &election.outcome.winners {
             if winner != highest {
-                let expected = format!("only node {highest} becomes leader");
+                let expected = format!("only n{highest} becomes leader");
                 return Err(Violation::new(
                     election.at,
                     expected,
-                    format!("node {winner} became leader"),
+                    format!("n{winner} became leader"),
                 ));
             }
         }
@@ -100,8 +100,8 @@ fn informed_elections(algorithm: Algorithm) -> impl Strategy<Value = Vec<Step>> 
     ]
 }
 
-/// R3: a bully election chooses the highest live node, however many nodes start it, also after
-/// `set_peers` has announced crashes and restarts.
+/// R3: with `Bully`, only the highest running node wins, and all running nodes then follow that
+/// node.
 pub fn bully_elects_the_highest_node(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(160)
@@ -121,7 +121,7 @@ fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
             return Err(Violation::new(
                 election.at,
                 "a running node leads",
-                format!("leader() by node: {leaders:?}"),
+                format!("{:?}", election.outcome),
             ));
         };
         election.require_leader_everywhere(Some(winner))?;
@@ -129,15 +129,14 @@ fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R4: a ring election ends with one leader that all running nodes follow, however many tokens
-/// circulate, also after `set_peers` has announced crashes and restarts.
+/// R4: with `Ring`, exactly one running node wins, and all running nodes then follow that node.
 pub fn ring_agrees_on_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(160)
         .forall(informed_elections(Algorithm::Ring), agrees_on_one_leader)
 }
 
-/// R4, R3: the messages of a ring or bully election come to an end.
+/// R4, R3: in a ring or bully election, `handle_message` stops returning messages in the end.
 pub fn election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = select(vec![Algorithm::Ring, Algorithm::Bully]).prop_flat_map(informed_elections);
     let verdict = property.cases(160).forall(scripts, |case| {
@@ -146,7 +145,8 @@ pub fn election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict 
     property.require_progress(verdict, elects_a_leader())
 }
 
-/// R14: after unannounced crashes, the highest live node is leader once the timeouts have elapsed.
+/// R14: only the highest running node wins, at the latest after `on_timeout`, and all nodes follow
+/// that node.
 pub fn bully_elects_a_new_leader_after_a_silent_crash(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(80).forall(
         successive_elections(Algorithm::Bully, Faults::Silent),

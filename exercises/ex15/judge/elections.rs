@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ex15_protocol::{Crash, MAX_DELIVERIES, Outcome, Response, Script, Step};
+use ex15_protocol::{Crash, MAX_DELIVERIES, Node, Outcome, Response, Script, Step};
 use judge::{Case, Violation, ensure};
 
 /// A step that delivers messages: the start of an election, or a round of timeouts.
@@ -32,7 +32,7 @@ impl Election {
 
     /// Requires that no two nodes have become leader.
     pub fn require_at_most_one_winner(&self) -> Result<(), Violation> {
-        let winners = BTreeSet::from_iter(&self.outcome.winners);
+        let winners = BTreeSet::from_iter(self.outcome.winners.iter().copied().map(Node));
         let actual = format!("nodes {winners:?} became leader");
         ensure!(
             winners.len() <= 1,
@@ -43,16 +43,16 @@ impl Election {
 
     /// Requires that `leader()` is `expected_leader` on every running node.
     pub fn require_leader_everywhere(&self, expected_leader: Option<u64>) -> Result<(), Violation> {
-        for &(id, leader) in &self.outcome.leaders {
-            if leader != expected_leader {
-                let expected = format!("leader() is {expected_leader:?} on every running node");
-                return Err(Violation::new(
-                    self.at,
-                    expected,
-                    format!("it is {leader:?} on node {id}"),
-                ));
-            }
-        }
+        let all_agree = self
+            .outcome
+            .leaders
+            .iter()
+            .all(|(_, leader)| *leader == expected_leader);
+        let expected = format!("leader() is {:?} on every running node", expected_leader.map(Node));
+        ensure!(
+            all_agree,
+            Violation::new(self.at, expected, format!("{:?}", self.outcome))
+        );
         Ok(())
     }
 }
@@ -123,11 +123,16 @@ pub fn elections(case: &Case<'_, Script>) -> Vec<Election> {
     }
 
     let mut cluster = Cluster::default();
-    let mut elections = Vec::new();
+    let mut elections: Vec<Election> = Vec::new();
     for (at, step, response) in case.steps() {
+        // If shrinking has removed the timeouts, the next election may need several rounds of them.
+        let awaits_timeouts = elections.last().is_some_and(|election| !election.is_final);
+        if awaits_timeouts && !matches!(step, Step::time_out_all { .. }) {
+            break;
+        }
         cluster.apply(step);
 
-        // The course's own test makes a node without peers send messages, so it need not win.
+        // A public test makes a node without peers send messages, so it need not win.
         if cluster.live.len() < 2 {
             break;
         }

@@ -15,17 +15,17 @@ fn compare_each(property: &mut PropertyRunner<Script>, steps: Vec<Step>) -> Verd
     check_fixed(property, &scripts, matches_reference)
 }
 
-/// R11: a healthy node that answers passes both probes, and an unreachable node passes neither.
+/// R11: in `check`, a healthy node passes both probes, and an unreachable node passes neither.
 pub fn probes_tell_a_live_node_from_a_dead_one(property: &mut PropertyRunner<Script>) -> Verdict {
     compare_each(property, vec![probe(Status(200), Status(200)), probe_closed_port()])
 }
 
-/// R11: an unreachable node is neither alive nor ready.
+/// R11: `check` finds an unreachable node neither alive nor ready.
 pub fn unreachable_node_fails_both_probes(property: &mut PropertyRunner<Script>) -> Verdict {
     compare_each(property, vec![probe_closed_port()])
 }
 
-/// R11: a node that is still joining, and whose readiness endpoint says so, is alive but not ready.
+/// R11: `check` finds a node that is still joining alive, but not ready.
 pub fn joining_node_is_alive_but_not_ready(property: &mut PropertyRunner<Script>) -> Verdict {
     compare_each(property, vec![probe_joining()])
 }
@@ -40,7 +40,8 @@ pub fn probe_passes_only_on_a_2xx_status(property: &mut PropertyRunner<Script>) 
     compare_each(property, steps)
 }
 
-/// R16: a probe fails if the connection is closed, or the response is not HTTP.
+/// R16: each probe passes on the status 200, and fails on a closed connection or a response that is
+/// not HTTP.
 pub fn probe_fails_without_an_http_response(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut steps = Vec::new();
     for failure in [Answer::NotHttp, Answer::Closes] {

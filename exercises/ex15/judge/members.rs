@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ex15_protocol::{Response, Script, State, Step, steps::*};
+use ex15_protocol::{Node, Response, Script, State, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
@@ -82,19 +82,23 @@ fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
         let Response::check(members) = response else { continue };
 
         for (&id, sender) in &heartbeats.senders {
-            let is_trusted = members.contains(&(id, State::Trusted));
-            let violation = |expected| {
-                let expected = format!("node {id} is {expected} after {} ms of silence", sender.silence_ms);
-                Violation::new(at, expected, format!("{members:?}"))
+            let is_trusted = members.contains(&(Node(id), State::Trusted));
+            let violation = |state: State| {
+                let expected = format!("n{id} is {state:?} after {} ms of silence", sender.silence_ms);
+                let actual = match members.iter().find(|(node, _)| node.0 == id) {
+                    Some(member) => format!("{member:?}"),
+                    None => format!("n{id} is not among the {} members", members.len()),
+                };
+                Violation::new(at, expected, actual)
             };
 
             if sender.silence_ms <= SHORT_SILENCE_MS && !removed.contains(&id) {
-                ensure!(is_trusted, violation("a trusted member"));
+                ensure!(is_trusted, violation(State::Trusted));
             }
             if heartbeats.is_silent(sender) {
-                ensure!(!is_trusted, violation("suspected or removed"));
+                ensure!(!is_trusted, violation(State::Suspected));
             }
-            if !is_trusted && !members.contains(&(id, State::Suspected)) {
+            if !is_trusted && !members.contains(&(Node(id), State::Suspected)) {
                 removed.push(id);
             }
         }
@@ -121,8 +125,8 @@ fn periods(nodes: Vec<u64>) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R6: a check suspects the members that have fallen silent, and trusts the members that send
-/// heartbeats, also after an earlier suspicion.
+/// R6: a node is trusted just after `on_heartbeat_at`, and `check_members_at` suspects or removes a
+/// silent member.
 pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts = local_and_others().prop_flat_map(|(local, others)| (Just(local), vec(periods(others), 2..5)));
     let scripts = parts.prop_map(|(local, periods)| {
@@ -139,11 +143,13 @@ pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<
     verdict.and_then(|| property.burst(&full_table_ignores_senders, trusts_only_live_members))
 }
 
-/// R8: a manager does not take the lead over a higher member whose heartbeats arrive.
+/// R8: `trigger_election` does not make the local node leader over a higher live member.
 pub fn trigger_election_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![manager(2), beat_regularly(vec![1, 7], BEATS), trigger_election()];
     check_fixed(property, &[script], |case| match case.steps().next_back() {
-        Some((at, _, Response::trigger_election(Some(2)))) => Err(Violation::new(at, "Some(7) or None", "Some(2)")),
+        Some((at, _, Response::trigger_election(Some(Node(2))))) => {
+            Err(Violation::new(at, "Some(n7) or None", "Some(n2)"))
+        }
         _ => Ok(()),
     })
 }
@@ -167,7 +173,8 @@ fn delays_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: a manager with a higher `phi_threshold` suspects a member later.
+/// R6: `check_members_at` suspects a silent member, and does so later with a higher
+/// `phi_threshold`.
 pub fn check_members_uses_the_configured_phi_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
     check_fixed(property, &[vec![detection_delay(20), detection_delay(90)]], delays_grow)
 }
@@ -184,10 +191,10 @@ fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
         let Response::published(ids) = response else { continue };
 
         for (id, sender) in &heartbeats.senders {
-            let is_missing = sender.silence_ms == 0 && !ids.contains(id);
+            let is_missing = sender.silence_ms == 0 && !ids.contains(&Node(*id));
             ensure!(
                 !is_missing,
-                Violation::new(at, format!("a list with node {id}"), format!("{ids:?}"))
+                Violation::new(at, format!("a list with n{id}"), format!("{ids:?}"))
             );
         }
     }

@@ -1,6 +1,6 @@
 //! Steps that deliver a message to the single node, and the meaning of the node's responses.
 
-use ex15_protocol::{Message, Outgoing, Response, Step, steps::*};
+use ex15_protocol::{Message, Node, Outgoing, Response, Step, steps::*};
 
 /// Returns the step in which the node receives an `Election` from `sender`.
 pub fn election_from(sender: u64) -> Step {
@@ -37,5 +37,5 @@ pub fn claims_to_lead(id: u64, response: &Response) -> bool {
     let sent = sent_messages(response);
     let announces_itself = sent.iter().any(|outgoing| outgoing.message == Message::Coordinator(id));
 
-    announces_itself || *response == Response::leader(Some(id)) || *response == Response::is_leader(true)
+    announces_itself || *response == Response::leader(Some(Node(id))) || *response == Response::is_leader(true)
 }

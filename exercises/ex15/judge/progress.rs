@@ -21,6 +21,7 @@ pub fn phi_changes() -> Progress<'static, Script> {
         ensure!(
             has_changed,
             Violation::new(last_step, "phi changes with the length of the silence", "no change")
+                .rule("`phi` rises with the silence from `last_heartbeat` to `now`.")
         );
         Ok(())
     })
@@ -29,7 +30,7 @@ pub fn phi_changes() -> Progress<'static, Script> {
 /// Requires that all nodes of a bully cluster follow the highest node after it has stood.
 pub fn elects_a_leader() -> Progress<'static, Script> {
     let script = [cluster(Algorithm::Bully, vec![1, 2, 3]), elect(vec![3], 0)];
-    Progress::new(&script, "some node does not follow node 3", |response| match response {
+    Progress::new(&script, "some node does not follow n3", |response| match response {
         Response::elect(outcome) => outcome.leaders.iter().all(|(_, leader)| *leader == Some(3)),
         _ => false,
     })

@@ -22,7 +22,7 @@ fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
         .filter(|leader| election.outcome.winners.contains(leader))
         .collect();
 
-    let actual = format!("leader() by node: {leaders:?}");
+    let actual = format!("{:?}", election.outcome);
     ensure!(
         followed_winners.len() <= 1,
         Violation::new(election.at, "at most one leader in the end", actual)
@@ -30,8 +30,8 @@ fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5: of several candidates that start together, at most one is anybody's leader in the end. A
-/// candidate that reaches no majority does not win, even if it stands twice.
+/// R5: a node has one vote per term, and a candidate needs the votes of more than half of all
+/// nodes.
 pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts =
         distinct_ids(0..40, 3..8).prop_flat_map(|ids| (subsequence(ids.clone(), 2..=3), Just(ids), any::<u16>()));
@@ -50,7 +50,7 @@ pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>)
 fn has_no_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
     for Election { at, outcome, .. } in elections(case) {
         if let Some(winner) = outcome.winners.first() {
-            return Err(Violation::new(at, "no leader", format!("node {winner} became leader")));
+            return Err(Violation::new(at, "no leader", format!("n{winner} became leader")));
         }
     }
     Ok(())
@@ -77,7 +77,8 @@ fn wins_with_a_majority(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5: a sole candidate wins exactly if it reaches more than half of the nodes, itself included.
+/// R5: all nodes follow a sole candidate exactly if it reaches more than half of the nodes, itself
+/// included.
 pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for size in 2..8 {

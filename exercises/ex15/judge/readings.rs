@@ -64,19 +64,13 @@ pub struct Reading {
     pub phi: f64,
 }
 
-impl Reading {
-    pub fn describe(&self) -> String {
-        format!("d{} gives {:.6} after {} ms", self.detector, self.phi, self.silence_ms)
-    }
-}
-
 /// Returns the value of `phi`, in which `None` stands for NaN. Fails if it is negative or NaN.
 fn require_non_negative(at: usize, phi: Option<f64>) -> Result<f64, Violation> {
     let phi = phi.unwrap_or(f64::NAN);
     if phi >= -ROUNDING {
         Ok(phi)
     } else {
-        Err(Violation::new(at, "phi >= 0", format!("{phi:.6}")))
+        Err(Violation::new(at, "phi >= 0", format!("{phi:.6}")).rule("`phi` is never negative or NaN."))
     }
 }
 
@@ -114,7 +108,7 @@ pub fn readings(case: &Case<'_, Script>) -> Result<Vec<Reading>, Violation> {
                     detector: *slot,
                     history: history.clone(),
                     silence_ms: *millis,
-                    phi: require_non_negative(at, *phi)?,
+                    phi: require_non_negative(at, phi.0)?,
                 });
             }
             _ => {}
@@ -139,6 +133,9 @@ pub fn ordered_pairs(readings: &[Reading]) -> Vec<(&Reading, &Reading)> {
 /// Returns the violation that two readings are not in the `expected` relation. The later reading
 /// counts as the wrong one.
 pub fn wrong_relation(first: &Reading, second: &Reading, expected: impl Display) -> Violation {
-    let actual = format!("{}; {}", first.describe(), second.describe());
+    let actual = format!(
+        "d{} gives {:.3} after {} ms; d{} gives {:.3} after {} ms",
+        first.detector, first.phi, first.silence_ms, second.detector, second.phi, second.silence_ms
+    );
     Violation::new(first.at.max(second.at), expected, actual)
 }

@@ -34,7 +34,7 @@ fn moves_the_fewest(case: &Case<'_, Script>) -> Result<(), Violation> {
             Violation::new(
                 rebalance.at,
                 "all shards in loads that differ by one at most",
-                format!("{loads:?}")
+                format!("shards per node, largest first: {loads:?}")
             )
         );
 
@@ -46,16 +46,16 @@ fn moves_the_fewest(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
 
         let fewest = fewest_moves(rebalance.before, rebalance.nodes);
-        let expected = format!("{fewest} shards change owner");
+        let expected = format!("shards that change owner: {fewest}");
         ensure!(
             moved <= fewest,
-            Violation::new(rebalance.at, expected, format!("{moved} do"))
+            Violation::new(rebalance.at, expected, format!("shards that change owner: {moved}"))
         );
     }
     Ok(())
 }
 
-/// R15: a rebalance evens out the loads, and moves no more shards than it must.
+/// R15: `rebalance` evens out the loads, and moves as few shards as possible.
 pub fn rebalance_moves_the_fewest_shards(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(128).forall(histories(1..50, 7), moves_the_fewest)
 }

@@ -60,7 +60,7 @@ fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violati
     Ok(())
 }
 
-/// R2: the same silence is less suspicious from a slower node.
+/// R2: after the same silence, `phi` is lower for a slower node.
 pub fn phi_is_lower_for_longer_intervals(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (WINDOW_SIZES, 5000..15_000_u32, 3..6_u32).prop_map(|(samples, quick_ms, slowdown)| {
         let quick = vec![quick_ms; ENOUGH_INTERVALS];
@@ -116,7 +116,7 @@ fn irregular_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Viol
     Ok(())
 }
 
-/// R13: at an equal mean, the same silence is less suspicious from an irregular node.
+/// R13: at an equal mean interval and after a long silence, `phi` is lower for an irregular node.
 pub fn phi_is_lower_for_irregular_intervals(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (6..10_u16, 50..100_u32).prop_map(|(retained_pairs, mean_in_tenths_of_seconds)| {
         let mean_ms = 100 * mean_in_tenths_of_seconds;
@@ -157,7 +157,7 @@ fn with_and_without_past(samples: u16, old: Vec<u32>, recent: Vec<u32>, silence_
     compare_detectors(samples, [old, recent.clone()].concat(), recent, silence_ms)
 }
 
-/// R2: phi depends only on the last `max_samples` intervals.
+/// R2: `phi` depends only on the last `max_samples` intervals that `heartbeat_at` has recorded.
 pub fn phi_ignores_intervals_beyond_max_samples(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow_past = (8000..20_000_u32, 1..9_usize).prop_map(|(interval_ms, count)| vec![interval_ms; count]);
     let scripts = (

@@ -1,7 +1,7 @@
 //! The critical check of `ShardManager`: each shard has one of the given nodes as its owner,
 //! however unbalanced the loads are.
 
-use ex15_protocol::Script;
+use ex15_protocol::{Node, Script, nodes_text};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::shards::changes::{Change, Rebalance, changes, rebalances};
@@ -21,9 +21,9 @@ fn has_given_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Requires that after `change` each shard belongs to one of the nodes given to that call.
 fn require_given_owners(change: &Change<'_>) -> Result<(), Violation> {
     for (shard, owner) in change.after.iter().enumerate() {
-        let is_given = owner.is_some_and(|owner| change.nodes.contains(&owner));
+        let is_given = owner.is_some_and(|owner| change.nodes.contains(&owner.0));
         if !is_given {
-            let expected = format!("the owners of all shards are among the nodes {:?}", change.nodes);
+            let expected = format!("each shard has an owner among {}", nodes_text(change.nodes));
             let actual = format!("shard {shard} has the owner {owner:?}");
             return Err(Violation::new(change.at + 1, expected, actual));
         }
@@ -35,7 +35,7 @@ fn require_given_owners(change: &Change<'_>) -> Result<(), Violation> {
 /// may be moved several times on the way.
 fn require_moves_to_the_new_owners(rebalance: &Rebalance<'_>) -> Result<(), Violation> {
     for (shard, owners) in rebalance.before.iter().zip(rebalance.after).enumerate() {
-        let (&Some(old_owner), &Some(new_owner)) = owners else {
+        let (&Some(Node(old_owner)), &Some(Node(new_owner))) = owners else {
             continue;
         };
         let moves_of_shard = Vec::from_iter(rebalance.moves.iter().filter(|moved| moved.shard as usize == shard));
@@ -48,17 +48,15 @@ fn require_moves_to_the_new_owners(rebalance: &Rebalance<'_>) -> Result<(), Viol
         }
 
         if holder != new_owner {
-            let expected =
-                format!("moves that take shard {shard} from its old owner {old_owner} to its owner {new_owner}");
+            let expected = format!("moves that take shard {shard} from n{old_owner} to n{new_owner}");
             let violation = Violation::new(rebalance.at, expected, format!("{moves_of_shard:?}"));
-            return Err(violation);
+            return Err(violation.rule("R9: `rebalance` returns the moves that take each shard to its new owner."));
         }
     }
     Ok(())
 }
 
-/// R9: each shard belongs to one of the given nodes, and the moves that `rebalance` returns
-/// bring it there.
+/// R9: after `assign` or `rebalance`, each shard belongs to one of the given nodes.
 pub fn each_shard_has_one_of_the_given_owners(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(96).forall(histories(1..40, 7), has_given_owners)
 }

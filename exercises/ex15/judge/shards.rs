@@ -5,7 +5,7 @@ pub mod changes;
 use std::ops::Range;
 
 use changes::{changes, descending_loads};
-use ex15_protocol::{Script, Step, steps::*};
+use ex15_protocol::{Script, Step, nodes_text, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
@@ -32,16 +32,20 @@ fn spreads_the_shards(case: &Case<'_, Script>) -> Result<(), Violation> {
         let least = change.after.len() / change.nodes.len() / 4;
         let loads = descending_loads(change.after, change.nodes);
 
-        let expected = format!("at least {least} shards for each of the nodes {:?}", change.nodes);
+        let expected = format!("at least {least} shards for each of {}", nodes_text(change.nodes));
         ensure!(
             loads.iter().all(|load| *load >= least),
-            Violation::new(change.at + 1, expected, format!("loads of {loads:?}"))
+            Violation::new(
+                change.at + 1,
+                expected,
+                format!("shards per node, largest first: {loads:?}")
+            )
         );
     }
     Ok(())
 }
 
-/// R10: `assign` and `rebalance` give each node a fair part of the shards.
+/// R10: `assign` and `rebalance` give each node at least a quarter of an even share.
 pub fn assigned_shards_are_balanced(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(64).forall(histories(128..160, 4), spreads_the_shards)
 }

@@ -53,7 +53,7 @@ fn never_falls(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R1: phi is never negative or NaN, and never falls while a node is silent.
+/// R1: `phi` never falls while a node is silent.
 pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict {
     let equal_intervals = (1..2000_u32, 0..30_usize).prop_map(|(interval_ms, count)| vec![interval_ms; count]);
     let intervals = prop_oneof![usual_intervals(0..30), equal_intervals];
@@ -101,7 +101,7 @@ fn rhythms() -> impl Strategy<Value = Vec<u32>> {
         .prop_flat_map(|(shortest_ms, spread)| vec(shortest_ms..=spread * shortest_ms, ENOUGH_INTERVALS..80))
 }
 
-/// R1: a node is not suspected within its usual interval, and is suspected after a long silence.
+/// R1: `is_suspected` is false within the usual interval, and true after 50 intervals of silence.
 pub fn detector_suspects_only_a_silent_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = prop_oneof![3 => WINDOW_SIZES, 1 => Just(100)];
     let scripts = (30..=THRESHOLD, samples, vec(rhythms(), 1..=2)).prop_map(|(tenths, samples, mut rhythms)| {
@@ -148,7 +148,7 @@ fn suspects_above_the_threshold(case: &Case<'_, Script>) -> Result<(), Violation
     Ok(())
 }
 
-/// R1: `is_suspected` is true when phi exceeds the threshold.
+/// R1: `is_suspected` is true if `phi` is above the threshold, and false if `phi` is below.
 pub fn is_suspected_when_phi_exceeds_the_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (
         5..120_u16,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ex16::UserServiceClient;
-use ex16_protocol::{Answer, ErrorCode, Port, UserNumber, email};
+use ex16_protocol::{Answer, ErrorCode, Port, Returned, UserNumber, email};
 use runner::trace;
 
 use super::Driver;
@@ -47,10 +47,10 @@ fn trace_lookup(port: Port, user: UserNumber, answer: &Answer) {
     let client = format_args!("client{port}");
     let server = format_args!(":{port}");
 
-    trace::message(client, server, format_args!("get_user u{user}"));
+    trace::message(client, server, format_args!("get_user(u{user}.id)"));
     match answer {
-        Ok(user) => trace::message(server, client, format_args!("Ok {}", user.email)),
-        Err(code) => trace::message(server, client, format_args!("{code:?}")),
+        Ok(user) => trace::message(server, client, format_args!("Ok({})", user.email)),
+        Err(code) => trace::message(server, client, format_args!("{:?}", Returned(Err(*code)))),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Checks of calls through clients.
 
-use ex16_protocol::{ErrorCode, Port, Response, Script, Step, name, steps::*};
+use ex16_protocol::{ErrorCode, Port, Response, Returned, Script, Step, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -12,7 +12,8 @@ const UNSERVED_PORT: Port = 50053;
 /// A port whose digits start the other ports.
 const SHORT_PORT: Port = 5005;
 
-/// R7: a client finds the users of the server at its address, and no others.
+/// R7: after `serve`, a client's `get_user` finds the users of the server at its address, and no
+/// others.
 pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdict {
     // A panic at an address without a server returns no wrong user.
     let survives_without_server = property.returns(&[client_get(UNSERVED_PORT, 1)]);
@@ -45,14 +46,14 @@ fn two_servers(second_port: Port, unserved_port: Option<Port>) -> impl Strategy<
     })
 }
 
-/// R8: a client gets the same error for an unknown ID as a direct call does.
+/// R8: for an unknown ID, a client's `get_user` returns the error code of the service.
 pub fn client_call_returns_the_service_error_code(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [serve(PORT, vec![1]), get(2), client_get(PORT, 2)];
 
     property.every(shrink::never([script]), |case| {
         let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
         if let [_, Response::get(direct), Response::client_get(remote)] = responses[..] {
-            let expected = Err(direct.clone().err().unwrap_or(ErrorCode::NotFound));
+            let expected = Returned(Err(direct.0.clone().err().unwrap_or(ErrorCode::NotFound)));
             ensure!(*remote == expected, Violation::wrong_value(2, expected, remote));
         }
         Ok(())
@@ -73,7 +74,7 @@ pub fn client_finds_its_service_among_several(property: &mut PropertyRunner<Scri
     property.every(shrink::never([script]), matches_unless_refused)
 }
 
-/// R7: a client that connects before its server starts works from then on.
+/// R7: a client that calls `connect` before `serve` reaches the server once the server has started.
 pub fn client_may_connect_before_the_server_starts(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [connect(PORT), serve(PORT, vec![1]), client_get(PORT, 1)];
     property.every(shrink::never([script]), matches_reference)
@@ -90,13 +91,13 @@ pub fn call_to_a_missing_service_returns_unimplemented(property: &mut PropertyRu
     property.every(shrink::never([script]), matches_unless_refused)
 }
 
-/// R12: the `x-request-id` of a lookup reaches the service, and comes back with the response.
+/// R12: the response to a client's `get_user` carries the `x-request-id` of the request.
 pub fn metadata_travel_both_ways(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = "[a-zA-Z0-9]{1,12}".prop_map(|id| vec![serve(PORT, vec![1]), client_get_with_id(PORT, 1, id)]);
     property.cases(8).forall(scripts, matches_reference)
 }
 
-/// R13: a client creates a user at its server, or returns the service's error.
+/// R13: a client's `create_user` creates the user at its server, or returns the error of the call.
 pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
     let names = prop_oneof![3 => (1..4_u8).prop_map(name), 1 => Just(String::new())];
     let scripts = vec((PORT..=OTHER_PORT, names), 1..6).prop_map(|creations| {

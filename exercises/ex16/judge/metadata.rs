@@ -8,22 +8,22 @@ const LOWER_CASE_KEYS: &[&str] = &["auth", "x-tenant", "authorization"];
 const MIXED_CASE_KEYS: &[&str] = &["auth", "Auth", "AUTH", "x-tenant", "X-Tenant", "X-TENANT"];
 const VALUES: &[&str] = &["a", "A", "b", "a, b"];
 
-/// R2: `get` returns the last value inserted under that key.
+/// R2: `MetadataMap::get` returns the last value that `insert` gave to that key, or `None`.
 pub fn metadata_get_returns_the_last_inserted_value(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(64)
         .forall(inserts_and_gets(LOWER_CASE_KEYS), matches_reference)
 }
 
-/// R11: metadata keys ignore ASCII case.
+/// R11: `get` returns the last value that `insert` gave to the key, whatever the key's ASCII case.
 pub fn metadata_keys_ignore_case(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(64)
         .forall(inserts_and_gets(MIXED_CASE_KEYS), matches_reference)
 }
 
-/// R11: `append` adds a value, `get` finds the first, `get_all` all in order, and `insert`
-/// replaces them.
+/// R11: `append` adds a value, `insert` replaces all, `get` gives the first and `get_all` all; keys
+/// ignore case.
 pub fn metadata_append_keeps_every_value_of_a_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let entries = || (select(MIXED_CASE_KEYS), select(VALUES));
     let step = prop_oneof![

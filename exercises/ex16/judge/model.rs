@@ -5,7 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use ex16_protocol::{Answer, Call, ErrorCode, Port, Response, Script, Step, UserNumber, UserView, email, name};
+use ex16_protocol::{
+    Answer, Call, ErrorCode, Port, Response, Returned, Script, Step, UserNumber, UserView, email, name,
+};
 use judge::{Case, Violation};
 use runner::Protocol;
 
@@ -14,7 +16,9 @@ pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
         if let Err(expected) = model.apply(step, response) {
-            return Err(Violation::new(at, expected, Script::show(response)));
+            let mix_up = model.describe_mix_up(step, response);
+            let actual = mix_up.unwrap_or_else(|| Script::show(response));
+            return Err(Violation::new(at, expected, actual));
         }
     }
     Ok(())
@@ -32,19 +36,35 @@ struct Model {
 }
 
 impl Model {
+    /// Describes a lookup that returns the requested ID with the data of another user.
+    fn describe_mix_up(&self, step: &Step, response: &Response) -> Option<String> {
+        let (users, user, found) = match (step, response) {
+            (Step::get { user }, Response::get(Returned(Ok(found)))) => (&self.service, user, found),
+            (Step::client_get { port, user }, Response::client_get(Returned(Ok(found)))) => {
+                (self.servers.get(port)?, user, found)
+            }
+            _ => return None,
+        };
+
+        let (other, _) = users.0.iter().rfind(|(other, data)| other != user && data == found)?;
+        Some(format!("Ok({found:?}): the data of u{other}, with the ID of u{user}"))
+    }
+
     /// Checks the `response` to `step`, and records the effect of the step.
     fn apply(&mut self, step: &Step, response: &Response) -> Checked {
         match (step, response) {
-            (Step::create { user, name, email }, Response::create(answer)) => {
+            (Step::create { user, name, email }, Response::create(Returned(answer))) => {
                 self.service.create(*user, view(name, email), answer)
             }
-            (Step::get { user }, Response::get(answer)) => self.service.get(*user, answer),
-            (_, Response::get_truncated(answer)) => self.service.get_any_id(answer),
-            (_, Response::get_elsewhere(Ok(_))) => Err("an error, because this service has no users".to_owned()),
+            (Step::get { user }, Response::get(Returned(answer))) => self.service.get(*user, answer),
+            (_, Response::get_truncated(Returned(answer))) => self.service.get_any_id(answer),
+            (_, Response::get_elsewhere(Returned(Ok(_)))) => {
+                Err("Err(..), because this service has no users".to_owned())
+            }
             (_, Response::census(false)) => Err("true: each user is found under its ID".to_owned()),
             (Step::race { first, second, .. }, Response::race(raced)) => {
-                self.service.call_in_race(*first, &raced.results[0])?;
-                self.service.call_in_race(*second, &raced.results[1])
+                self.service.call_in_race(*first, &raced.results[0].0)?;
+                self.service.call_in_race(*second, &raced.results[1].0)
             }
             (_, Response::serve(false)) => Err("true: a server starts at a free port".to_owned()),
             (Step::serve { port, users }, _) => {
@@ -52,7 +72,7 @@ impl Model {
                 self.servers.insert(*port, Users(users.collect()));
                 Ok(())
             }
-            (Step::client_get { port, user }, Response::client_get(answer)) => {
+            (Step::client_get { port, user }, Response::client_get(Returned(answer))) => {
                 self.servers.entry(*port).or_default().get(*user, answer)
             }
             _ => Ok(()),
@@ -90,7 +110,7 @@ impl Users {
     fn get_any_id(&self, answer: &Answer) -> Checked {
         let is_own_user = self.0.iter().any(|(_, user)| answer.as_ref() == Ok(user));
         if answer.is_ok() && !is_own_user {
-            return Err("an error, because no user there has this ID".to_owned());
+            return Err("Err(..), because no user there has this ID".to_owned());
         }
         Ok(())
     }

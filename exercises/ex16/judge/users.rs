@@ -1,7 +1,7 @@
 //! Checks of direct calls to the user service.
 
-use ex16_protocol::{Call, Response, Script, Step, UserNumber, email, name, steps::*};
-use judge::{BURST, Progress, PropertyRunner, Verdict, shrink, with_suffix};
+use ex16_protocol::{Call, Response, Returned, Script, Step, UserNumber, email, name, steps::*};
+use judge::{BURST, Progress, PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
@@ -25,7 +25,8 @@ fn any_creation() -> impl Strategy<Value = Step> {
     (0..USERS, names, emails).prop_map(|(user, name, email)| create(user, name, email))
 }
 
-/// R4: `get_user` returns each created user under its ID, and no other user.
+/// R4: `create_user` stores the user unchanged under a new ID, and `get_user` finds the user only
+/// by that ID.
 pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         10 => any_creation(),
@@ -40,7 +41,7 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
     property
         .cases(48)
         .forall(with_suffix(vec(step, 2..32), &lookups), keeps_users)
-        .and_then(|| property.every(shrink::by_steps([full_table_loses_users(1025)]), keeps_users))
+        .and_then(|| property.every([full_table_loses_users(1025)], keeps_users))
         .and_then(|| property.burst(&full_table_loses_users(BURST), keeps_users))
 }
 
@@ -53,7 +54,8 @@ fn races() -> Vec<Vec<Step>> {
     vec![race_with(Call::Create(2)), race_with(Call::Get(0))]
 }
 
-/// R6: concurrent calls neither give two users the same ID nor lose a user.
+/// R6: even in concurrent calls, `create_user` gives each user its own ID, under which `get_user`
+/// finds the user.
 pub fn concurrent_creations_keep_users_unique(property: &mut PropertyRunner<Script>) -> Verdict {
     property.races(races(), keeps_users)
 }
@@ -62,7 +64,11 @@ pub fn concurrent_creations_keep_users_unique(property: &mut PropertyRunner<Scri
 pub fn concurrent_calls_are_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.atomic(races());
 
-    let finds_a_user = |response: &Response| matches!(response, Response::get(Ok(user)) if user.has_id);
-    let progress = Progress::new(&[create_user(1), get(1)], "no created user is found", finds_a_user);
+    let finds_a_user = |response: &Response| matches!(response, Response::get(Returned(Ok(user))) if user.has_id);
+    let progress = Progress::new(
+        &[create_user(1), get(1)],
+        "`get_user` does not find the created user",
+        finds_a_user,
+    );
     property.require_progress(verdict, progress)
 }

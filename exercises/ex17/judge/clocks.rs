@@ -56,7 +56,7 @@ fn count_own_event(slot: Slot) -> Step {
     clock_inc(slot, actor(slot, MAIN_ACTOR))
 }
 
-/// R1: `merge` keeps the larger count of each actor, known to one clock or both.
+/// R1: `get` counts each `inc` of an actor, and `merge` keeps the larger count of each actor.
 pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![2 => increment(), 1 => on_any_two(clock_merge), 2 => read()]);
     // A clock has no keys and no removals, so both kinds of write in a history are events.
@@ -68,8 +68,8 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
     verdict.and_then(|| HISTORIES.check(property, CLOCK, [event, event], matches_reference))
 }
 
-/// R2: a clock happens before another exactly if no count is larger and one is smaller, with absent
-/// actors counting as 0.
+/// R2: `happens_before` is true exactly if no count is larger and one is smaller; an absent actor
+/// counts 0.
 pub fn happens_before_compares_every_actor(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => increment(), 1 => on_any_two(clock_copy), 3 => on_any_two(clock_happens_before)];
     property

@@ -36,14 +36,14 @@ fn gcounter_change(slots: Range<Slot>) -> impl Strategy<Value = Step> {
     GCOUNTER.among(slots.clone(), increment(slots))
 }
 
-/// R3: a `GCounter` reads the total number of increments.
+/// R3: `GCounter::read` returns the number of calls of `inc`, over all actors.
 pub fn gcounter_reads_the_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = TWO_REPLICAS.prop_map(gcounter_read);
     let scripts = some(prop_oneof![increment(TWO_REPLICAS), read]);
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R3, R17: merging a `GCounter` keeps the larger count of each actor.
+/// R3, R17: `GCounter::merge` keeps the larger count of each actor, and `read` returns their sum.
 pub fn gcounter_merge_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = REPLICAS.prop_map(gcounter_read);
     let scripts = some(prop_oneof![2 => gcounter_change(REPLICAS), 1 => read]);
@@ -76,14 +76,14 @@ fn pncounter_change(slots: Range<Slot>) -> impl Strategy<Value = Step> {
     PNCOUNTER.among(slots.clone(), signed_update(slots))
 }
 
-/// R4: a `PNCounter` reads its increments minus its decrements.
+/// R4: `PNCounter::read` returns the increments minus the decrements.
 pub fn pncounter_reads_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = TWO_REPLICAS.prop_map(pncounter_read);
     let scripts = some(prop_oneof![signed_update(TWO_REPLICAS), read]);
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R4, R17: merging loses no increment and no decrement, and counts none of them twice.
+/// R4, R17: `PNCounter::read` counts each `inc` and each `dec` once, also after `merge`.
 pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = REPLICAS.prop_map(pncounter_read);
     // The scripts are longer than usual, because increments and decrements often cancel out.

@@ -73,8 +73,8 @@ pub fn document_get_returns_the_last_write(property: &mut PropertyRunner<Script>
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R16, R17: a write overrides the writes that its document has observed, and all replicas pick the
-/// same winner.
+/// R16, R17: `put` overrides the writes that its document has observed, and `merge` picks the same
+/// winner everywhere.
 pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     // A document has no removals, so both kinds of write in a history are `put`.
     let put = |slot, key_index: usize, value| document_put(slot, KEYS[key_index].into(), value);

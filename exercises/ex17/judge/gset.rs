@@ -43,7 +43,7 @@ pub fn a_gset_contains_what_was_added(property: &mut PropertyRunner<Script>) -> 
         .forall(some(prop_oneof![add, read]), matches_reference)
 }
 
-/// R5, R17: a merged `GSet` contains the elements of both sets.
+/// R5, R17: a `GSet` contains exactly the elements from `add` and from the sets given to `merge`.
 pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![2 => change(REPLICAS), 1 => on_element(gset_contains, REPLICAS)]);
 

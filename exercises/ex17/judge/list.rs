@@ -25,7 +25,7 @@ pub fn number_insertions(mut script: Vec<Step>) -> Vec<Step> {
     script
 }
 
-/// R12: `insert` and `delete` act at their index. Beyond the end, `insert` appends, and `delete`
+/// R12: `insert` and `delete` act at their index; beyond the end, `insert` appends and `delete`
 /// does nothing.
 pub fn list_edits_act_at_their_index(property: &mut PropertyRunner<Script>) -> Verdict {
     let insert = (INSERT_INDICES, ACTOR_INDICES)

@@ -52,8 +52,8 @@ fn observed_changes() -> impl Strategy<Value = Vec<Step>> {
     vec(group, 1..28).prop_map(|groups| number_insertions(groups.concat()))
 }
 
-/// R19: each element stays where it was inserted until it is deleted, and all replicas show the
-/// elements in one order.
+/// R19: an element stays where `insert` put it until `delete`, and `merge` gives all lists one
+/// order.
 pub fn lists_agree_on_one_order_of_elements(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = illustrated(LIST, has_the_right_order);
     let verdict = property.cases(384).forall(observed_changes(), predicate);

@@ -69,13 +69,13 @@ pub fn map_get_returns_the_inserted_value(property: &mut PropertyRunner<Script>)
     verdict.and_then(|| property.burst(&keys_are_truncated, matches_reference))
 }
 
-/// R11: inserting under a key that has a value merges into it.
+/// R11: `CrdtMap::insert` sets the value of a new key, and merges into the value of a known key.
 pub fn map_insert_merges_into_an_existing_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![insert(TWO_REPLICAS), read(TWO_REPLICAS)]);
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R11, R17: merging two maps merges the values of common keys and adds the new keys.
+/// R11, R17: `CrdtMap::merge` merges the values of common keys and adds the new keys.
 pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let insertions = some(insert(REPLICAS)).prop_map(drop_repeated_insertions);
     let change = MAP.among(REPLICAS, update_in_place(REPLICAS));

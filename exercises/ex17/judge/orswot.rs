@@ -81,15 +81,15 @@ fn replica_or_message() -> impl Strategy<Value = Slot> {
     prop_oneof![4 => REPLICAS, 1 => MESSAGES]
 }
 
-/// R6: an `Orswot` contains exactly the elements that were added and not removed since.
+/// R6: an `Orswot` contains an element from `add` until `remove`, which accepts an absent element.
 pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = (TWO_REPLICAS, element()).prop_map(|(slot, element)| orswot_contains(slot, element));
     let scripts = some(prop_oneof![write_with(TWO_REPLICAS, orswot_remove), read]);
     property.cases(128).forall(scripts, matches_reference)
 }
 
-/// R7: a removal from an `Orswot` cancels exactly the additions that its replica has observed, so a
-/// concurrent addition wins.
+/// R7: `Orswot::remove` cancels exactly the additions that its replica has observed, also after
+/// `merge`.
 pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => write(REPLICAS), 2 => ORSWOT.merging(REPLICAS), 1 => REPLICAS.prop_map(contains_x)];
     let scripts = some_meetings(step, ORSWOT.meeting(REPLICAS, contains_x));
@@ -116,7 +116,8 @@ fn dots_collide() -> Vec<Step> {
     ]
 }
 
-/// R7, R17: merging states late, twice or in another order does not restore a removed element.
+/// R7, R17: `Orswot::merge` loses no addition and no removal, even if a state arrives late or
+/// twice.
 pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => change(REPLICAS),
@@ -136,7 +137,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
         .and_then(|| property.burst(&old_removals_are_forgotten(), matches_reference))
 }
 
-/// R7: after a merge, `Orswot::iter` returns each present element once.
+/// R7: `add`, `remove` and `merge` lose or revive no element, and `iter` lists each one once.
 pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![4 => change(REPLICAS), 1 => replica_or_message().prop_map(orswot_values)];
     let scripts = some_meetings(step, ORSWOT.meeting(REPLICAS, orswot_values));

@@ -82,7 +82,7 @@ fn set_and_read(writes: Vec<Clock>) -> Vec<Step> {
     script
 }
 
-/// R9: a write replaces exactly the writes whose clocks are before its own.
+/// R9: `MVReg::set` replaces exactly the writes whose clocks are before its own.
 pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = history().prop_map(set_and_read);
     let fixed = fixed_histories().into_iter().map(set_and_read);
@@ -117,7 +117,8 @@ fn final_reads() -> impl Strategy<Value = Vec<Step>> {
     groups.prop_map(|groups| groups.concat())
 }
 
-/// R10, R17: a merged register shows, once each, the known writes that no known write has replaced.
+/// R10, R17: after `set` and `merge`, `read` returns once each known write that no known write has
+/// replaced.
 pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
     let fixed = fixed_histories().into_iter().map(merge_and_read);

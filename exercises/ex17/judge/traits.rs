@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use ex17_protocol::{MAIN_ACTOR, Script, Slot, Step, actor, steps::*};
 use judge::replicas::traffic::{REPLICAS, some};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::TWO_REPLICAS;
@@ -27,8 +27,7 @@ fn increment(slot: Slot) -> Step {
     gcounter_inc(slot, MAIN_ACTOR)
 }
 
-/// R20: the operation `(actor, n)` raises the actor's count to `n`, in any order and however
-/// often it arrives.
+/// R20: `apply((actor, n))` raises the actor's count to `n`, and never lowers the count.
 pub fn counter_operations_commute_and_are_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![
         3 => remote_operation(TWO_REPLICAS),
@@ -38,7 +37,7 @@ pub fn counter_operations_commute_and_are_idempotent(property: &mut PropertyRunn
     property.cases(128).forall(scripts, matches_reference)
 }
 
-/// R20: a `GSet` operation adds its element, in any order and however often it arrives.
+/// R20: `GSet::apply` adds its element, in any order and however often the operation arrives.
 pub fn gset_operations_commute_and_are_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![
         3 => on_element(gset_apply, TWO_REPLICAS),
@@ -48,7 +47,7 @@ pub fn gset_operations_commute_and_are_idempotent(property: &mut PropertyRunner<
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R20: a merge carries over the effect of each applied operation exactly once.
+/// R20: an update counts once, whether it arrives through `apply`, `merge` or both.
 pub fn merge_includes_applied_operations(property: &mut PropertyRunner<Script>) -> Verdict {
     let remote_counts = some(prop_oneof![
         3 => remote_operation(REPLICAS),
@@ -62,7 +61,16 @@ pub fn merge_includes_applied_operations(property: &mut PropertyRunner<Script>) 
         3 => on_element(gset_contains, REPLICAS),
     ]);
     let scripts = prop_oneof![remote_counts, increments_as_operations_and_states(), sets];
-    property.cases(160).forall(scripts, matches_reference)
+    property.cases(160).forall(scripts, matches_if_possible)
+}
+
+/// Compares with the reference, unless an operation reports increments that shrinking has removed.
+fn matches_if_possible(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut local_steps: Vec<Step> = case.steps().map(|(_, step, _)| step.clone()).collect();
+    local_steps.retain(|step| !matches!(step, Step::gcounter_apply { actor, .. } if REMOTE_ACTORS.contains(actor)));
+
+    let is_possible = limit_totals_to_increments(local_steps.clone()) == local_steps;
+    if is_possible { matches_reference(case) } else { Ok(()) }
 }
 
 /// Generates a script in which the same increments reach a counter both as operations and in merged

@@ -72,7 +72,7 @@ pub(super) fn send(driver: &mut Driver, topic: Slot, key: Option<u8>) -> Option<
     let key = key.map(key_name);
 
     let record = send_bytes(driver, topic, key.as_deref(), payload.as_bytes())?;
-    trace::message("producer", &record.topic, format_args!("Send {payload}"));
+    trace::message("producer", &record.topic, format_args!("send {payload}"));
     Some(record)
 }
 
@@ -129,11 +129,7 @@ fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
     };
 
     let payload = text(&message.payload);
-    trace::message(
-        &message.topic,
-        format_args!("c{slot}"),
-        format_args!("Deliver {payload}"),
-    );
+    trace::message(&message.topic, format_args!("c{slot}"), format_args!("poll: {payload}"));
     Some(message)
 }
 
@@ -219,7 +215,7 @@ pub(super) fn poll_all(driver: &mut Driver, slot: Slot, limit: u16) -> Vec<Recor
 /// Drops the consumer in `slot`, inside the runtime.
 pub(super) fn leave(driver: &mut Driver, slot: Slot) {
     if let Some(consumer) = driver.kafka.consumers.remove(&slot) {
-        trace::local(format_args!("c{slot}"), "dropped");
+        trace::local(format_args!("c{slot}"), "drop");
         driver.runtime.block_on(async { drop(consumer) });
     }
 }

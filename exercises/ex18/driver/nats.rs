@@ -41,7 +41,7 @@ pub(super) fn listen(driver: &mut Driver, slot: Slot, subject: Slot) -> bool {
         return false;
     };
 
-    trace::message(format_args!("l{slot}"), &subject, "Subscribe");
+    trace::message(format_args!("l{slot}"), &subject, "subscribe");
     driver.nats.subscriptions.insert(slot, subscription);
     true
 }
@@ -70,7 +70,7 @@ pub(super) fn publish_payload(driver: &mut Driver, subject: Slot, payload: Vec<u
     };
     let subject = name('s', subject);
 
-    trace::message("client", &subject, format_args!("Publish {}", text(&payload)));
+    trace::message("client", &subject, format_args!("publish {}", text(&payload)));
     driver.runtime.block_on(client.publish(&subject, &payload)).is_ok()
 }
 
@@ -83,11 +83,7 @@ fn next(driver: &mut Driver, slot: Slot) -> Option<Result<Option<Message>, Elaps
 
     if let Ok(Some(message)) = &result {
         let payload = text(&message.payload);
-        trace::message(
-            &message.topic,
-            format_args!("l{slot}"),
-            format_args!("Deliver {payload}"),
-        );
+        trace::message(&message.topic, format_args!("l{slot}"), format_args!("next: {payload}"));
     } else {
         trace::local(format_args!("l{slot}"), "no message");
     }

@@ -56,7 +56,7 @@ pub(super) fn publish(driver: &mut Driver, queue: Slot, payload: &[u8]) -> bool 
     };
     let queue = name('q', queue);
 
-    trace::message("publisher", &queue, format_args!("Publish {}", text(payload)));
+    trace::message("channel", &queue, format_args!("basic_publish {}", text(payload)));
     let publication = channel.basic_publish("", &queue, payload);
     driver.runtime.block_on(publication).is_ok()
 }
@@ -98,7 +98,7 @@ fn trace_delivery(worker: Slot, message: Message) -> String {
     trace::message(
         &message.topic,
         format_args!("w{worker}"),
-        format_args!("Deliver {payload}"),
+        format_args!("next: {payload}"),
     );
 
     payload

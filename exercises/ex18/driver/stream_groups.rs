@@ -51,7 +51,7 @@ pub(super) fn group_read(
     trace::message(
         format_args!("{stream}/{group}"),
         &consumer,
-        format_args!("Deliver {numbers:?}"),
+        format_args!("xreadgroup: {numbers:?}"),
     );
     Some(numbers)
 }
@@ -124,7 +124,11 @@ pub(super) fn group_claim(
 
     let mut claimed = xclaim(driver, stream, group, &consumer, &ids)?;
     sort(&mut claimed);
-    trace::message(group_label(stream, group), &consumer, format_args!("Claim {claimed:?}"));
+    trace::message(
+        group_label(stream, group),
+        &consumer,
+        format_args!("xclaim: {claimed:?}"),
+    );
     Some(claimed)
 }
 

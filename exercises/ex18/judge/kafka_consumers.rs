@@ -7,7 +7,7 @@ use proptest::{collection::vec, option, prelude::*};
 use crate::judge::model::{reads_every_offset, respects_offsets};
 use crate::judge::scripts::*;
 
-/// R4: a message arrives with its key and payload.
+/// R4: `poll` returns each message with the key and payload that `send` was given.
 pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     const MAX_KEY_REPETITIONS: usize = 100;
 
@@ -30,7 +30,7 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
         .and_then(|| property.every(shrink::never(fixed), matches_reference))
 }
 
-/// R4: a consumer receives each message of its topics once, in offset order.
+/// R4: `poll` returns each message of the consumer's topics once, in offset order.
 pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => sending(3), 2 => Just(poll(0))];
     let histories = after(vec![lone_consumer(0, &[TOPIC, OTHER])], step, 24);
@@ -45,7 +45,7 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
         .and_then(|| property.every(shrink::never([log_is_bounded_or_compacted]), respects_offsets))
 }
 
-/// R4, R16: a consumer receives each message of each partition once, in offset order.
+/// R4, R16: `poll` returns each message of each partition once, in offset order.
 pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = vec![create(TOPIC, 3), create(OTHER, 2), lone_consumer(0, &[TOPIC, OTHER])];
     let step = prop_oneof![3 => sending(2), 2 => Just(poll(0))];
@@ -55,10 +55,10 @@ pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Ve
     property
         .cases(72)
         .forall(with_suffix(histories, &drain_all()), reads_every_offset)
-        .and_then(|| property.every(shrink::by_steps(fixed), respects_offsets))
+        .and_then(|| property.every(fixed, respects_offsets))
 }
 
-/// R4: consumers without a group each read everything, those that come later too.
+/// R4: `poll` gives each consumer without a group all messages of its topics, once and in order.
 pub fn consumers_without_a_group_read_everything(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => sending(2),
@@ -72,7 +72,8 @@ pub fn consumers_without_a_group_read_everything(property: &mut PropertyRunner<S
         .forall(with_suffix(histories, &drain_all()), reads_every_offset)
 }
 
-/// R4: `subscribe` replaces the subscription before: other topics are no longer read.
+/// R4: `poll` reads exactly the topics of the last `subscribe`, and a topic that stays keeps its
+/// position.
 pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Script>) -> Verdict {
     const NEW_TOPIC: Slot = 2;
 

@@ -46,7 +46,8 @@ pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) ->
     check_offsets(property.cases(72), histories, &[])
 }
 
-/// R18: with `latest`, a new group or a consumer without a group skips only the existing messages.
+/// R18: with `latest`, a new reader skips exactly the messages that exist at the time of
+/// `subscribe`.
 pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let groups = [None, Some(GROUP)];
     let parts = (vec(sending(1), 1..6), select(groups.to_vec()), vec(sending(1), 0..6));

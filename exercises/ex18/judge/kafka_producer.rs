@@ -16,7 +16,7 @@ pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script
     property
         .cases(64)
         .forall(vec(sending(3), 1..16), respects_offsets)
-        .and_then(|| property.every(shrink::by_steps([equal_messages_are_merged]), respects_offsets))
+        .and_then(|| property.every([equal_messages_are_merged], respects_offsets))
 }
 
 /// R16: a topic is created once, by `create_topic` or by `send`, and has at least one partition.
@@ -36,6 +36,7 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
         1 => one_of_three().prop_map(send_anything),
     ];
 
+    // Not shrunk: if the topic got nine partitions, the results of `send` would be open.
     let poll_or_refusal_changes_the_topic = vec![
         lone_consumer(0, &[TOPIC]),
         poll(0),
@@ -52,10 +53,10 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
     property
         .cases(72)
         .forall(vec(step, 1..10), matches_reference)
-        .and_then(|| property.every(shrink::by_steps([poll_or_refusal_changes_the_topic]), matches_reference))
+        .and_then(|| property.every(shrink::never([poll_or_refusal_changes_the_topic]), matches_reference))
 }
 
-/// R16: many different keys use all partitions.
+/// R16: `send` spreads many different keys over all partitions.
 pub fn keys_spread_over_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     const KEYS: u16 = 400;
     const PARTITIONS_PAST_U8: u16 = 260;

@@ -71,13 +71,13 @@ fn wakes_each_group(case: &Case<'_>) -> Result<(), Violation> {
         let served = outcomes[..waiters.len()].iter().filter(is_served_in_time).count();
 
         let expected = "c0 or c1, c2 and c3 are woken, and return the message";
-        let actual = format!("{served} of the polls return it before their timeout");
+        let actual = format!("polls that return the message before their timeout: {served}");
         ensure!(served >= WAITING_GROUPS, Violation::new(at, expected, actual));
     }
     Ok(())
 }
 
-/// R17: without a message, `poll` returns `None` when the timeout ends.
+/// R17: `poll` returns a message that is there at once, and otherwise `None` when the timeout ends.
 pub fn poll_returns_none_at_its_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     const TIMEOUTS_US: [u32; 8] = [20_000, 0, 500, 1000, 2500, 37_000, 1_000_000, 5_100_000];
     const USUAL_TIMEOUT_US: u32 = 50_000;
@@ -95,7 +95,7 @@ pub fn poll_returns_none_at_its_timeout(property: &mut PropertyRunner<Script>) -
     script.extend([send(TOPIC, None), poll.clone(), poll.clone()]);
     script.extend([subscribe(0, vec![]), poll]);
 
-    property.every(shrink::by_steps([script]), returns_on_time)
+    property.every([script], returns_on_time)
 }
 
 /// The result that a timed poll must have.

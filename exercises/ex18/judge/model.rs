@@ -16,7 +16,9 @@ mod nats;
 mod rabbit;
 mod redis;
 
-use ex18_protocol::{RACE_TIMEOUT_MS, Step};
+use std::collections::BTreeSet;
+
+use ex18_protocol::{RACE_TIMEOUT_MS, Slot, Step};
 use judge::Violation;
 
 use crate::judge::{Case, Mismatch};
@@ -24,11 +26,14 @@ use history::Call;
 pub use kafka::{reads_every_offset, respects_offsets};
 use kafka_state::{Kafka, Rules};
 
+/// The rule that a call breaks if it is not woken.
+pub const WAKE_RULE: &str = "A new message wakes the calls that are waiting for that message.";
+
 /// Returns the mismatch that `receiver` was not woken, although `payload` was there for it.
 fn not_woken(receiver: &str, payload: &str) -> Mismatch {
     Mismatch::new(
-        format!("the waiting call of {receiver} is woken, and returns {payload}"),
-        format!("it still waits after {RACE_TIMEOUT_MS} ms"),
+        format!("the waiting call of {receiver} is woken, and returns {payload:?}"),
+        format!("the call still waits after {RACE_TIMEOUT_MS} ms"),
     )
 }
 
@@ -74,11 +79,12 @@ fn replay(history: &[Call]) -> Result<(), Violation> {
         }
     }
 
+    let script: Vec<&Step> = history.iter().map(|call| &call.step).collect();
     let lost_message = models.iter().find_map(|model| model.undelivered());
     if let Some(message) = lost_message
-        && let Some(last_call) = history.last()
+        && let Some(last_call) = history.get(last_call_made(&script))
     {
-        let mismatch = Mismatch::new(format!("the delivery of {message}"), "it never arrives");
+        let mismatch = Mismatch::new(message, "the message never arrives");
         return Err(violation(last_call, mismatch));
     }
     Ok(())
@@ -88,8 +94,10 @@ fn replay(history: &[Call]) -> Result<(), Violation> {
 fn violation(call: &Call, mismatch: Mismatch) -> Violation {
     let violation = mismatch.at(call.at);
     let rule = match call.step {
+        _ if call.has_timed_out => WAKE_RULE,
+        Step::send { .. } => "R16: `send` always puts a key into the same partition of its topic.",
         Step::join { .. } | Step::poll { .. } | Step::poll_all { .. } => {
-            "R5: each group receives each message once, in the order of its partition."
+            "R5: `poll` gives each group, and each lone consumer, every message of its topics once, in order."
         }
         Step::receive { .. } | Step::receive_all { .. } => {
             "R6: a subscriber receives each later message of its subject once, in order."
@@ -100,9 +108,34 @@ fn violation(call: &Call, mismatch: Mismatch) -> Violation {
         Step::add { .. } => "R10: `xadd` appends an entry and returns its ID.",
         Step::read { .. } | Step::read_several { .. } => "R11: `xread` returns the entries after the ID, in order.",
         Step::group_read { .. } | Step::group_read_all { .. } => {
-            "R13: a group receives each entry once, in order, with none skipped."
+            "R13: `xreadgroup` gives a group each entry after its start once, in order."
         }
         _ => return violation,
     };
     violation.rule(rule)
+}
+
+/// Returns the index of the last step of `script`, apart from drains of readers that do not exist.
+fn last_call_made(script: &[&Step]) -> usize {
+    let mut readers: BTreeSet<Slot> = BTreeSet::new();
+    let mut last = 0;
+    for (index, step) in script.iter().enumerate() {
+        match step {
+            Step::join { consumer: slot, .. }
+            | Step::listen { subscriber: slot, .. }
+            | Step::consume { worker: slot, .. } => {
+                readers.insert(*slot);
+            }
+            Step::poll_all { consumer: slot, .. }
+            | Step::receive_all { subscriber: slot }
+            | Step::take_all { worker: slot }
+                if !readers.contains(slot) =>
+            {
+                continue;
+            }
+            _ => {}
+        }
+        last = index;
+    }
+    last
 }

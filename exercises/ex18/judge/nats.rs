@@ -9,7 +9,8 @@ use crate::judge::scripts::*;
 /// A wait of over a minute.
 const LONG_WAIT_MS: u16 = 61_000;
 
-/// R6: a subscriber receives no message from before its subscription.
+/// R6: `publish` succeeds, and a subscriber receives exactly the messages published after
+/// `subscribe`.
 pub fn nats_replays_no_earlier_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => Just(listen(0, SUBJECT)),
@@ -20,7 +21,7 @@ pub fn nats_replays_no_earlier_message(property: &mut PropertyRunner<Script>) ->
     property.cases(96).forall(vec(step, 1..20), matches_reference)
 }
 
-/// R6: a subscription receives only its exact subject; publishing without subscribers succeeds.
+/// R6: `publish` reaches exactly the subscribers of its subject, and succeeds if there are none.
 pub fn nats_subscription_receives_only_its_subject(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         3 => one_of_three().prop_map(|subject| publish(subject, 1)),
@@ -31,7 +32,7 @@ pub fn nats_subscription_receives_only_its_subject(property: &mut PropertyRunner
     property.cases(64).forall(histories, matches_reference)
 }
 
-/// R6: a message carries its payload.
+/// R6: `next` returns each payload as `publish` was given it.
 pub fn nats_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         short_payload().prop_map(|payload| publish_payload(SUBJECT, payload)),
@@ -68,10 +69,5 @@ pub fn a_subscription_waits_for_messages(property: &mut PropertyRunner<Script>) 
     property
         .cases(48)
         .forall(after(vec![listen(0, SUBJECT)], step, 8), matches_reference)
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([other_subject_or_timeout_ends_the_wait]),
-                matches_reference,
-            )
-        })
+        .and_then(|| property.every([other_subject_or_timeout_ends_the_wait], matches_reference))
 }

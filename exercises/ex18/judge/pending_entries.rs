@@ -1,7 +1,7 @@
 //! Checks of the pending entries of Redis Streams: `xack`, `xclaim` and `xinfo_group`.
 
 use ex18_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::redis::count;
@@ -18,8 +18,7 @@ fn acknowledging() -> impl Strategy<Value = Step> {
     entries().prop_map(|entries| group_ack(STREAM, GROUP, entries))
 }
 
-/// R14: `xack` counts each pending entry once, whichever consumer received it, and ignores other
-/// IDs and unknown groups.
+/// R14: `xack` counts each entry that `xreadgroup` left pending once, and changes nothing else.
 pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         1 => adding(1),
@@ -42,11 +41,15 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
 
     property
         .cases(96)
-        .forall(with_suffix(histories, &ending), matches_reference)
+        .forall(
+            with_suffix(histories, &ending),
+            assuming::<Script>(creates_stream_first, matches_reference),
+        )
         .and_then(|| property.every(shrink::never([old_entries_are_removed]), matches_reference))
 }
 
-/// R19: a delivered entry is pending for its consumer and group until it is acknowledged.
+/// R19: an entry is pending for its consumer and group from `xreadgroup` until `xack`, which counts
+/// it once.
 pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut beginning = stream_with_group();
     beginning.push(group(STREAM, OTHER, START));
@@ -111,4 +114,10 @@ fn claim_changes_too_much() -> Vec<Step> {
         pending(STREAM, OTHER),
         delivered(STREAM, GROUP),
     ]
+}
+
+/// Returns whether `script` begins with an `xadd`. The statement leaves a group without a stream
+/// open.
+fn creates_stream_first(script: &[&Step]) -> bool {
+    matches!(script.first(), Some(Step::add { .. }))
 }

@@ -1,17 +1,20 @@
 //! Checks of RabbitMQ's queues and competing consumers.
 
 use ex18_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
 
-/// R9, R8: a queue gives its messages in the order in which they were published, and no others.
+/// R9, R8: `next` returns the messages of its queue in the order of `basic_publish`, and no others.
 pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = vec![declare(QUEUE), declare(OTHER), consume(0, QUEUE), consume(1, OTHER)];
     let step = prop_oneof![3 => one_of_two().prop_map(put), 2 => one_of_two().prop_map(take)];
 
-    property.cases(72).forall(after(beginning, step, 20), matches_reference)
+    property.cases(72).forall(
+        after(beginning, step, 20),
+        assuming::<Script>(declares_its_queues, matches_reference),
+    )
 }
 
 /// Returns a script that publishes each of `payloads` to `queue`, and takes it at once.
@@ -23,18 +26,18 @@ fn round_trips(queue: Slot, payloads: Vec<Vec<u8>>) -> Vec<Step> {
     script
 }
 
-/// R8: a message carries its payload.
+/// R8: `next` returns each payload as `basic_publish` was given it.
 pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = vec(short_payload(), 1..4).prop_map(|payloads| round_trips(QUEUE, payloads));
     let unusual_content_is_changed = round_trips(UPPER_CASE, unusual_payloads().to_vec());
 
     property
         .cases(32)
-        .forall(histories, matches_reference)
+        .forall(histories, assuming::<Script>(declares_its_queues, matches_reference))
         .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
 }
 
-/// R8: the channels of a connection share its queues.
+/// R8: all channels from `create_channel` share the connection's queues and their messages.
 pub fn channels_share_the_queues(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = vec![declare(QUEUE), another_channel(), consume(0, QUEUE)];
     let step = prop_oneof![
@@ -43,5 +46,8 @@ pub fn channels_share_the_queues(property: &mut PropertyRunner<Script>) -> Verdi
         2 => Just(take(0)),
     ];
 
-    property.cases(64).forall(after(beginning, step, 14), matches_reference)
+    property.cases(64).forall(
+        after(beginning, step, 14),
+        assuming::<Script>(declares_its_queues, matches_reference),
+    )
 }

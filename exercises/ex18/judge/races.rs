@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict, Violation};
 use runner::schedule::Schedule;
 
 use crate::judge::Case;
-use crate::judge::model::delivers_once;
+use crate::judge::model::{WAKE_RULE, delivers_once};
 use crate::judge::progress::{drain_twice, require_delivery};
 use crate::judge::scripts::{GROUP, QUEUE, START, STREAM, SUBJECT, TOPIC, create_stream_group, member};
 
@@ -37,8 +37,8 @@ fn is_woken(case: &Case<'_>) -> Result<(), Violation> {
         let has_timed_out = matches!(waiter_outcomes[..], [Outcome::AtTimeout(_)]);
         let is_event_refused = event_outcomes.contains(&Outcome::IsOk(false));
         if has_timed_out && !is_event_refused && !raced.is_sequential() {
-            let actual = format!("it still waits after {RACE_TIMEOUT_MS} ms");
-            return Err(Violation::new(at, "the waiting call returns the message", actual));
+            let actual = format!("the call still waits after {RACE_TIMEOUT_MS} ms");
+            return Err(Violation::new(at, "the waiting call returns the message", actual).rule(WAKE_RULE));
         }
     }
     Ok(())

@@ -23,7 +23,7 @@ fn start_id() -> impl Strategy<Value = StreamId> {
     ]
 }
 
-/// R10: an id is `ms-seq`, and larger than all ids of its stream before, also within one
+/// R10: `xadd` returns an ID `ms-seq` above all earlier IDs of the stream, even within a
 /// millisecond.
 pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (one_of_two(), 1..200_u16).prop_map(|(stream, entries)| add_in_order(stream, entries));
@@ -49,7 +49,7 @@ fn has_increasing_ids(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: the first number of an id is the time, in milliseconds since 1970.
+/// R10: an ID from `xadd` starts with the time, in milliseconds since 1970.
 pub fn xadd_id_starts_with_the_current_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let many_entries_push_the_time_ahead = [add(STREAM, PAST_U8), add_dated(STREAM)];
     property.every(shrink::never([many_entries_push_the_time_ahead]), has_current_ids)
@@ -66,7 +66,7 @@ fn has_current_ids(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: an entry keeps its fields.
+/// R10: `xread` returns each entry with the fields that `xadd` was given.
 pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
     let fields = btree_map("[a-z]{1,3}", "[a-zé ]{0,4}", 1..4);
     let step = prop_oneof![
@@ -116,7 +116,7 @@ pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Scri
         .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
 }
 
-/// R11: IDs compare as numbers, whatever their lengths.
+/// R11: `xread` returns the entries after the ID, and compares IDs as numbers.
 pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
     // The current time in milliseconds has 13 digits, so no number here is close to it.
     let numbers = [0, 1, 9, 10, 999_999_999_999, 10_000_000_000_000];
@@ -125,8 +125,8 @@ pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> V
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R11: several streams are read at once, each from its own id and up to `count`; those without new
-/// entries are left out.
+/// R11: `xread` reads up to `count` entries of each stream after its own ID, and omits streams with
+/// none.
 pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     const FILLED_STREAMS: u8 = 3;
 

@@ -3,7 +3,7 @@
 
 use ex18_protocol::Reset::Earliest;
 use ex18_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, assuming, shrink, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
@@ -34,7 +34,9 @@ pub fn check_delivery(
     scripts: Scripts,
 ) -> Verdict {
     let histories = with_suffix(histories, &scripts.ending);
-    let verdict = property.cases(CASES).forall(histories, delivers_once);
+    let verdict = property
+        .cases(CASES)
+        .forall(histories, assuming::<Script>(declares_its_queues, delivers_once));
 
     let mut listed = vec![scripts.progress.clone()];
     listed.extend(scripts.fixed);

@@ -173,3 +173,21 @@ pub fn create_stream_group() -> Step {
 pub fn similar_streams_are_confused() -> Vec<Step> {
     for_related(&[|stream| add(stream, 1), |stream| read(stream, START, None)])
 }
+
+/// Returns whether `script` declares each queue before using the queue. The statement leaves
+/// undeclared queues open, and shrinking may remove a declaration.
+pub fn declares_its_queues(script: &[&Step]) -> bool {
+    let mut declared: Vec<Slot> = Vec::new();
+    for step in script {
+        match step {
+            Step::declare { queue } => declared.push(*queue),
+            Step::put { queue } | Step::put_payload { queue, .. } | Step::consume { queue, .. }
+                if !declared.contains(queue) =>
+            {
+                return false;
+            }
+            _ => {}
+        }
+    }
+    true
+}

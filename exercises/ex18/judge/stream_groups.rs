@@ -29,8 +29,8 @@ fn read_one_entry() -> Step {
     group_read(STREAM, GROUP, 0, Some(1))
 }
 
-/// R13: each entry goes once to one consumer of the group, in order, at most `count` at a time, and
-/// none is skipped.
+/// R13: `xreadgroup` delivers the group's next entries once, up to `count`, and fails for an
+/// unknown group.
 pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => adding(1), 3 => reading_in_group()];
     let histories = after(stream_with_group(), step, 16);
@@ -56,20 +56,20 @@ fn groups_starting_at(starts: impl Strategy<Value = StreamId>) -> impl Strategy<
         .prop_map(|(earlier, start, later)| vec![earlier, group(STREAM, GROUP, start), later, read_new_entries()])
 }
 
-/// R12: a new group receives exactly the entries after its start ID.
+/// R12: a group receives exactly the entries after the start ID of its `xgroup_create`.
 pub fn stream_group_begins_after_its_start_id(property: &mut PropertyRunner<Script>) -> Verdict {
     let starts = prop_oneof![Just(START), (0..3_u8).prop_map(StreamId::Entry)];
     property.cases(96).forall(groups_starting_at(starts), matches_reference)
 }
 
-/// R18: a group that starts at `$` receives only later entries.
+/// R18: after `xgroup_create` at `$`, a group receives exactly the later entries.
 pub fn stream_group_can_begin_at_the_end(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(16)
         .forall(groups_starting_at(Just(StreamId::Last)), matches_reference)
 }
 
-/// R12: creating an existing group does not make the group receive its entries again.
+/// R12: a second `xgroup_create` leaves the group's position as it is.
 pub fn creating_a_stream_group_twice_keeps_its_position(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![1 => adding(1), 2 => Just(create_stream_group()), 2 => reading_in_group()];
     let ending = [group_read_all(STREAM, GROUP)];

@@ -3,12 +3,12 @@
 //! Redis Streams has no call that waits.
 
 use ex18_protocol::{Op, Reset::Earliest, Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, with_suffix};
+use judge::{PropertyRunner, Verdict, assuming, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::subsequence;
 
 use crate::judge::model::delivers_once;
-use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, drain, member};
+use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, declares_its_queues, drain, member};
 
 const CASES: u32 = 48;
 /// The most events during one wait.
@@ -112,7 +112,8 @@ pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>) -> Verdict
     });
 
     let ending = WAITERS.map(take_all);
-    property
-        .cases(CASES)
-        .forall(with_suffix(histories, &ending), delivers_once)
+    property.cases(CASES).forall(
+        with_suffix(histories, &ending),
+        assuming::<Script>(declares_its_queues, delivers_once),
+    )
 }

@@ -43,20 +43,20 @@ impl std::fmt::Display for Op {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let wait = format!("Duration::from_millis({RACE_TIMEOUT_MS})");
         let code = match self {
-            Self::Send => r#"producer.send("t0", None, /* the next message */).await"#.to_owned(),
+            Self::Send => r#"producer.send("t0", None, payload).await"#.to_owned(),
             Self::Join(slot) => {
-                format!(r#"c{slot} = StreamConsumer::new(/* group "g0" */); c{slot}.subscribe(&["t0"])"#)
+                format!(r#"c{slot} = StreamConsumer::new(config.group_id("g0"), ..); c{slot}.subscribe(&["t0"])"#)
             }
             Self::Poll(slot) => format!("c{slot}.poll({wait}).await"),
             Self::Leave(slot) => format!("drop(c{slot})"),
-            Self::Publish => r#"client.publish("s0", /* the next message */).await"#.to_owned(),
+            Self::Publish => r#"client.publish("s0", payload).await"#.to_owned(),
             Self::Listen(slot) => format!(r#"l{slot} = client.subscribe("s0").await?"#),
             Self::Receive(slot) => format!("timeout({wait}, l{slot}.next()).await"),
             Self::StopListening(slot) => format!("drop(l{slot})"),
             Self::Declare => r#"channel.queue_declare("q0").await"#.to_owned(),
-            Self::Put => r#"channel.basic_publish("", "q0", /* the next message */).await"#.to_owned(),
+            Self::Put => r#"channel.basic_publish("", "q0", payload).await"#.to_owned(),
             Self::Take(slot) => format!("timeout({wait}, w{slot}.next()).await"),
-            Self::Add => r#"ids.push(redis.xadd("x0", /* the next entry */).await?)"#.to_owned(),
+            Self::Add => r#"ids.push(redis.xadd("x0", ..).await?)"#.to_owned(),
             Self::GroupRead(slot) => format!(r#"redis.xreadgroup("g0", "c{slot}", "x0", None).await"#),
         };
         f.write_str(&code)
@@ -64,7 +64,7 @@ impl std::fmt::Display for Op {
 }
 
 /// The result of an [`Op`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// The consumer or subscription does not exist.
     Skipped,
@@ -80,4 +80,19 @@ pub enum Outcome {
     Entries(Option<Vec<u32>>),
     /// The call returned only when its time was up.
     AtTimeout(Box<Outcome>),
+}
+
+impl std::fmt::Debug for Outcome {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Skipped => f.write_str("/* not called */"),
+            Self::Done => f.write_str("()"),
+            Self::IsOk(true) => f.write_str("Ok(..)"),
+            Self::IsOk(false) | Self::Entries(None) => f.write_str("Err(..)"),
+            Self::Record(record) => write!(f, "{record:?}"),
+            Self::Payload(payload) => write!(f, "{payload:?}"),
+            Self::Entries(Some(numbers)) => write!(f, "Ok({numbers:?})"),
+            Self::AtTimeout(outcome) => write!(f, "{outcome:?} /* at the timeout */"),
+        }
+    }
 }

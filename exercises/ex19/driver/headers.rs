@@ -47,7 +47,8 @@ pub(super) fn new_context(trace: String, span: String) -> Context {
 pub(super) fn inherited(span: &Span) -> Inherited {
     let context = SpanContext::from_span(span);
     Inherited {
-        has_own_ids: context.trace_id == span.trace_id && context.span_id == span.span_id,
+        has_own_trace_id: context.trace_id == span.trace_id,
+        has_own_span_id: context.span_id == span.span_id,
         sampled: is_sampled(&context),
         state: members(&context.trace_state),
     }

@@ -84,9 +84,13 @@ impl Ledger {
 
     /// Returns the trace and the parent of the latest span of `slot`.
     pub(super) fn lineage(&self, slot: Slot) -> Option<Lineage> {
-        let span = &self.entries.iter().rfind(|entry| entry.slot == slot)?.snapshot;
+        let index = self.entries.iter().rposition(|entry| entry.slot == slot)?;
+        let span = &self.entries[index].snapshot;
+        let trace_of = self.owner_of_trace_id(&span.trace_id);
+
         Some(Lineage {
-            trace_of: self.owner_of_trace_id(&span.trace_id),
+            starts_trace: trace_of == self.label(index),
+            trace_of,
             parent: span.parent_id.as_ref().map(|id| self.owner_of_span_id(id)),
         })
     }
@@ -97,7 +101,7 @@ impl Ledger {
             return "caller".to_owned();
         }
         let owner = self.entries.iter().position(|entry| entry.snapshot.trace_id == id);
-        owner.map_or("unknown".to_owned(), |index| self.label(index))
+        owner.map_or("/* unknown span */".to_owned(), |index| self.label(index))
     }
 
     /// Returns the label of the first span that had this span ID.
@@ -105,18 +109,21 @@ impl Ledger {
         match self.entries.iter().position(|entry| entry.snapshot.span_id == id) {
             Some(index) => self.label(index),
             None if id == CALLER_SPAN => "caller".to_owned(),
-            None => "unknown".to_owned(),
+            None => "/* unknown span */".to_owned(),
         }
     }
 
-    /// Returns the label of the entry at `index`: `s0` for the first span in that slot, `s0 #2` for
-    /// the second, and so on.
+    /// Returns the label of the entry at `index`: `s0` for the latest span in that slot. An earlier
+    /// span also has the number of its definition, from 1.
     fn label(&self, index: usize) -> String {
         let slot = self.entries[index].slot;
         let generation = self.entries[..=index].iter().filter(|entry| entry.slot == slot).count();
-        match generation {
-            1 => slot.to_string(),
-            _ => format!("{slot} #{generation}"),
+        let is_shadowed = self.entries[index + 1..].iter().any(|entry| entry.slot == slot);
+
+        if is_shadowed {
+            format!("{slot} /* as in its definition {generation} */")
+        } else {
+            slot.to_string()
         }
     }
 

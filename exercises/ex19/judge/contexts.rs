@@ -2,7 +2,7 @@
 
 use crate::judge::generators::{first_slot, flags, main_slot, span_id, trace_id};
 use crate::judge::histories::{creation_without_a_current_span, history, with_queries};
-use ex19_protocol::{Response, Script, Slot, Step, steps::*};
+use ex19_protocol::{OfSpan, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -12,7 +12,8 @@ const CHILD: Slot = first_slot(1);
 /// The slot of a local root span, which other children of the remote caller may replace.
 const OTHER_PARENT: Slot = first_slot(2);
 
-/// R6: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
+/// R6: `SpanContext::new`, and `from_span` of a root, keep the IDs, are sampled and have no
+/// `trace_state`.
 pub fn new_contexts_are_sampled(property: &mut PropertyRunner<Script>) -> Verdict {
     let root = main_slot(0);
     let ids = (trace_id(), span_id());
@@ -66,7 +67,8 @@ fn span_trees() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R15: a span inherits its local or remote parent's flags and `trace_state`.
+/// R15: `from_span` returns a span's own IDs, with the sampled flag and `trace_state` of its
+/// parent.
 pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(80).forall(span_trees(), matches_reference)
 }
@@ -80,13 +82,18 @@ pub fn from_span_returns_its_ids_and_sampling_decision(property: &mut PropertyRu
 /// Checks that each context has the IDs of its span, and is sampled if its trace is.
 fn has_own_ids_and_right_decision(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        let (Response::inherited(Some(actual)), Response::inherited(Some(expected))) = (actual, expected) else {
+        let (Response::inherited(OfSpan(Some(actual))), Response::inherited(OfSpan(Some(expected)))) =
+            (actual, expected)
+        else {
             continue;
         };
 
-        let is_right = actual.has_own_ids && (actual.sampled || !expected.sampled);
-        let expected = format!("the span's own IDs, and sampled: {}", expected.sampled);
-        ensure!(is_right, Violation::new(at, expected, format!("{actual:?}")));
+        let has_own_ids = actual.has_own_trace_id && actual.has_own_span_id;
+        let stays_sampled = actual.sampled || !expected.sampled;
+
+        let violation = |expected: &str| Violation::new(at, expected, format!("{actual:?}"));
+        ensure!(has_own_ids, violation("the trace_id and the span_id of the span"));
+        ensure!(stays_sampled, violation("trace_flags: /* sampled */"));
     }
     Ok(())
 }

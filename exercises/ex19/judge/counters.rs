@@ -6,7 +6,7 @@ use ex19_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-/// R9: a counter is the sum of the values added under its name in its meter, through any handle.
+/// R9: an instrument keeps all that was added under its name in its `Meter`, through any handle.
 pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         8 => (instrument(), 0..100_i64).prop_map(|((meter, name), value)| add(meter, name, value)),

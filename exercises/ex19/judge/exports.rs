@@ -23,8 +23,8 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
     property.cases(32).forall(scripts, matches_reference)
 }
 
-/// R14: a provider that exports any span gives each ended span once to each exporter, even if
-/// another exporter fails.
+/// R14: each exporter receives each ended span of its provider once, unchanged, even if another one
+/// fails.
 pub fn export_loses_and_repeats_no_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let drops = [exported_after_drop(0), exported_after_drop(1)];
     let scripts = with_suffix(history_with(&[Working, Failing, Working]), &drops);

@@ -11,10 +11,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference,
 use proptest::prelude::*;
 
 const INJECT_RULE: &str = "R7: `inject` writes a context, and `extract` reads the same context back.";
-const EXTRACT_RULE: &str = "R8: `extract` reads a valid `traceparent`, and refuses an all-zero ID.";
+const EXTRACT_RULE: &str = "R8: `extract` reads the IDs and the sampled flag (lowest bit), and refuses a zero ID.";
 
-/// R8, R7: `inject` writes a valid `traceparent`. `extract` reads such a header, and never
-/// panics, returns an all-zero ID, or misreads the IDs or the sampled flag.
+/// R8, R7: `inject` and `extract` keep a context intact, and `extract` never panics.
 pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let header = prop_oneof![valid_header(), header_with_a_bad_field()];
     let generated = (contexts(), header).prop_map(|(context, header)| {
@@ -25,7 +24,7 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         ]
     });
 
-    let unusual_input_panics = shrink::by_steps([damaged_headers("00"), damaged_headers("cc"), unusual_carriers()]);
+    let unusual_input_panics = [damaged_headers("00"), damaged_headers("cc"), unusual_carriers()];
     let usual_header_is_refused = shrink::never([usual_reads()]);
     let unknown_flags_change_the_decision = FLAGS.map(|flags| vec![round_trip_caller(flags)]);
 
@@ -79,8 +78,10 @@ fn is_not_corrupted(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
         match (actual, expected) {
             (Response::inject(actual), Response::inject(expected)) => {
-                let violation = Violation::wrong_value(at, &expected.traceparent, &actual.traceparent);
-                ensure!(actual.traceparent == expected.traceparent, violation.rule(INJECT_RULE));
+                let violation = case
+                    .wrong_response(at)
+                    .rule("R7: `inject` writes `traceparent` as `00-trace-span-flags`, with two digits for the flags.");
+                ensure!(actual.traceparent == expected.traceparent, violation);
             }
             (Response::round_trip(actual), Response::round_trip(expected)) => {
                 let violation = Violation::wrong_value(at, expected, actual);
@@ -94,7 +95,7 @@ fn is_not_corrupted(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (Response::extract(Some(actual)), Response::extract(None)) => {
                 let has_zero_id = is_all_zeros(&actual.trace) || is_all_zeros(&actual.span);
-                let violation = Violation::new(at, "no context with an all-zero ID", format!("{actual:?}"));
+                let violation = Violation::new(at, "None", format!("Some({actual:?})"));
                 ensure!(!has_zero_id, violation.rule(EXTRACT_RULE));
             }
             _ => {}
@@ -108,7 +109,7 @@ fn check_same_traceparent(at: usize, actual: &Context, expected: &Context, rule:
     let has_same_ids = actual.trace == expected.trace && actual.span == expected.span;
     let has_same_decision = actual.sampled == expected.sampled;
 
-    let violation = Violation::wrong_value(at, expected, actual).rule(rule);
+    let violation = Violation::wrong_value(at, Some(expected), Some(actual)).rule(rule);
     ensure!(has_same_ids && has_same_decision, violation);
     Ok(())
 }

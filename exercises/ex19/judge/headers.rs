@@ -21,8 +21,7 @@ pub fn inject_writes_the_standard_headers(property: &mut PropertyRunner<Script>)
     property.cases(64).forall(generated, matches_reference)
 }
 
-/// R8: `extract` reads a valid `traceparent` of version 00 with any flags, whose lowest bit is the
-/// sampled flag.
+/// R8: `extract` reads the IDs and the flags of any valid `traceparent` of version 00.
 pub fn extract_reads_a_valid_traceparent(property: &mut PropertyRunner<Script>) -> Verdict {
     let greatest_ids = format!("{:x}-{:x}", u128::MAX, u64::MAX);
     let with_all_flags = (0..=u8::MAX).map(|flags| format!("00-{greatest_ids}-{flags:02x}"));
@@ -34,8 +33,7 @@ pub fn extract_reads_a_valid_traceparent(property: &mut PropertyRunner<Script>) 
         .and_then(|| compare(property, some_flags_are_misread))
 }
 
-/// R8: `extract` keeps a well-formed `tracestate`, but returns `None` without a valid
-/// `traceparent`.
+/// R8: `extract` reads a valid `traceparent` with its `tracestate`, and otherwise returns `None`.
 pub fn extract_keeps_tracestate(property: &mut PropertyRunner<Script>) -> Verdict {
     let traceparent = prop_oneof![
         4 => valid_header().prop_map(Some),
@@ -58,8 +56,8 @@ fn require_acceptance(property: &mut PropertyRunner<Script>, verdict: Verdict) -
     )
 }
 
-/// R8: `extract` rejects a header with an invalid version or ID: only zeros, version ff, a wrong
-/// length, upper case or other characters.
+/// R8: `extract` needs a valid version, and IDs of 32 and 16 lower-case hexadecimal digits, not all
+/// zero.
 pub fn extract_rejects_malformed_fields(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = header_with_a_bad_field().prop_map(read);
 

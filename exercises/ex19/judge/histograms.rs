@@ -6,7 +6,8 @@ use ex19_protocol::{Script, steps::*};
 use judge::{BURST, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-/// R10: a histogram keeps all values of its name in its meter, also equal ones.
+/// R10: `values` returns each value given to `record` under that name in that `Meter`, equal values
+/// too.
 pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         8 => (instrument(), select(&[0.0, 0.1, 1.0, 2.0, 1e40])).prop_map(|((meter, name), value)| record(meter, name, value)),

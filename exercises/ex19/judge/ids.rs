@@ -71,7 +71,7 @@ fn check_samples(property: &mut PropertyRunner<Script>, check: fn(&Sample<'_>) -
     })
 }
 
-/// R1: identifiers are 32 and 16 hexadecimal digits in lower case, and never zero.
+/// R1: `generate` returns 32 (trace) or 16 (span) lower-case hexadecimal digits, not all zero.
 pub fn ids_are_hexadecimal(property: &mut PropertyRunner<Script>) -> Verdict {
     check_samples(property, has_valid_format)
 }
@@ -81,24 +81,23 @@ fn has_valid_format(sample: &Sample<'_>) -> Result<(), Violation> {
     let violation = |actual: &str| Violation::new(sample.at, &expected, actual);
 
     for id in sample.ids {
-        ensure!(id.len() == sample.digits, violation("another length"));
+        ensure!(id.len() >= sample.digits, violation("a shorter ID"));
+        ensure!(id.len() <= sample.digits, violation("a longer ID"));
 
         let is_hexadecimal = id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
         let is_zero = id.bytes().all(|digit| digit == b'0');
-        ensure!(
-            is_hexadecimal && !is_zero,
-            violation("another character, or only zeros")
-        );
+        ensure!(is_hexadecimal, violation("an ID with a character outside 0-9 and a-f"));
+        ensure!(!is_zero, violation("an ID of only zeros"));
     }
     Ok(())
 }
 
-/// R16: IDs have at least 32 random bits.
+/// R16: `generate` returns IDs with at least 32 random bits.
 pub fn ids_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
     check_samples(property, has_random_bits)
 }
 
-/// R1: IDs do not repeat, even across threads.
+/// R1: `generate` never repeats an ID, even across threads.
 pub fn ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Verdict {
     let race = vec![race_ids(Schedule::default())];
     check_samples(property, |sample| sample.check_distinct())
@@ -111,7 +110,7 @@ fn has_random_bits(sample: &Sample<'_>) -> Result<(), Violation> {
 
     if sample.random_bits().is_some_and(|bits| bits < MIN_RANDOM_BITS) {
         let expected = format!("at least {MIN_RANDOM_BITS} bits vary at random");
-        let actual = "fewer do, as with a counter or a clock";
+        let actual = "fewer bits vary, as with a counter or a clock";
         return Err(Violation::new(sample.at, expected, actual));
     }
     Ok(())
@@ -121,11 +120,12 @@ fn threads_get_distinct_ids(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::race_ids(raced) = response {
             let [first, second] = &raced.results;
-            let are_distinct = first.trace != second.trace && first.span != second.span;
+            let violation = |actual: &str| Violation::new(at, "distinct IDs", actual);
             ensure!(
-                are_distinct,
-                Violation::new(at, "distinct IDs", "both threads got the same ID")
+                first.trace != second.trace,
+                violation("both threads got the same TraceId")
             );
+            ensure!(first.span != second.span, violation("both threads got the same SpanId"));
         }
     }
     Ok(())

@@ -35,7 +35,7 @@ pub fn one_kind_replaces_the_other() -> Vec<Step> {
     [updates.clone(), updates, reads].concat()
 }
 
-/// R9: threads that add to the same new counter, or read it meanwhile, lose nothing.
+/// R9: concurrent calls of `counter`, `add` and `get` lose no addition.
 pub fn concurrent_additions_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let counter_races = vec![
         vec![race_additions(1, 2, Schedule::default()), count_of_a()],
@@ -47,7 +47,7 @@ pub fn concurrent_additions_lose_nothing(property: &mut PropertyRunner<Script>) 
     })
 }
 
-/// R10: threads that record in the same new histogram, or read it meanwhile, lose nothing.
+/// R10: concurrent calls of `histogram`, `record` and `values` lose no value.
 pub fn concurrent_records_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let histogram_races = vec![
         vec![race_records(1.0, 2.0, Schedule::default()), values_of_a()],

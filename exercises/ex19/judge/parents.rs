@@ -27,14 +27,14 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
     property.cases(64).forall(generated, matches_reference)
 }
 
-/// R12: dropping a guard removes only its own span from the entered spans, in any order.
+/// R12: the current span is the last entered span whose guard lives, in whatever order guards are
+/// dropped.
 pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = history(replace_guard(), 6..14).prop_map(with_lineages);
     property.cases(40).forall(scripts, matches_reference)
 }
 
-/// R12: if an entered span ever becomes a parent, then the parent is always the last entered span
-/// of the thread whose guard is alive. Guards are dropped in reverse order of their creation.
+/// R12: a span's parent is the given one, or else the thread's last entered span whose guard lives.
 pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let action = prop_oneof![4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
     let scripts = history(action, 8..30).prop_map(|history| {
@@ -44,16 +44,35 @@ pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>)
 
     property.cases(80).forall(scripts, |case: &Case<'_, Script>| {
         let first_lineage = case.steps().find_map(|(_, _, response)| match response {
-            Response::lineage(lineage) => lineage.as_ref(),
+            Response::lineage(lineage) => lineage.0.as_ref(),
             _ => None,
         });
         let enter_has_an_effect = first_lineage.is_some_and(|lineage| lineage.parent.is_some());
-        if enter_has_an_effect {
+        if enter_has_an_effect && drops_in_stack_order(case) {
             matches_reference(case)
         } else {
             Ok(())
         }
     })
+}
+
+/// Returns whether each thread drops only its innermost guard. Shrinking can break this order.
+fn drops_in_stack_order(case: &Case<'_, Script>) -> bool {
+    let mut entered: Vec<Slot> = Vec::new();
+    for (_, step, _) in case.steps() {
+        match step {
+            Step::enter { slot } if !entered.contains(slot) => entered.push(*slot),
+            Step::leave { slot } | Step::unwind { slot } if entered.contains(slot) => {
+                let innermost = entered.iter().rfind(|other| other.thread == slot.thread);
+                if innermost != Some(slot) {
+                    return false;
+                }
+                entered.retain(|other| other != slot);
+            }
+            _ => {}
+        }
+    }
+    true
 }
 
 /// Generates an action that drops the guard of a slot, and may enter a new span in that slot. The
@@ -66,8 +85,8 @@ fn replace_guard() -> impl Strategy<Value = Vec<Step>> {
     ]
 }
 
-/// R3, R5: outside any entered span, `info_span!(name)` and `start` each begin a new trace. Only a
-/// span that is given a parent continues a trace.
+/// R3, R5: a span is a child of its given parent; with no parent and no entered span, it starts a
+/// new trace.
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(creation_without_a_current_span(), 1..12).prop_map(with_lineages);
 
@@ -80,7 +99,7 @@ fn inside_a_span(creation: impl Strategy<Value = Step>) -> impl Strategy<Value =
     vec(creation, 1..6).prop_map(move |creations| with_lineages([roots.clone(), creations].concat()))
 }
 
-/// R3: `info_span!` with an explicit parent creates a child of that parent, whatever the current
+/// R3: `info_span!(name, parent)` creates a child of `parent` in its trace, whatever the current
 /// span is.
 pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let child = prop_oneof![Just(S2), Just(S3)];
@@ -104,8 +123,7 @@ pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<
         .and_then(|| compare(property, ended_parent_is_ignored))
 }
 
-/// R17: `start` creates a child of the current span, however that was created, or a root span if
-/// there is none.
+/// R17: `start` creates a child of the current span, or a root span if there is none.
 pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let creation = prop_oneof![
         1 => slots_on(Thread::First).prop_map(open),

@@ -61,7 +61,12 @@ fn check_percentile(at: usize, sorted: &[f64], percent: f64, actual: Option<f64>
     let slack = RELATIVE_SLACK * smallest.abs().max(greatest.abs());
     let allowed = low - slack..=high + slack;
 
-    let violation = Violation::new(at, format!("a value from {low:?} to {high:?}"), format!("{actual:?}"));
+    let expected = if low < high {
+        format!("a value from {low:?} to {high:?}")
+    } else {
+        format!("Some({low:?})")
+    };
+    let violation = Violation::new(at, expected, format!("{actual:?}"));
     ensure!(actual.is_some_and(|actual| allowed.contains(&actual)), violation);
     Ok(())
 }

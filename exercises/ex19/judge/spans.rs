@@ -1,7 +1,7 @@
 //! Checks of span contents, and of the root of a trace.
 
 use crate::judge::generators::{SLOTS, main_slot, one_of, slots_on, span_id, status, trace_id};
-use ex19_protocol::{KEYS, Response, Script, Slot, Status, Step, Thread, steps::*};
+use ex19_protocol::{KEYS, OfSpan, Response, Script, Slot, Status, Step, Thread, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ pub fn new_span_keeps_its_name_trace_and_parent(property: &mut PropertyRunner<Sc
     property.cases(32).forall(generated, matches_reference)
 }
 
-/// R2: a span keeps the last value of each of its attributes.
+/// R2: `set_attribute` keeps the last value of each key.
 pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let attribute = (slots(), one_of(&KEYS), "[a-z]{0,2}");
     let step = prop_oneof![
@@ -36,7 +36,7 @@ pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> 
     property.cases(64).forall(on_new_spans(step), matches_reference)
 }
 
-/// R2: events are kept in order.
+/// R2: `add_event` keeps every event, in order.
 pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => (slots(), "[a-c]").prop_map(|(slot, event)| add_event(slot, event)),
@@ -46,7 +46,8 @@ pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdic
     property.cases(64).forall(on_new_spans(step), matches_reference)
 }
 
-/// R2: the status is `Unset` at first. `Error` replaces `Unset`, and `Ok` replaces both.
+/// R2: a status starts as `Unset`; in `set_status`, `Error` replaces `Unset`, and `Ok` replaces
+/// both.
 pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (slots(), status()).prop_map(|(slot, status)| set_status(slot, status)),
@@ -91,9 +92,13 @@ fn has_an_allowed_status(case: &Case<'_, Script>) -> Result<(), Violation> {
                 allowed.retain(|older| older != status && rank(older) >= rank(status));
                 allowed.push(status.clone());
             }
-            (Step::status_of { slot }, Response::status_of(Some(actual))) => {
+            (Step::status_of { slot }, Response::status_of(OfSpan(Some(actual)))) => {
                 let allowed = allowed_by_slot.entry(*slot).or_default();
-                let violation = Violation::new(at, format!("one of {allowed:?}"), format!("{actual:?}"));
+                let expected = match allowed.as_slice() {
+                    [only] => format!("{only:?}"),
+                    _ => format!("one of {allowed:?}"),
+                };
+                let violation = Violation::new(at, expected, format!("{actual:?}"));
                 ensure!(allowed.contains(actual), violation);
 
                 // The read has shown which of the allowed statuses the span has.
@@ -105,7 +110,8 @@ fn has_an_allowed_status(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R2: start, events and end have the times at which they happen.
+/// R2: `Span::new`, `add_event` and `end` each read the clock, and `duration` runs from start to
+/// end.
 pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every([vec![times()]], matches_reference)
 }

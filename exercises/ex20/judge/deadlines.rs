@@ -74,9 +74,13 @@ fn meets_deadlines(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         let endings = allowed_endings(seen.network, outcome, *limit_ms);
         if !endings.iter().any(|ending| ending.allows(*actual)) {
-            let expected: Vec<String> = endings.iter().map(Ending::describe).collect();
-            let actual = format!("{:?} after {} ms", actual.outcome, actual.took_ms);
-            return Err(Violation::new(seen.at, expected.join(", or "), actual));
+            let descriptions = endings.iter().map(Ending::describe);
+            let expected = descriptions.reduce(|first, second| format!("either {first}, or else {second}"));
+            return Err(Violation::new(
+                seen.at,
+                expected.unwrap_or_default(),
+                format!("{actual:?}"),
+            ));
         }
     }
     Ok(())
@@ -118,7 +122,7 @@ fn half_of_the_calls_time_out(case: &Case<'_, Script>) -> Result<(), Violation> 
 
     // The first step sets the latency, and every other step is a call.
     let calls = last_step as u32;
-    check_frequency(last_step, "calls time out", timeouts, calls, 0.5)
+    check_frequency(last_step, "Err(Timeout)", timeouts, calls, 0.5)
 }
 
 /// R10: `send_with_timeout` returns `PacketLost` and `Partitioned` just as `send_message` does.

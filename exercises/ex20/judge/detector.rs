@@ -4,7 +4,7 @@ use ex20_protocol::{MARGIN_MS, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
-/// R6: a node is alive before the timeout and dead after the timeout, whatever its name.
+/// R6: `is_node_alive` is true before the timeout given to `new`, and false afterwards.
 pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let query = (1..24_u8, 0..20_u16, 0..48_u8).prop_map(|(timeout, node, silence)| ask_new(timeout, node, silence));
 
@@ -21,10 +21,10 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
         silences.map(|silence_ms| ask_new_ms(timeout_ms, silence_ms))
     });
 
+    // The listed scripts come first, because they show at which silence the answers go wrong.
     property
-        .cases(48)
-        .forall(vec(query, 1..6), follows_the_timeout)
-        .and_then(|| property.every(shrink::never(times_are_rounded), follows_the_timeout))
+        .every(shrink::never(times_are_rounded), follows_the_timeout)
+        .and_then(|| property.cases(48).forall(vec(query, 1..6), follows_the_timeout))
 }
 
 /// Checks each answer of a detector, except at the very instant of the timeout.

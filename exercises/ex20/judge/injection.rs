@@ -7,8 +7,8 @@ use ex20_protocol::{Behavior, Failure, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-/// R11: `inject` changes the states of the nodes that it names, as the failure demands, and no
-/// others.
+/// R11: `inject` gives the named nodes the state that the failure demands, and changes no other
+/// node.
 pub fn inject_changes_only_the_named_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => any_failure().prop_map(inject), 1 => Just(nodes())];
     let generated = (system_of(NODES, &MOSTLY_HEALTHY), vec(step, 1..8))

@@ -26,7 +26,14 @@ fn is_within_bounds(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         let arrived = latencies.len() as u32;
         let arrival_rate = seen.network.rates.arrival();
-        check_frequency(seen.at, "messages arrive", arrived, u32::from(*times), arrival_rate)?;
+        check_frequency(
+            seen.at,
+            "messages that arrive",
+            arrived,
+            u32::from(*times),
+            arrival_rate,
+        )
+        .map_err(|violation| violation.rule("`send_message` applies the network's rates and latencies."))?;
     }
     Ok(())
 }
@@ -70,7 +77,7 @@ fn check_quartiles(at: usize, network: Network, latencies: &[u64]) -> Result<(),
     for quarters in 1..=3 {
         let quartile_ms = network.shortest_ms + width_ms * quarters / 4;
         let share = quarters as f64 / 4.0;
-        let what = format!("latencies are below {quartile_ms} ms");
+        let what = format!("latencies below {quartile_ms} ms");
 
         let with_slack = check_frequency(at, &what, count_below(quartile_ms + SLACK_MS), total, share);
         if with_slack.is_err() {
@@ -80,7 +87,7 @@ fn check_quartiles(at: usize, network: Network, latencies: &[u64]) -> Result<(),
     Ok(())
 }
 
-/// R5: the latency of a message is between the current bounds, which may be equal.
+/// R5: `send_message` takes from `min_latency_ms` to `max_latency_ms`, which may be equal.
 pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     let width = prop_oneof![1 => Just(0), 2 => 0..400_u64];
     let round = (0..400_u64, width).prop_map(|(min_ms, width_ms)| [lossless(min_ms, min_ms + width_ms), latencies(20)]);
@@ -92,7 +99,7 @@ pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>)
     verdict.and_then(|| property.every([long_latency_is_cut], is_within_bounds))
 }
 
-/// R5: the latency of the messages that arrive is uniform between the bounds, inclusive.
+/// R5: `send_message` draws each latency uniformly between the bounds, inclusive.
 pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
     let upper_bound_is_excluded = [
         vec![lossless(10, 11), latencies(FEW_SAMPLES)],
@@ -118,7 +125,7 @@ pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
     )
 }
 
-/// R5: messages that are sent at the same time do not wait for each other.
+/// R5: concurrent calls of `send_message` deliver their messages without waiting for each other.
 pub fn concurrent_sends_do_not_wait_for_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (10..500_u64).prop_map(|latency_ms| vec![lossless(latency_ms, latency_ms + 1), four_together()]);
     let verdict = property.cases(8).forall(scripts, arrive_concurrently);
@@ -129,7 +136,7 @@ pub fn concurrent_sends_do_not_wait_for_each_other(property: &mut PropertyRunner
 fn arrive_concurrently(case: &Case<'_, Script>) -> Result<(), Violation> {
     for seen in observations(case) {
         if let Response::four_together(timed) = seen.response {
-            let violation = Violation::new(seen.at, "all messages arrive", format!("{:?}", timed.outcome));
+            let violation = Violation::new(seen.at, "[Ok(0), Ok(1), Ok(2), Ok(3)]", format!("{:?}", timed.outcome));
             ensure!(timed.outcome == [0, 1, 2, 3].map(Delivery::Arrived), violation);
 
             let longest_ms = seen.network.longest_ms;

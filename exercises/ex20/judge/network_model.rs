@@ -65,13 +65,12 @@ impl Rates {
         // If both faults can happen, the number of each error depends on the order of the draws.
         let sent = u32::from(sent);
         if self.loss == 0.0 || self.partition == 0.0 {
-            check_frequency(at, "messages fail with PacketLost", tally.lost, sent, self.loss)?;
-            let what = "messages fail with Partitioned";
-            check_frequency(at, what, tally.partitioned, sent, self.partition)?;
+            check_frequency(at, "Err(PacketLost)", tally.lost, sent, self.loss)?;
+            check_frequency(at, "Err(Partitioned)", tally.partitioned, sent, self.partition)?;
         }
-        check_frequency(at, "messages arrive", tally.arrived, sent, self.arrival())?;
+        check_frequency(at, "messages that arrive", tally.arrived, sent, self.arrival())?;
 
-        let what = "pairs of consecutive messages both arrive";
+        let what = "pairs of consecutive messages that both arrive";
         let both_arrive = self.arrival() * self.arrival();
         check_frequency(at, what, tally.arrived_pairs, sent / 2, both_arrive)
             .map_err(|violation| violation.rule("The random draws are made afresh for each message."))
@@ -153,7 +152,7 @@ pub fn affects_a_message() -> Progress<'static, Script> {
         let all_arrive_at_once = Response::latencies(vec![0; MESSAGES.into()]);
         for (at, _, response) in case.steps() {
             let violation = Violation::new(at, "lost or delayed messages", format!("all {MESSAGES} arrive at once"));
-            let rule = "The network applies its rates and latencies.";
+            let rule = "`send_message` applies the network's rates and latencies.";
             ensure!(*response != all_arrive_at_once, violation.rule(rule));
         }
         Ok(())

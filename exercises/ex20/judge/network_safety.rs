@@ -20,7 +20,7 @@ const LONG_LATENCY_MS: u64 = 70_000;
 /// The longest latency of the other scripts.
 const MAX_LATENCY_MS: u64 = 20;
 
-/// R4: no message arrives if a loss or a partition is certain, and all arrive if both rates are 0.
+/// R4: `send_message` delivers nothing if a rate is 1, and everything if both rates are 0.
 pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(round(), 2..6).prop_map(|rounds| rounds.concat());
     let slow_message_times_out = [lossless(LONG_LATENCY_MS, LONG_LATENCY_MS + 1), traffic(1)];

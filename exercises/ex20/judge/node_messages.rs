@@ -68,7 +68,7 @@ fn histories(states: &'static [State], step: impl Strategy<Value = Step>) -> imp
     (system_of(NODES, states), vec(step, 1..12)).prop_map(|(creation, steps)| [vec![creation], steps].concat())
 }
 
-/// R12: a message from or to a failed node, or one that does not exist, is `ConnectionRefused`.
+/// R12: `send` returns `ConnectionRefused` exactly if either node is `Failed` or does not exist.
 pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) -> Verdict {
     let known_and_unknown = || (0..NODES, NODES..NODES + 4);
     let step = prop_oneof![
@@ -87,20 +87,21 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
         .and_then(|| property.every(fixed, follows_states_and_network))
 }
 
-/// R12: a message from or to a partitioned node fails with `Partitioned`.
+/// R12: on a reliable network, `send` returns `Partitioned` exactly if either node is
+/// `Partitioned`.
 pub fn partitioned_nodes_cannot_be_reached(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = histories(&[Healthy, Partitioned], any_message());
     property.cases(32).forall(scripts, follows_states_and_network)
 }
 
-/// R12: whether a message is delivered depends on the current states of its two nodes only.
+/// R12: the result of `send` follows the current states of its two nodes, and of no other node.
 pub fn delivery_depends_only_on_sender_and_receiver(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![5 => any_message(), 1 => any_failure().prop_map(inject)];
 
     property.forall(histories(&MOSTLY_HEALTHY, step), follows_states_and_network)
 }
 
-/// R12: messages between running nodes have the losses, partitions and latency of `network`.
+/// R12: `send` checks its two nodes, and then has the losses, partitions and latency of `network`.
 pub fn node_messages_follow_the_network_settings(property: &mut PropertyRunner<Script>) -> Verdict {
     let rates = select(&[NO_FAULTS, NO_FAULTS, CERTAIN_LOSS, CERTAIN_PARTITION]);
     let settings = (rates, 10..500_u64, 0..500_u64)

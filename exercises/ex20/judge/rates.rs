@@ -39,24 +39,25 @@ fn check_one_rate(property: &mut PropertyRunner<Script>, rates_for: fn(f64) -> R
     verdict.and_then(|| property.every(fixed, follows_rates))
 }
 
-/// R4: without partitions, each message is lost with probability `packet_loss_rate`.
+/// R4: without partitions, `send_message` returns `PacketLost` with probability `packet_loss_rate`.
 pub fn packet_loss_matches_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
     check_one_rate(property, Rates::of_loss)
 }
 
-/// R4: without losses, each message is cut off with probability `partition_probability`.
+/// R4: without losses, `send_message` returns `Partitioned` with probability
+/// `partition_probability`.
 pub fn partitions_match_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
     check_one_rate(property, Rates::of_partition)
 }
 
-/// R4: loss and partition are decided by two independent draws.
+/// R4: `send_message` decides loss and partition by two independent draws.
 pub fn loss_and_partition_are_drawn_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let mixed_rates = [Rates::new(0.5, 0.5), Rates::new(0.3, 0.6), Rates::new(0.6, 0.3)];
     let scripts = mixed_rates.map(|rates| vec![rates.without_latency(), traffic(2 * DRAWS)]);
     property.every(scripts, follows_rates)
 }
 
-/// R4: a message of any type arrives unchanged.
+/// R4: on a reliable network, `send_message` returns a message of any type unchanged.
 pub fn send_message_delivers_the_message_unchanged(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = "[a-z]{0,12}".prop_map(send_opaque);
     let verdict = property.cases(16).forall(vec(step, 1..4), matches_reference);

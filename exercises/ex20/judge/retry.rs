@@ -11,7 +11,7 @@ use ex20_protocol::{Script, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-/// R7: the first success is returned at once, and nothing is called after it.
+/// R7: `with_retry` calls the operation until its first success, and returns that success at once.
 pub fn retry_returns_the_first_success(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(succeeding_plan(Pace::Fast).prop_map(Plan::alone), 1..4);
     property.cases(64).forall(generated, each_retry(ends_with_its_success))
@@ -25,12 +25,12 @@ fn ends_with_its_success(retry: &Retry<'_>) -> Result<(), Violation> {
     }
 }
 
-/// R7: if all calls fail, the error of the last one is returned.
+/// R7: if all calls fail, `with_retry` returns the last error.
 pub fn retry_returns_the_last_error(property: &mut PropertyRunner<Script>) -> Verdict {
     check_failing_operations(property, returns_the_last_result)
 }
 
-/// R7: an operation that fails is called `retry_count` times.
+/// R7: `with_retry` calls a failing operation `retry_count` times.
 pub fn retry_makes_retry_count_attempts(property: &mut PropertyRunner<Script>) -> Verdict {
     let zero_backoff_panics = vec![retry(3, NO_BACKOFF, vec![failure(INSTANT)])];
 
@@ -38,7 +38,7 @@ pub fn retry_makes_retry_count_attempts(property: &mut PropertyRunner<Script>) -
         .and_then(|| property.every([zero_backoff_panics], each_retry(makes_the_right_number_of_calls)))
 }
 
-/// R8: the delay after the n-th failure is about `backoff_base_ms × 2^(n-1)`.
+/// R8: after the n-th failure, `with_retry` waits about `backoff_base_ms × 2^(n-1)`.
 pub fn backoff_doubles_after_each_failure(property: &mut PropertyRunner<Script>) -> Verdict {
     let delays_grow_at_another_rate = vec![retry(8, SHORT_BACKOFF, vec![failure(INSTANT)])];
 

@@ -163,7 +163,7 @@ pub fn delays_between_calls(retry: &Retry<'_>) -> Result<Vec<u64>, Violation> {
                 // The message counts calls from 1.
                 let expected = format!("call {} starts after call {next} has finished", next + 1);
                 let actual = "the earlier call was still running or had been dropped";
-                let rule = "Each call waits for the previous one to finish.";
+                let rule = "`with_retry` waits for each call to finish before the next.";
                 return Err(Violation::new(retry.at, expected, actual).rule(rule));
             }
         }

@@ -26,7 +26,7 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
     vec(step, 1..5)
 }
 
-/// R7: a retry calls the operation again only when the call before has ended.
+/// R7: `with_retry` waits for each call to finish before the next.
 pub fn retry_attempts_do_not_overlap(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(24)
@@ -40,8 +40,8 @@ fn has_no_overlap(retry: &Retry<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R7: an operation that has succeeded is not called again, and its value is returned. One that
-/// keeps failing is retried, but not without end.
+/// R7: `with_retry` stops at the first success or after `retry_count` calls, and returns that
+/// result.
 pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow_success_is_repeated = vec![retry(3, SHORT_BACKOFF, vec![success(OVER_A_MINUTE)])];
     let attempts_are_used_up_for_good = vec![retry(3, SHORT_BACKOFF, vec![failure(SECOND)]); 3];

@@ -129,5 +129,6 @@ fn makes_a_second_call(retry: &Retry<'_>) -> Result<(), Violation> {
     if retry.log.calls.len() >= 2 {
         return Ok(());
     }
-    makes_the_right_number_of_calls(retry).map_err(|violation| violation.rule("A failed operation is retried."))
+    makes_the_right_number_of_calls(retry)
+        .map_err(|violation| violation.rule("`with_retry` calls a failed operation again."))
 }

@@ -3,7 +3,7 @@
 use super::{SETTLING_TIME, wait_for_next_timestamp};
 use chrono::{DateTime, TimeDelta};
 use ex21::{LeaderlessCluster, QuorumNode, VersionedValue};
-use ex21_protocol::{Observed, QuorumCall, Quorums, Table};
+use ex21_protocol::{Observed, QuorumCall, Quorums, Returned, Table, Value, variable};
 use runner::trace;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -62,7 +62,7 @@ impl Leaderless {
 
     async fn set_available(&self, node: usize, available: bool) {
         if node < self.nodes.len() {
-            trace::local(node, if available { "available" } else { "unavailable" });
+            trace::local(format!("n{node}"), if available { "available" } else { "unavailable" });
             self.cluster.set_available(&node.to_string(), available).await;
         }
     }
@@ -71,31 +71,32 @@ impl Leaderless {
         self.cluster.anti_entropy().await;
     }
 
-    /// Makes a call, and returns the value that was read or written.
-    pub(super) async fn perform(&self, call: QuorumCall) -> Option<String> {
+    /// Makes a call, and returns its result.
+    pub(super) async fn perform(&self, call: QuorumCall) -> Returned {
         match call {
-            QuorumCall::Write(key, value) => self.write(&key.to_string(), value).await.then(|| value.to_string()),
-            QuorumCall::Read(key) => self.read(key).await,
+            QuorumCall::Write(key, value) => Returned::Write(self.write(&key.to_string(), value).await),
+            QuorumCall::Read(key) => Returned::Read(self.read(key).await.map(Value)),
             QuorumCall::SetAvailable(node, available) => {
                 self.set_available(node, available).await;
-                None
+                Returned::Nothing
             }
             QuorumCall::AntiEntropy => {
                 self.anti_entropy().await;
-                None
+                Returned::Nothing
             }
         }
     }
 
-    pub(super) async fn observe(&self, call: QuorumCall) -> Observed {
+    pub(super) async fn observe(&self, call: QuorumCall, last_tables: &[Table]) -> Observed {
         wait_for_next_timestamp();
-        let value = self.perform(call).await;
+        let returned = self.perform(call).await;
         let at_return = self.tables().await;
 
         tokio::time::sleep(SETTLING_TIME).await;
         let settled = self.tables().await;
         Observed {
-            value,
+            returned,
+            has_changed: at_return != last_tables,
             at_return,
             settled,
         }
@@ -106,12 +107,15 @@ impl Leaderless {
         for (node, data) in self.nodes.iter().enumerate() {
             let mut table = Table::new();
             for (key, held) in data.read().await.iter() {
-                table.insert(key.clone(), (held.version, held.value.clone()));
+                table.insert(key.clone(), (held.version, Value(held.value.clone())));
             }
 
             if trace::is_on() {
-                let entries: Vec<_> = table.iter().map(|(key, (_, value))| format!("{key}={value}")).collect();
-                trace::state(node, entries.join(" "));
+                let entries: Vec<_> = table
+                    .iter()
+                    .map(|(key, (_, value))| format!("{}={value:?}", variable('k', key)))
+                    .collect();
+                trace::state(format!("n{node}"), entries.join(" "));
             }
             tables.push(table);
         }

@@ -3,7 +3,7 @@
 use super::wait_for_next_timestamp;
 use chrono::{DateTime, TimeDelta};
 use ex21::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
-use ex21_protocol::{Conflictable, Copies, Resolver, Round};
+use ex21_protocol::{Conflictable, Copies, NodeId, Resolved, Resolver, Round, Value};
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::RwLock;
@@ -32,9 +32,12 @@ fn to_api(value: Conflictable) -> ConflictableValue {
     }
 }
 
-pub(super) fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> (String, u64) {
+pub(super) fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> Resolved {
     let resolved = new_cluster(resolver).resolve_conflict(&to_api(left), &to_api(right));
-    (resolved.value, resolved.version)
+    Resolved {
+        value: Value(resolved.value),
+        version: resolved.version,
+    }
 }
 
 /// A cluster and the data of its leaders.
@@ -74,7 +77,7 @@ impl MultiLeader {
         let mut copies = Copies::new();
         for (id, data) in self.leaders.iter().enumerate() {
             if let Some(held) = data.read().await.get("0") {
-                copies.insert(id.to_string(), held.value.clone());
+                copies.insert(NodeId(id.to_string()), Value(held.value.clone()));
             }
         }
         copies

@@ -2,7 +2,7 @@
 
 use super::{BUSY_KEY, DEADLOCK_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
 use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
-use ex21_protocol::{Copies, LeaderCall, Mode, Timing, Written};
+use ex21_protocol::{Copies, LeaderCall, Mode, NodeId, Returned, Timing, Value, Written, variable};
 use runner::aio::{Boxed, Runtime};
 use runner::trace;
 use std::collections::HashMap;
@@ -57,7 +57,7 @@ impl SingleLeader {
 
     pub(super) async fn elect(&mut self) -> Option<String> {
         self.leader = self.cluster.elect_leader().await;
-        trace::local(self.leader.as_ref()?, "elected");
+        trace::local(variable('n', self.leader.as_deref()?), "elected");
         self.leader.clone()
     }
 
@@ -65,7 +65,7 @@ impl SingleLeader {
         if let Some(leader) = self.leader.take() {
             self.cluster.remove_node(&leader).await;
             self.nodes.retain(|(id, _)| *id != leader);
-            trace::crash(leader);
+            trace::crash(variable('n', &leader));
         }
     }
 
@@ -73,13 +73,13 @@ impl SingleLeader {
         self.cluster.read_from_leader(key).await
     }
 
-    /// Makes one call of a race, and returns the value that was written.
-    pub(super) async fn perform(&self, call: LeaderCall) -> Option<String> {
+    /// Makes one call of a race, and returns the result of a write.
+    pub(super) async fn perform(&self, call: LeaderCall) -> Returned {
         match call {
-            LeaderCall::Write(value) => self.write("0", value).await.then(|| value.to_string()),
+            LeaderCall::Write(value) => Returned::Write(self.write("0", value).await),
             LeaderCall::Elect => {
                 self.cluster.elect_leader().await;
-                None
+                Returned::Nothing
             }
         }
     }
@@ -139,6 +139,7 @@ impl SingleLeader {
 
         Written {
             is_ok: result == Ok(true),
+            is_pending: result.is_err(),
             took_ms: start.elapsed().as_millis() as u64,
             copies: self.copies(key, &locks).await,
         }
@@ -165,8 +166,9 @@ impl SingleLeader {
                 None => data.read().await.get(key).cloned(),
             };
             if let Some(held) = held {
-                trace::state(id, format_args!("{key}={}", held.value));
-                copies.insert(id.clone(), held.value);
+                let value = Value(held.value);
+                trace::state(variable('n', id), format!("{}={value:?}", variable('k', key)));
+                copies.insert(NodeId(id.clone()), value);
             }
         }
         copies

@@ -2,7 +2,7 @@
 
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
 use ex21_protocol::steps::{accepts_quorums, leaderless, perform, synchronize_keys, write_many};
-use ex21_protocol::{Quorums, Response, Script, Step};
+use ex21_protocol::{Quorums, Response, Returned, Script, Step};
 use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 
@@ -19,18 +19,17 @@ pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Ve
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R10: a write reaches `W` available nodes if there are that many, and fails if there is none.
+/// R10: `write` reaches `W` available nodes if there are that many, and fails if there is none.
 pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, outages(true), writes_to_a_quorum)
 }
 
-/// R10: a read returns the last write that had a quorum, whichever nodes are available.
+/// R10: `read` returns the last write that had a quorum, whichever nodes are available.
 pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, outages(false), reads_the_last_write).and_then(|| require_write(property))
 }
 
-/// R11: once all nodes are back, a sloppy write is on `W` nodes and can be read. Hints and repairs
-/// replace no newer value.
+/// R11: outages, hints and repairs lose no confirmed write.
 pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check(property.cases(384), outages(true), |model, call, observed| {
         delivers_hints(model, call, observed)?;
@@ -48,21 +47,21 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
         .and_then(|| require_write(property))
 }
 
-/// R12: a read updates the nodes that answered with an older version.
+/// R12: `read` updates the nodes that answered with an older version.
 pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
         repairs(model, call, observed, true)
     })
 }
 
-/// R12: a read updates the nodes that answered without the key.
+/// R12: `read` updates the nodes that answered without the key.
 pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
         repairs(model, call, observed, false)
     })
 }
 
-/// R13: anti-entropy gives every available node the newest version of every key.
+/// R13: `anti_entropy` gives every available node the newest version of every key.
 pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>) -> Verdict {
     const ROUNDS: [QuorumCall; ANTI_ENTROPY_ROUNDS] = [AntiEntropy; ANTI_ENTROPY_ROUNDS];
     let rule: Rule = |model, call, observed| {
@@ -85,10 +84,13 @@ fn check(
 /// Helper: checks that a cluster without outages confirms a write.
 fn require_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = script(MAJORITY, Vec::new(), &[Write(0, 1)]);
-    let confirms = |response: &Response| matches!(response, Response::perform(observed) if observed.value.is_some());
+    let confirms = |response: &Response| match response {
+        Response::perform(observed) => observed.returned == Returned::Write(true),
+        _ => false,
+    };
     property.require_progress(
         Verdict::Passed,
-        Progress::new(&script, "the write is refused", confirms),
+        Progress::new(&script, "`write` does not return `Ok`", confirms),
     )
 }
 

@@ -2,7 +2,7 @@
 
 use ex21_protocol::Resolver::{self, LastWrite, Sum};
 use ex21_protocol::steps::{race_replication, replicate, replicate_keys, replicated_copies, resolve};
-use ex21_protocol::{Conflictable, Response, Script, Step};
+use ex21_protocol::{Conflictable, Resolved, Response, Returned, Script, Step, Value};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
@@ -10,18 +10,18 @@ use runner::schedule::Schedule;
 use crate::judge::{Case, LONG_BURST};
 
 /// Judges the value and the version of a resolved conflict. Returns the unmet expectation, if any.
-type Rule = fn(&Conflictable, &Conflictable, &(String, u64)) -> Option<String>;
+type Rule = fn(&Conflictable, &Conflictable, &Resolved) -> Option<String>;
 
-/// R7: `LastWriteWins` returns the value with the later timestamp, whatever the versions are.
+/// R7: with `LastWriteWins`, `resolve_conflict` returns the value with the later `timestamp`.
 pub fn last_write_wins_returns_the_later_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_conflicts(property, LastWrite, |left, right, (value, _)| {
+    check_conflicts(property, LastWrite, |left, right, resolved| {
         let later = if left.ms > right.ms { left } else { right };
-        let is_wrong = left.ms != right.ms && *value != later.value.to_string();
-        is_wrong.then(|| format!("the value {}", later.value))
+        let is_wrong = left.ms != right.ms && resolved.value != Value::of(later.value);
+        is_wrong.then(|| format!("ConflictableValue {{ value: v{}, .. }}", later.value))
     })
 }
 
-/// R7: of two leaders' values with one timestamp, the same value wins in either order.
+/// R7: for equal timestamps, `resolve_conflict` picks the same value in either order.
 pub fn timestamp_tie_break_ignores_argument_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let [one, other] = [1, 2].map(|origin: u8| Conflictable {
         value: origin.into(),
@@ -33,31 +33,35 @@ pub fn timestamp_tie_break_ignores_argument_order(property: &mut PropertyRunner<
 
     property.every(shrink::never([script]), |case: &Case<'_>| {
         let winners: Vec<_> = case.steps().map(|(_, _, response)| response).collect();
-        if let [Response::resolve((first, _)), Response::resolve((second, _))] = winners[..] {
-            ensure!(first == "1" || first == "2", Violation::new(0, "1 or 2", first));
-            ensure!(first == second, Violation::new(1, first, second));
+        if let [Response::resolve(first), Response::resolve(second)] = winners[..] {
+            let (first, second) = (&first.value, &second.value);
+            let is_an_argument = [1, 2].map(Value::of).contains(first);
+            ensure!(is_an_argument, Violation::new(0, "v1 | v2", format!("{first:?}")));
+
+            let expected = format!("{first:?}, as in the other order");
+            ensure!(first == second, Violation::new(1, expected, format!("{second:?}")));
         }
         Ok(())
     })
 }
 
-/// R8: `Merge` returns the function's result.
+/// R8: with `Merge`, `resolve_conflict` returns the function's result for both values.
 pub fn custom_merge_combines_both_values(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_conflicts(property, Sum, |left, right, (value, _)| {
+    check_conflicts(property, Sum, |left, right, resolved| {
         let sum = left.value + right.value;
-        (*value != sum.to_string()).then(|| format!("the value {sum}"))
+        (resolved.value != Value::of(sum)).then(|| format!("ConflictableValue {{ value: v{sum}, .. }}"))
     })
 }
 
-/// R8: `Merge` returns a version greater than both.
+/// R8: with `Merge`, `resolve_conflict` returns a version greater than both.
 pub fn custom_merge_increases_the_version(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_conflicts(property, Sum, |left, right, (_, version)| {
+    check_conflicts(property, Sum, |left, right, resolved| {
         let newest = left.version.max(right.version);
-        (*version <= newest).then(|| format!("a version above {newest}"))
+        (resolved.version <= newest).then(|| format!("a version above {newest}"))
     })
 }
 
-/// R17: a write stays on its leader until `replicate`, which gives all leaders the last write.
+/// R17: `write` changes only the named leader, and `replicate` gives all leaders the last write.
 pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let unknown_leader_writes = vec![replicate(LastWrite, vec![vec![(3, 0, 1)]])];
     let replication_erases_a_write = vec![race_replication(Schedule::default()), replicated_copies()];
@@ -78,10 +82,10 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
 fn keeps_the_racing_write(case: &Case<'_>) -> Result<(), Violation> {
     let responses: Vec<_> = case.steps().map(|(_, _, response)| response).collect();
     if let [Response::race_replication(raced), Response::replicated_copies(copies)] = responses[..] {
-        let is_refused = raced.results.contains(&false);
+        let is_refused = raced.results.contains(&Returned::Write(false));
         ensure!(
-            is_refused || copies.values().eq(["1"; 3]),
-            Violation::new(1, "\"1\" on all three leaders", format!("{copies:?}"))
+            is_refused || copies.values().eq([&Value::of(1); 3]),
+            Violation::new(1, "{n0: v1, n1: v1, n2: v1}", format!("{copies:?}"))
         );
     }
     Ok(())

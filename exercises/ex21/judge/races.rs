@@ -1,6 +1,6 @@
 //! Two calls at once. The clusters' methods take `&self`, so tasks may share a cluster.
 
-use ex21_protocol::{LeaderCall, Mode, QuorumCall, Quorums, Response, Script, Step, Timing, steps::*};
+use ex21_protocol::{LeaderCall, Mode, QuorumCall, Quorums, Response, Returned, Script, Step, Timing, Value, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 use runner::schedule::Schedule;
 
@@ -8,14 +8,14 @@ use crate::judge::Case;
 use crate::judge::leaderless::{MAJORITY, script};
 use crate::judge::single_leader::cluster;
 
-/// R5: after two concurrent writes, the leader and its follower end up with the same value.
+/// R5: after two concurrent calls of `write`, the leader and its follower have the same new value.
 pub fn concurrent_writes_leave_equal_copies(property: &mut PropertyRunner<Script>) -> Verdict {
     let modes = [Mode::Synchronous, Mode::Asynchronous, Mode::SemiSynchronous(1)];
     let scripts = modes.map(|mode| leader_race(mode, LeaderCall::Write(1), LeaderCall::Write(2), &[settled_copies(0)]));
     property.races(scripts.to_vec(), keeps_a_new_value)
 }
 
-/// R1: an election that is concurrent with another election or a write finishes.
+/// R1: `elect_leader` finishes during another election or a write, and writes then go on.
 pub fn concurrent_elections_finish(property: &mut PropertyRunner<Script>) -> Verdict {
     let ending = [put(0, 1, Timing::Normal), settled_copies(0)];
     let others = [LeaderCall::Elect, LeaderCall::Write(9)];
@@ -23,8 +23,7 @@ pub fn concurrent_elections_finish(property: &mut PropertyRunner<Script>) -> Ver
     property.races(scripts.to_vec(), keeps_a_new_value)
 }
 
-/// R10: a write that is concurrent with a write or a repair still leaves a new value on `W` nodes.
-/// Two concurrent repairs finish.
+/// R10: concurrent calls of `write`, `read` and `anti_entropy` finish, and keep the last write.
 pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     use QuorumCall::{AntiEntropy, Read, SetAvailable, Write};
 
@@ -60,15 +59,25 @@ fn keeps_a_new_value(case: &Case<'_>) -> Result<(), Violation> {
         return Ok(());
     };
 
-    let is_kept = |value: &str| match response {
-        Response::settled_copies(copies) => copies.values().eq([value; 2]),
-        Response::perform(observed) => observed.value.as_deref() == Some(value),
-        _ => true,
-    };
-    ensure!(
-        is_kept("1") || is_kept("2"),
-        Violation::new(at, "one value, which is the last write", format!("{response:?}"))
-    );
+    let new_values = [1, 2].map(Value::of);
+    match response {
+        Response::settled_copies(copies) => {
+            let is_kept = new_values.iter().any(|value| copies.values().eq([value; 2]));
+            ensure!(
+                is_kept,
+                Violation::new(at, "the last write on both n0 and n1", format!("{copies:?}"))
+            );
+        }
+        Response::perform(observed) => {
+            let read = &observed.returned;
+            let is_kept = matches!(read, Returned::Read(Some(value)) if new_values.contains(value));
+            ensure!(
+                is_kept,
+                Violation::new(at, "the value of the last `write`", format!("{read:?}"))
+            );
+        }
+        _ => {}
+    }
     Ok(())
 }
 

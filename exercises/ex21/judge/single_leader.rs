@@ -15,28 +15,29 @@ const ALL_MODES: &[Mode] = &[Synchronous, Asynchronous, SemiSynchronous(1), Semi
 const KEYS: Range<u8> = 0..2;
 const IDS: Range<u8> = 0..30;
 
-/// R2: when a synchronous write succeeds, every node has the value.
+/// R2: when a synchronous `write` succeeds, every node has the value.
 pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, histories(&[Synchronous], 1), has_enough_copies)
 }
 
-/// R3: when a semi-synchronous write succeeds, the leader and `min_acks` followers have the value.
+/// R3: when a semi-synchronous `write` succeeds, the leader and `min_acks` followers have the
+/// value.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
     let modes = &[SemiSynchronous(1), SemiSynchronous(2), SemiSynchronous(3)];
     check(property, histories(modes, 1), has_enough_copies)
 }
 
-/// R3: a write that needs one follower of three does not wait for each of the three.
+/// R3: with `min_acks: 1`, `write` succeeds without waiting for all three followers.
 pub fn semi_synchronous_write_does_not_wait_for_all(property: &mut PropertyRunner<Script>) -> Verdict {
     check_some_write_is_prompt(property, SemiSynchronous(1), &[0b001, 0b010, 0b100].repeat(8))
 }
 
-/// R4: an asynchronous write succeeds while no follower can be written to.
+/// R4: an asynchronous `write` succeeds without waiting for any follower.
 pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
     check_some_write_is_prompt(property, Asynchronous, &[0b111])
 }
 
-/// R5: in every mode, each follower ends up with the last confirmed write.
+/// R5: in every mode, each node ends up with the last confirmed `write`.
 pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut queue_overflows = cluster(Asynchronous, [(0, 1), (1, 1)]);
     queue_overflows.extend([
@@ -57,13 +58,13 @@ pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Scr
     check(property, histories(ALL_MODES, 4), reads_the_last_write)
 }
 
-/// R15: a write reaches a follower only after that follower's lag.
+/// R15: `write` reaches a follower only after that follower's `replication_lag`.
 pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_cluster(ALL_MODES, 3).prop_map(|start| [start, vec![put(0, 1, Timing::Normal)]].concat());
     check(property, scripts, respects_lags)
 }
 
-/// R16: the successor of a removed leader has the confirmed writes, and accepts new writes.
+/// R16: confirmed writes are replicated and read, also after `remove_node` and `elect_leader`.
 pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let writes = || {
         vec(
@@ -97,8 +98,11 @@ fn check(
     let elects = |response: &Response| matches!(response, Response::elect(Some(_)));
     let confirms = |response: &Response| matches!(response, Response::put(written) if written.is_ok);
 
-    let verdict = property.require_progress(verdict, Progress::new(&script, "nobody is elected", elects));
-    property.require_progress(verdict, Progress::new(&script, "the write is refused", confirms))
+    let verdict = property.require_progress(verdict, Progress::new(&script, "`elect_leader` returns `None`", elects));
+    property.require_progress(
+        verdict,
+        Progress::new(&script, "`write` does not return `Ok`", confirms),
+    )
 }
 
 /// Writes once for each of the `masks` of slow followers. At least one write must not wait, because
@@ -122,7 +126,11 @@ fn check_some_write_is_prompt(property: &mut PropertyRunner<Script>, mode: Mode,
     property.every(shrink::never([script]), |case: &Case<'_>| {
         ensure!(
             case.steps().any(|(_, _, response)| is_prompt(response)),
-            Violation::new(last, "a write that is stored and confirmed without waiting", "none")
+            Violation::new(
+                last,
+                "`Ok(())` with a stored value, while the locks are held",
+                "every `write` waits, fails or stores nothing"
+            )
         );
         Ok(())
     })

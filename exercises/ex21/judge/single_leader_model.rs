@@ -2,20 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use ex21_protocol::{Mode, Response, Step, Timing};
-use judge::Violation;
+use ex21_protocol::{Mode, NodeId, Response, Step, Timing, Value};
+use judge::{Violation, ensure};
 
-use crate::judge::Case;
+use crate::judge::{Case, any_of};
 
-/// A rule on one step, given the model before that step. The error says what was expected.
-pub type Rule = fn(&Model, &Step, &Response) -> Result<(), String>;
+/// A rule on one step, given the model before that step.
+pub type Rule = fn(&Model, &Step, &Response) -> Result<(), Violation>;
 
 /// The state of a cluster, as far as its responses determine that state.
 pub struct Model {
+    /// The index of the step that is being judged.
+    at: usize,
     mode: Mode,
     /// The lag of each node, by ID.
-    lags: BTreeMap<String, u64>,
-    leader: Option<String>,
+    lags: BTreeMap<NodeId, u64>,
+    leader: Option<NodeId>,
     confirmed: BTreeMap<u8, Confirmed>,
     has_writes_in_flight: bool,
 }
@@ -23,9 +25,9 @@ pub struct Model {
 /// The last confirmed write of a key.
 struct Confirmed {
     /// The value, and the values of later refused writes, which may have taken effect.
-    values: Vec<String>,
+    values: Vec<Value>,
     /// The nodes at the time of the write.
-    nodes: Vec<String>,
+    nodes: Vec<NodeId>,
 }
 
 impl Model {
@@ -40,11 +42,13 @@ impl Model {
     fn apply(&mut self, step: &Step, response: &Response) {
         match (step, response) {
             (Step::add_node { id, lag }, _) => {
-                self.lags.entry(id.to_string()).or_insert(*lag);
+                self.lags.entry(NodeId(id.to_string())).or_insert(*lag);
             }
             (Step::remove_leader {}, _) => {
                 if let Some(leader) = self.leader.take() {
                     self.lags.remove(&leader);
+                    // A write that had no follower may be lost with its leader.
+                    self.confirmed.retain(|_, confirmed| confirmed.nodes.len() > 1);
                 }
             }
             (_, Response::elect(leader)) => {
@@ -58,11 +62,11 @@ impl Model {
             (Step::put { key, value, .. }, Response::put(written)) => {
                 self.has_writes_in_flight = true;
                 if written.is_ok {
-                    let values = vec![value.to_string()];
+                    let values = vec![Value::of(*value)];
                     let nodes = self.lags.keys().cloned().collect();
                     self.confirmed.insert(*key, Confirmed { values, nodes });
                 } else if let Some(confirmed) = self.confirmed.get_mut(key) {
-                    confirmed.values.push(value.to_string());
+                    confirmed.values.push(Value::of(*value));
                 }
             }
             (Step::settled_copies { .. }, _) => self.has_writes_in_flight = false,
@@ -77,6 +81,7 @@ pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
         return Ok(());
     };
     let mut model = Model {
+        at: 0,
         mode,
         lags: BTreeMap::new(),
         leader: None,
@@ -85,14 +90,15 @@ pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
     };
 
     for (at, step, response) in case.steps() {
-        rule(&model, step, response).map_err(|expected| Violation::new(at, expected, format!("{response:?}")))?;
+        model.at = at;
+        rule(&model, step, response)?;
         model.apply(step, response);
     }
     Ok(())
 }
 
 /// Checks that a confirmed write is on enough nodes, and that an unhindered write is confirmed.
-pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
     let (Step::put { value, timing, .. }, Response::put(written), Some(leader)) = (step, response, &model.leader)
     else {
         return Ok(());
@@ -101,19 +107,25 @@ pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Res
 
     if !written.is_ok {
         let may_refuse = acks >= model.lags.len() || matches!(timing, Timing::SlowFollowers { .. });
-        return if may_refuse { Ok(()) } else { Err("Ok(())".to_owned()) };
+        ensure!(
+            may_refuse,
+            Violation::new(model.at, "Ok(())", format!("{written:?}"))
+                .rule("`write` succeeds if there is a leader, and enough followers respond.")
+        );
+        return Ok(());
     }
 
-    let value = value.to_string();
+    let value = Value::of(*value);
     let copies = written.copies.values().filter(|held| **held == value).count();
     if copies <= acks || written.copies.get(leader) != Some(&value) {
-        return Err(format!("`Ok` only once the leader and {acks} followers have {value:?}"));
+        let expected = format!("`Ok` only once {value:?} is on the leader {leader:?} and on {acks} of its followers");
+        return Err(Violation::new(model.at, expected, format!("{written:?}")));
     }
     Ok(())
 }
 
 /// Checks that a read returns the last confirmed write. Without a leader, it may return nothing.
-pub fn reads_the_last_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn reads_the_last_write(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
     let (Step::get { key }, Response::get(read)) = (step, response) else {
         return Ok(());
     };
@@ -126,13 +138,14 @@ pub fn reads_the_last_write(model: &Model, step: &Step, response: &Response) -> 
         None => model.leader.is_none(),
     };
     if !is_right {
-        return Err(format!("one of {values:?}"));
+        let expected = format!("Some({})", any_of(values));
+        return Err(Violation::new(model.at, expected, format!("{read:?}")));
     }
     Ok(())
 }
 
 /// Checks that the last confirmed write ends up on every node that the cluster had at the time.
-pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
     let (Step::settled_copies { key }, Response::settled_copies(copies)) = (step, response) else {
         return Ok(());
     };
@@ -142,14 +155,15 @@ pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), 
 
     for node in nodes {
         if copies.get(node).is_none_or(|value| !values.contains(value)) {
-            return Err(format!("one of {values:?} on node {node:?}"));
+            let expected = format!("{{{node:?}: {}, ..}}", any_of(values));
+            return Err(Violation::new(model.at, expected, format!("{copies:?}")));
         }
     }
     Ok(())
 }
 
 /// Checks that no follower has the first write of a key before that follower's lag has passed.
-pub fn respects_lags(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
+pub fn respects_lags(model: &Model, _: &Step, response: &Response) -> Result<(), Violation> {
     let (Response::put(written), Some(leader)) = (response, &model.leader) else {
         return Ok(());
     };
@@ -157,7 +171,8 @@ pub fn respects_lags(model: &Model, _: &Step, response: &Response) -> Result<(),
     for (node, &lag) in &model.lags {
         let is_early = node != leader && written.copies.contains_key(node) && written.took_ms < lag;
         if is_early {
-            return Err(format!("no copy on node {node:?} before {lag} ms"));
+            let expected = format!("no copy on {node:?} before {lag} ms");
+            return Err(Violation::new(model.at, expected, format!("{written:?}")));
         }
     }
     Ok(())

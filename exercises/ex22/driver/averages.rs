@@ -86,7 +86,10 @@ impl Averages {
             if let Ok(estimate) = node.estimate.try_read()
                 && let Ok(weight) = node.weight.try_read()
             {
-                trace::state(name(*number), format_args!("{estimate:?} / {weight:?}"));
+                trace::state(
+                    name(*number),
+                    format_args!("estimate: {estimate:?}, weight: {weight:?}"),
+                );
             }
         }
     }

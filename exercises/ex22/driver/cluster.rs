@@ -27,7 +27,7 @@ fn label(message: &GossipMessage) -> String {
     }
 }
 
-/// Returns the state of `node` for a diagram, such as `2 alive, n3 Dead`.
+/// Returns the state of `node` for a diagram, such as `2 Alive, n3 Dead`.
 async fn describe(node: &GossipProtocol) -> String {
     let mut alive_count = 0;
     let mut parts = Vec::new();
@@ -40,7 +40,7 @@ async fn describe(node: &GossipProtocol) -> String {
     }
 
     sort(&mut parts);
-    parts.insert(0, format!("{alive_count} alive"));
+    parts.insert(0, format!("{alive_count} Alive"));
     parts.join(", ")
 }
 

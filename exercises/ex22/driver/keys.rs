@@ -2,7 +2,7 @@
 
 use super::conversions::name;
 use ex22::{ChitchatCluster, ClusterState, NodeState};
-use ex22_protocol::{KeyCall, KeyState, Pairs, Replica};
+use ex22_protocol::{Id, KeyCall, KeyState, Pairs, Replica};
 use runner::aio::Runtime;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
@@ -42,11 +42,11 @@ impl Keys {
     }
 
     /// Applies `read` to the state of each writer that `replica` knows, and sorts by writer.
-    async fn read_writers<T: Ord>(&mut self, replica: Replica, read: fn(&NodeState) -> T) -> Vec<(Replica, T)> {
+    async fn read_writers<T: Ord>(&mut self, replica: Replica, read: fn(&NodeState) -> T) -> Vec<(Id, T)> {
         let mut writers = Vec::new();
         for (id, state) in self.get_or_create(replica).node_states().await {
             if let Some(writer) = writer_number(&id) {
-                writers.push((writer, read(&state)));
+                writers.push((Id(writer.into()), read(&state)));
             }
         }
         sort(&mut writers);
@@ -56,7 +56,7 @@ impl Keys {
     pub(super) async fn set(&mut self, replica: Replica, key: u8, value: u8) {
         let key = format!("k{key}");
         let value = format!("v{value}");
-        trace::local(format_args!("c{replica}"), format_args!("set {key}={value}"));
+        trace::local(format_args!("c{replica}"), format_args!("set({key:?}, {value:?})"));
         self.get_or_create(replica).set(key, value).await;
         if trace::is_on() {
             self.trace_states();
@@ -139,13 +139,13 @@ impl Keys {
         Some(pairs(&state))
     }
 
-    pub(super) async fn all(&mut self, replica: Replica) -> Vec<(Replica, Pairs)> {
+    pub(super) async fn all(&mut self, replica: Replica) -> Vec<(Id, Pairs)> {
         let mut writers = self.read_writers(replica, pairs).await;
         writers.retain(|(_, keys)| !keys.is_empty());
         writers
     }
 
-    pub(super) async fn versions(&mut self, replica: Replica) -> Vec<(Replica, u64)> {
+    pub(super) async fn versions(&mut self, replica: Replica) -> Vec<(Id, u64)> {
         self.read_writers(replica, |state| state.version).await
     }
 
@@ -170,7 +170,7 @@ impl Keys {
         reader.merge(&state).await;
         self.nodes.insert(copy, reader);
 
-        trace::message(format_args!("c{replica}"), format_args!("c{copy}"), "copy");
+        trace::message(format_args!("c{replica}"), format_args!("c{copy}"), "merge");
         if trace::is_on() {
             self.trace_states();
         }

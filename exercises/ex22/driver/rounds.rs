@@ -3,29 +3,29 @@
 use super::conversions::{node_number, own_entry, to_message};
 use super::{Driver, single_node, wait};
 use ex22::{GossipMessage, MemberInfo};
-use ex22_protocol::{Node, Round};
+use ex22_protocol::{Id, Round};
 use runner::collections::VecMap;
 use runner::sorting::sort;
 
 /// Calls `select_peers`, and returns the numbers of the peers, sorted.
-pub(super) fn peers(driver: &mut Driver) -> Vec<Node> {
+pub(super) fn peers(driver: &mut Driver) -> Vec<Id> {
     let (runtime, node) = single_node(driver);
     let peers = wait(runtime, node.select_peers());
 
-    let mut numbers: Vec<Node> = peers.iter().map(|peer| node_number(&peer.id)).collect();
+    let mut numbers: Vec<Id> = peers.iter().map(|peer| Id(node_number(&peer.id))).collect();
     sort(&mut numbers);
     numbers
 }
 
 /// Calls `select_peers` repeatedly, and returns each selected peer with its number of selections.
-pub(super) fn draws(driver: &mut Driver, times: u16) -> Vec<(Node, u32)> {
+pub(super) fn draws(driver: &mut Driver, times: u16) -> Vec<(Id, u32)> {
     let (runtime, node) = single_node(driver);
 
-    let mut counts: VecMap<Node, u32> = VecMap::new();
+    let mut counts: VecMap<Id, u32> = VecMap::new();
     wait(runtime, async {
         for _ in 0..times {
             for peer in node.select_peers().await {
-                *counts.entry(node_number(&peer.id)).or_default() += 1;
+                *counts.entry(Id(node_number(&peer.id))).or_default() += 1;
             }
         }
     });

@@ -11,8 +11,8 @@ const SIZE: Node = 4;
 /// The first member that is no node of any cluster. Only `tell` brings updates about such members.
 const FIRST_OUTSIDER: Node = 100;
 
-/// R8: without message loss, all nodes end up with the same members, states and addresses, and
-/// learn of each other's new heartbeats.
+/// R8: without message loss, rounds bring every member's latest entry and new heartbeats to all
+/// nodes.
 pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(20)
@@ -20,7 +20,8 @@ pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict 
         .and_then(|| property.every(shrink::never(fixed_scripts()), check_agreement))
 }
 
-/// R2: when a node announces a new address, all nodes come to list that address.
+/// R2: after a second `announce`, rounds bring the new address to all nodes, even in an old
+/// cluster.
 pub fn new_address_reaches_all_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let address_change = (0..2_u16, PORT..=NEXT_PORT).prop_map(|(node, port)| change_address(node, port));
 
@@ -74,8 +75,13 @@ fn fixed_scripts() -> Vec<Vec<Step>> {
 fn check_agreement(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::settle(Some(member)) = response {
-            let expected = format!("all nodes have the latest entry of n{member} within {SETTLING_ROUNDS} rounds");
-            return Err(Violation::new(at, expected, "a node lacks it, or has an older one"));
+            let expected = if member.0 < FIRST_OUTSIDER {
+                format!("all nodes list {member:?} as Alive, with its address and a new heartbeat")
+            } else {
+                format!("all nodes have the same entry for {member:?}")
+            };
+            let actual = format!("a node lacks {member:?}, or has another entry");
+            return Err(Violation::new(at, expected, actual));
         }
     }
     Ok(())

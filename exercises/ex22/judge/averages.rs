@@ -40,7 +40,7 @@ fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R9: an exchange gives two nodes their mean, so exchanges bring all nodes to the cluster's mean.
+/// R9: `exchange` gives both nodes their mean, which `cluster_average` then returns.
 pub fn exchanges_converge_to_the_cluster_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     const SIZE: Node = 8;
 
@@ -60,8 +60,8 @@ pub fn exchanges_converge_to_the_cluster_mean(property: &mut PropertyRunner<Scri
     property.cases(12).forall(scripts, matches_model)
 }
 
-/// R9: weights are averaged like estimates, and `cluster_average` is `estimate / weight`, or 0 if
-/// the weight is zero.
+/// R9: `exchange` averages just `estimate` and `weight`; `cluster_average` is their ratio, or 0 at
+/// weight 0.
 pub fn cluster_average_divides_estimate_by_weight(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => exchanges(), 2 => NODES.prop_map(average)];
 
@@ -86,7 +86,7 @@ pub fn cluster_average_divides_estimate_by_weight(property: &mut PropertyRunner<
         .and_then(|| property.every(fixed, matches_model))
 }
 
-/// R10: an exchange of a node with itself finishes and changes nothing.
+/// R10: `exchange` of a node with itself finishes and changes nothing.
 pub fn an_exchange_with_oneself_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_value().prop_map(|initial| vec![value(0, initial), exchange(0, 0), shares(0)]);
     property.cases(4).forall(scripts, matches_model)

@@ -44,7 +44,7 @@ fn ends_within_bound(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::spread(None) | Response::until_met(None) = response {
             let expected = format!("all {size} nodes are informed within {} rounds", spreading_rounds(size));
-            return Err(Violation::new(at, expected, "at least one is not"));
+            return Err(Violation::new(at, expected, "at least one node is not informed"));
         }
     }
     Ok(())
@@ -57,7 +57,7 @@ pub fn heartbeat_reaches_all_nodes_in_logarithmic_rounds(property: &mut Property
     property.cases(12).forall(scripts, ends_within_bound)
 }
 
-/// R8: nodes that at first know only one of them all know each other within 4 log2 n + 4 rounds.
+/// R8: n nodes that know one seed all know each other within 4 log2 n + 4 rounds.
 pub fn nodes_discover_all_members_from_one_seed(property: &mut PropertyRunner<Script>) -> Verdict {
     let modes = select(&[Mode::Push, Mode::PushPull]);
     let scripts = (select(SIZES), modes).prop_map(|(size, mode)| vec![seeded(size, mode), until_met()]);

@@ -14,7 +14,8 @@ const DIFFERENCES: [Difference; 4] = [
     Difference::Another,
 ];
 
-/// R7: two nodes have converged after a `PushPull` and its reply, whatever `last_seen` is.
+/// R7: `check_convergence` is true for equal members and heartbeats, as after a `PushPull` and its
+/// reply.
 pub fn two_nodes_converge_after_push_pull(property: &mut PropertyRunner<Script>) -> Verdict {
     let tables = (updates_without_ties(), updates_without_ties());
     let scripts = tables.prop_map(|(known_to_a, known_to_b)| vec![meet(known_to_a, known_to_b)]);
@@ -27,7 +28,8 @@ pub fn two_nodes_converge_after_push_pull(property: &mut PropertyRunner<Script>)
     property.require_progress(verdict, About::Oneself.progress())
 }
 
-/// R7: `check_convergence` compares the members and their heartbeats.
+/// R7: `check_convergence` is true exactly if both nodes have the same members, with the same
+/// heartbeats.
 pub fn check_convergence_compares_members_and_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for more_members in [0, 1, 4] {

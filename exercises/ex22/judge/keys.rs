@@ -28,7 +28,7 @@ fn histories(replicas: Range<Replica>) -> impl Strategy<Value = Vec<Step>> {
     some(KEYS.among(replicas.clone(), writes(replicas)))
 }
 
-/// R11: a node knows itself from the start, and holds the latest value of each key that it set.
+/// R11: a node knows itself from `new` on, and has the last value that `set` gave each key.
 pub fn set_stores_the_latest_value_of_each_key(property: &mut PropertyRunner<Script>) -> Verdict {
     const WRITERS: Range<Replica> = 0..2;
 
@@ -36,7 +36,7 @@ pub fn set_stores_the_latest_value_of_each_key(property: &mut PropertyRunner<Scr
     property.cases(64).forall(some(step), matches_reference)
 }
 
-/// R11: a node's version increases whenever its keys change.
+/// R11: `set` increases the node's version whenever it changes a key.
 pub fn set_increases_the_node_version(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => writes(0..1), 1 => Just(versions(0))];
 
@@ -59,13 +59,13 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         };
 
-        let own_entry = versions.iter().find(|(writer, _)| *writer == 0);
+        let own_entry = versions.iter().find(|(writer, _)| writer.0 == 0);
         let version = own_entry.map(|(_, version)| *version);
         if has_changed && let Some(old_version) = last_version {
             let expected = format!("a version of n0 above {old_version}");
             match version {
                 Some(version) if version > old_version => {}
-                Some(version) => return Err(Violation::new(at, expected, format!("version {version}"))),
+                Some(version) => return Err(Violation::new(at, expected, format!("version: {version}"))),
                 None => return Err(Violation::new(at, expected, "n0 is missing")),
             }
         }
@@ -76,7 +76,8 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R12: `merge` adopts the whole state of unknown nodes and of higher versions, and nothing else.
+/// R12: `set` writes under a higher version, and `merge` adopts exactly the unknown or higher
+/// states, whole.
 pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut reads: Vec<Step> = REPLICAS.map(keys).collect();
     reads.extend([set(0, 0, 0), own_keys(0)]);
@@ -111,7 +112,8 @@ fn merge_n1(version: u64, keys: &[(&str, &str)]) -> Step {
     merge_nodes(0, vec![state])
 }
 
-/// R12: a higher version replaces all keys of a node, and any other version changes none.
+/// R12: `merge` adopts the whole state of an unknown node or a higher version, and changes nothing
+/// else.
 pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     // `set` cannot produce these states: keys vanish, and equal versions have different keys.
     let states_are_merged_key_by_key = vec![
@@ -130,7 +132,7 @@ pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Scr
     property.every(scripts, matches_reference)
 }
 
-/// R12: writes and merges that overlap lose no key, on the node or on those that merge it.
+/// R12: calls of `set` and `merge` that overlap finish and lose no key.
 pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> Verdict {
     use KeyCall::{Merge, Set};
 

@@ -36,15 +36,15 @@ impl Entry {
         listed.heartbeat == self.heartbeat && (self.best..=self.worst).contains(&listed.state)
     }
 
-    /// Describes the allowed entries for a report, such as `Dead, with heartbeat 3`.
+    /// Describes the allowed entries for a report, such as `Dead (heartbeat: 3)`.
     fn describe(&self) -> String {
         let Self {
             best, worst, heartbeat, ..
         } = self;
         if best == worst {
-            format!("{best:?}, with heartbeat {heartbeat}")
+            format!("{best:?} (heartbeat: {heartbeat})")
         } else {
-            format!("between {best:?} and {worst:?}, with heartbeat {heartbeat}")
+            format!("{best:?}..={worst:?} (heartbeat: {heartbeat})")
         }
     }
 }
@@ -127,9 +127,9 @@ impl Model {
         }
 
         for (node, entry) in &mut self.entries {
-            let violation = |actual: &str| Violation::new(at, format!("n{node} is {}", entry.describe()), actual);
+            let violation = |actual: &str| Violation::new(at, format!("n{node} {}", entry.describe()), actual);
             let Ok(index) = listed.binary_search_by_key(node, |member| member.node) else {
-                return Err(violation("it is missing"));
+                return Err(violation(&format!("n{node} is missing")));
             };
 
             let member = &listed[index];
@@ -145,11 +145,14 @@ impl Model {
 
         let actual = match own {
             Some(own) if own.state == Alive && own.port == port => return Ok(()),
-            Some(own) if own.port == port => format!("n0 is {:?} at that address", own.state),
-            Some(own) => format!("n0 is {:?} at another address", own.state),
+            Some(own) => format!("{own:?}"),
             None => "n0 is missing".to_owned(),
         };
-        Err(Violation::new(at, format!("n0 is Alive at 127.0.0.1:{port}"), actual))
+        Err(Violation::new(
+            at,
+            format!("n0 Alive (address: \"127.0.0.1:{port}\")"),
+            actual,
+        ))
     }
 }
 

@@ -24,8 +24,7 @@ fn start(mode: Mode) -> Vec<Step> {
     vec![node(mode, DEFAULT_FANOUT), announce(PORT)]
 }
 
-/// R3: whatever else a node does, its entry for a member is an update with the highest heartbeat.
-/// An equal heartbeat revives no member.
+/// R3: a node keeps each member's update with the highest heartbeat, and a tie revives no member.
 pub fn member_entries_never_revert_to_older_updates(property: &mut PropertyRunner<Script>) -> Verdict {
     let about_self = any_update(SELF..SELF + 1, 0..5_u64);
     let step = prop_oneof![
@@ -48,7 +47,7 @@ fn race_script(first: MemberCall, second: MemberCall) -> Vec<Step> {
     script
 }
 
-/// R3: calls that overlap on one node lose no update or address.
+/// R3: calls that overlap on one node finish, and lose no update or address.
 pub fn concurrent_membership_calls_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     use MemberCall::{Announce, Pull, Push, PushPull, Round};
 

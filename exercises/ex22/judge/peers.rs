@@ -3,7 +3,7 @@
 use crate::judge::PORT;
 use crate::judge::member_model::Model;
 use crate::judge::updates::{alive_members, mixed_members, updates_without_ties};
-use ex22_protocol::{Mode, Node, Response, Script, Step, steps::*};
+use ex22_protocol::{Id, Mode, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,8 +34,8 @@ fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
         model.apply(step);
         let Response::peers(peers) = response else { continue };
 
-        let candidates = model.alive_members();
-        let distinct_peers: BTreeSet<Node> = peers.iter().copied().collect();
+        let candidates: BTreeSet<Id> = model.alive_members().into_iter().map(Id).collect();
+        let distinct_peers: BTreeSet<Id> = peers.iter().copied().collect();
         ensure!(
             distinct_peers.len() == peers.len() && distinct_peers.is_subset(&candidates),
             Violation::new(at, format!("distinct nodes from {candidates:?}"), format!("{peers:?}"))
@@ -44,13 +44,13 @@ fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
         let count = model.peer_count();
         ensure!(
             peers.len() == count,
-            Violation::new(at, format!("{count} peers"), format!("{} peers", peers.len()))
+            Violation::new(at, format!("{count} of the nodes {candidates:?}"), format!("{peers:?}"))
         );
     }
     Ok(())
 }
 
-/// R5: each `Alive` member is selected with the same probability.
+/// R5: each call of `select_peers` picks every other `Alive` member with the same probability.
 pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (4..9_u16, 1..4_u16).prop_map(|(member_count, fanout)| {
         vec![
@@ -91,16 +91,16 @@ fn check_draws_are_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Checks that `calls` calls of `select_peers` chose each `Alive` member about equally often.
 /// `counts` has each chosen member with the number of times that it was chosen.
-fn check_counts(at: usize, model: &Model, calls: f64, counts: &[(Node, u32)]) -> Result<(), Violation> {
+fn check_counts(at: usize, model: &Model, calls: f64, counts: &[(Id, u32)]) -> Result<(), Violation> {
     let candidates = model.alive_members();
     let probability = model.peer_count() as f64 / candidates.len().max(1) as f64;
     let mean = calls * probability;
     // This bound is Hoeffding's inequality.
     let max_deviation = (calls * (2.0 / FALSE_ALARM_PROBABILITY).ln() / 2.0).sqrt();
 
-    let counts: BTreeMap<Node, u32> = counts.iter().copied().collect();
+    let counts: BTreeMap<Id, u32> = counts.iter().copied().collect();
     for candidate in candidates {
-        let count = f64::from(counts.get(&candidate).copied().unwrap_or(0));
+        let count = f64::from(counts.get(&Id(candidate)).copied().unwrap_or(0));
         if (count - mean).abs() > max_deviation {
             let expected = format!("n{candidate} is selected about {mean:.0} times in {calls} calls");
             let actual = if count < mean {

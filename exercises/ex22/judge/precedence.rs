@@ -7,7 +7,8 @@ use judge::generators::boundary_values;
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-/// R3: an update about an unknown node, or with a higher heartbeat, is adopted with all its fields.
+/// R3: `handle_data` adopts a whole update exactly if its member is unknown or its heartbeat is
+/// higher.
 pub fn update_with_a_higher_heartbeat_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     let update_step = prop_oneof![3 => updates_without_ties().prop_map(receive), 2 => Just(members())];
     let record_step = prop_oneof![3 => vec(any_record(), 1..4).prop_map(push_records), 2 => Just(records())];
@@ -45,7 +46,7 @@ fn heartbeat_is_narrowed() -> Vec<Step> {
     script
 }
 
-/// R3: an update with the known heartbeat and state changes nothing.
+/// R3: of two updates with the same heartbeat and state, `handle_data` keeps the first.
 pub fn update_with_an_equal_heartbeat_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..99_u64, select(&STATES)).prop_map(|(heartbeat, state)| {
         let first = record("n1", heartbeat, state, "b:2", &[("b", "2")]);

@@ -6,7 +6,7 @@ use ex22_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-/// R4: a `Push` is merged and answered with `Ack`, and a `Pull` is answered with all members.
+/// R4: `handle_data` merges a `Push` and replies `Ack`, and answers a `Pull` with all members.
 pub fn push_is_acknowledged_and_pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![updates_without_conflicts().prop_map(push), Just(pull())];
 
@@ -33,7 +33,8 @@ fn reply_omits_the_node_itself(mode: Mode) -> Vec<Step> {
     ]
 }
 
-/// R4: a `PushPull` is merged, then answered with all members that its sender lacks.
+/// R4: `handle_data` merges a `PushPull`, then replies with a `Push` of all members that the sender
+/// lacks.
 pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => updates_without_conflicts().prop_map(receive),

@@ -3,7 +3,7 @@
 use crate::judge::updates::{alive, mixed_members, updates_without_conflicts};
 use crate::judge::{MODES, PAST_U8, PORT};
 use ex22_protocol::{DEFAULT_FANOUT, Mode, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Generates an announced node, and then updates mixed with rounds.
@@ -14,16 +14,22 @@ fn rounds() -> impl Strategy<Value = Vec<Step>> {
         .prop_map(|(mode, fanout, steps)| [vec![node(mode, fanout), announce(PORT)], steps].concat())
 }
 
-/// R6: a round increases the heartbeat and makes one message of the node's mode for each peer;
-/// `Push` and `PushPull` carry all members.
+/// Returns whether shrinking has kept the announcement. The statement leaves open the rounds of a
+/// node that has no entry for itself.
+fn is_announced(steps: &[&Step]) -> bool {
+    steps.iter().any(|step| matches!(step, Step::announce { .. }))
+}
+
+/// R6: `gossip_round` makes one message of its mode per peer: `Pull`, or all members and the new
+/// heartbeat.
 pub fn round_sends_one_message_per_selected_peer(property: &mut PropertyRunner<Script>) -> Verdict {
     let long_message_is_truncated = [Mode::Push, Mode::PushPull]
         .map(|mode| vec![node(mode, 1), announce(PORT), receive(mixed_members(PAST_U8)), round()]);
 
     property
         .cases(64)
-        .forall(rounds(), matches_reference)
-        .and_then(|| property.every(long_message_is_truncated, matches_reference))
+        .forall(rounds(), assuming(is_announced, matches_reference))
+        .and_then(|| property.every(long_message_is_truncated, assuming(is_announced, matches_reference)))
         .and_then(|| property.every(round_keeps_the_heartbeat(), check_rounds_increase_the_heartbeat))
 }
 
@@ -53,11 +59,10 @@ fn check_rounds_increase_the_heartbeat(case: &Case<'_, Script>) -> Result<(), Vi
             && let Some(old_heartbeat) = last_read
             && own.heartbeat <= old_heartbeat
         {
-            return Err(Violation::new(
-                at,
-                format!("a heartbeat above {old_heartbeat}"),
-                own.heartbeat,
-            ));
+            return Err(
+                Violation::new(at, format!("a heartbeat above {old_heartbeat}"), own.heartbeat)
+                    .rule("R6: `gossip_round` increases the node's heartbeat, in each mode and even without peers."),
+            );
         }
         last_read = Some(own.heartbeat);
         has_run_a_round = false;

@@ -54,10 +54,13 @@ fn check_totals(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
 
     let expected = format!(
-        "the estimates add up to {:.3} and the weights to {:.3}",
+        "sum of estimate: {:.3}, sum of weight: {:.3}",
         expected.estimate, expected.weight
     );
-    let actual = format!("they add up to {:.3} and {:.3}", actual.estimate, actual.weight);
+    let actual = format!(
+        "sum of estimate: {:.3}, sum of weight: {:.3}",
+        actual.estimate, actual.weight
+    );
     Err(Violation::new(last_read, expected, actual))
 }
 
@@ -71,7 +74,7 @@ fn race(first: AverageCall, second: AverageCall) -> Step {
     race_averages(first, second, Schedule::default())
 }
 
-/// R9: exchanges finish and keep the sums of the estimates and of the weights.
+/// R9: `exchange` finishes and keeps the sums of `estimate` and of `weight`.
 pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = among_new_nodes(exchanges());
     let verdict = property
@@ -115,8 +118,7 @@ fn concurrent_exchanges() -> impl Strategy<Value = Step> {
     vec(exchange, 2..=5).prop_map(together)
 }
 
-/// R10: concurrent exchanges finish, even in a cycle, and keep the sums of the estimates and of the
-/// weights.
+/// R10: calls of `exchange` that overlap finish, and keep the sums of `estimate` and of `weight`.
 pub fn concurrent_exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = among_new_nodes(concurrent_exchanges());
 

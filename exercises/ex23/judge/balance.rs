@@ -16,7 +16,7 @@ fn share_tolerance(draws: f64) -> f64 {
     (27.0 / (2.0 * draws.max(1.0))).sqrt()
 }
 
-/// R3: each partition gets about the same number of keys, even if the keys follow a pattern.
+/// R3: with `Hash`, `partition_for_key` spreads keys evenly, even if the keys follow a pattern.
 pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
     // The arguments are the number of partitions, the family of keys, and the number of keys.
     let key_is_its_own_hash = hashed(7, Keys::Spaced(7), 4000);
@@ -35,7 +35,7 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
     property.every(scripts, spreads_evenly)
 }
 
-/// R4: with many virtual nodes, each partition gets about the same number of keys.
+/// R4: with many virtual nodes, `partition_for_key` spreads keys evenly over the partitions.
 pub fn consistent_hashing_spreads_keys_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
     const VIRTUAL_NODES: u16 = 500;
     const KEYS: u16 = 2000;
@@ -111,11 +111,7 @@ impl Spread {
     fn check(&self, at: usize) -> Result<(), Violation> {
         let partitions = self.partitions;
         if let Some((unknown, _)) = self.counts.range(partitions.max(1)..).next() {
-            return Err(Violation::new(
-                at,
-                format!("partitions below {partitions}"),
-                format!("partition {unknown}"),
-            ));
+            return Err(Violation::new(at, format!("a partition below {partitions}"), unknown));
         }
 
         let share = self.keys / f64::from(partitions);
@@ -124,7 +120,11 @@ impl Spread {
             let actual = self.counts.get(&partition).copied().unwrap_or(0);
             if (f64::from(actual) - share).abs() > slack {
                 let expected = format!("{share:.0} ± {slack:.0} of {} keys in partition {partition}", self.keys);
-                return Err(Violation::new(at, expected, format!("{actual} keys")));
+                return Err(Violation::new(
+                    at,
+                    expected,
+                    format!("keys per partition: {:?}", self.counts),
+                ));
             }
         }
         Ok(())

@@ -66,12 +66,13 @@ fn uses_several_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
             "keys in several partitions",
             format!("all keys in partition {only}"),
         );
-        return Err(violation.rule("Keys are spread over the partitions."));
+        return Err(violation.rule("`partition_for_key` spreads different keys over the partitions."));
     }
     Ok(())
 }
 
-/// R3: identically configured partitioners give a key the same partition, below `num_partitions`.
+/// R3: `partition_for_key` gives a key the same partition in equal partitioners, below
+/// `num_partitions`.
 pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>) -> Verdict {
     let partitions = prop_oneof![4 => 1..20_u32, 1 => Just(WRAPS_U8), 1 => Just(HUGE_COUNT)];
     let same_call_twice = (partitions, any_key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
@@ -111,7 +112,8 @@ fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R4: with consistent hashing, a key changes partition only to move to a new one.
+/// R4: on a ring, `partition_for_key` returns an existing partition, and moves a key only to a new
+/// one.
 pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     const MANY_VIRTUAL_NODES: u16 = 150;
 
@@ -203,8 +205,13 @@ fn check_growth(at: usize, old: &Ring<'_>, new: &Ring<'_>) -> Result<(), Violati
     let first_new = old.partitions;
     for (key, (&from, &to)) in old.placement.iter().zip(new.placement).enumerate() {
         if to != from && to < first_new {
-            let expected = format!("key {key} stays in partition {from}, or moves to a new one ({first_new} or above)");
-            return Err(Violation::new(at, expected, format!("it moves to partition {to}")));
+            let key = new.keys.show_key(key);
+            let expected = if new.partitions == old.partitions {
+                format!("key {key} in partition {from}, as before")
+            } else {
+                format!("key {key} in partition {from} as before, or in a new partition ({first_new} or above)")
+            };
+            return Err(Violation::new(at, expected, format!("key {key} in partition {to}")));
         }
     }
     Ok(())

@@ -24,7 +24,8 @@ fn histories(detector: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
     (detector, steps).prop_map(|(detector, steps)| [vec![detector], steps, vec![hot()]].concat())
 }
 
-/// R5: a partition is hot exactly if its accesses exceed the ratio times the mean.
+/// R5: `detect_hot_spots` lists exactly the partitions whose accesses exceed the ratio times the
+/// mean.
 pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
     let hot_at_the_threshold_or_for_ever = vec![
         detector(ONE + HALF),
@@ -107,14 +108,13 @@ impl Detector {
             return Ok(());
         }
 
-        let expected = if is_hot { "hot" } else { "not hot" };
-        let actual = if is_hot { "not listed" } else { "listed" };
         let ratio = ratio(self.sixteenths);
         let mean = total as f64 / partitions as f64;
-        Err(Violation::new(
-            at,
-            format!("partition {partition} is {expected}: {accesses} accesses, ratio {ratio}, mean {mean:.2}"),
-            format!("it is {actual} in {listed:?}"),
-        ))
+        let expected = if is_hot {
+            format!("a list with {partition}: {accesses} accesses > {ratio} × the mean {mean:.2}")
+        } else {
+            format!("a list without {partition}: {accesses} accesses <= {ratio} × the mean {mean:.2}")
+        };
+        Err(Violation::new(at, expected, format!("{listed:?}")))
     }
 }

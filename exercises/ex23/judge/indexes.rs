@@ -6,12 +6,14 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::burst_sample;
 
-/// R11: `LocalSecondaryIndex::query` returns the key's entries from all partitions.
+/// R11: `LocalSecondaryIndex::query` returns each value that `index` got for the key, in any
+/// partition.
 pub fn local_index_query_covers_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     check_index(property, local_add, local_query)
 }
 
-/// R11: `GlobalSecondaryIndex::query` returns each entry of the key with its partition.
+/// R11: `GlobalSecondaryIndex::query` returns each value that `index` got for the key, with its
+/// partition.
 pub fn global_index_query_returns_values_with_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     check_index(property, global_add, global_query)
 }

@@ -29,7 +29,8 @@ fn place_each(boundaries: &[i64], keys: &[i64]) -> Vec<Step> {
     keys.iter().map(|&key| range(boundaries.to_vec(), key)).collect()
 }
 
-/// R2: a boundary is the first key of the next partition, for negative numbers as for others.
+/// R2: `partition_for_key` reads a key as an `i64`, and partition `i + 1` starts at
+/// `boundaries[i]`.
 pub fn boundary_key_belongs_to_the_next_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let arguments = (any_boundaries(), vec(any_number(), 1..6));
     let generated = arguments.prop_map(|(boundaries, keys)| place_each(&boundaries, &keys));

@@ -8,6 +8,8 @@ use judge::{Case, Violation, ensure};
 /// The number of partitions by node, including empty target nodes.
 type Counts = BTreeMap<String, usize>;
 
+const MOVE_RULE: &str = "`plan_rebalance` moves a partition once, from its current node to a node of `nodes`.";
+
 /// A call of `plan_rebalance` and its result.
 struct Plan {
     /// The index of the step.
@@ -61,24 +63,20 @@ impl Plan {
     fn execute(&self) -> Result<Counts, Violation> {
         let moves = net_moves(&self.moves);
         if let Some(pair) = moves.windows(2).find(|pair| pair[0].partition == pair[1].partition) {
-            return Err(Violation::new(
-                self.at,
-                "at most one move per partition",
-                format!("{pair:?}"),
-            ));
+            return Err(Violation::new(self.at, "at most one move per partition", format!("{pair:?}")).rule(MOVE_RULE));
         }
 
         let mut node_by_partition = BTreeMap::from_iter(self.current.clone());
         for planned in &moves {
             let Move { partition, from, to } = planned;
-            let invalid = |expected: &str| Violation::new(self.at, expected, format!("{planned:?}"));
+            let invalid = |expected: &str| Violation::new(self.at, expected, format!("{planned:?}")).rule(MOVE_RULE);
 
             let Some(holder) = node_by_partition.insert(*partition, to.clone()) else {
                 return Err(invalid("moves of existing partitions"));
             };
             ensure!(
                 holder == *from,
-                invalid(&format!("a move from {holder}, which has partition {partition}"))
+                invalid(&format!("a move from {holder:?}, which has partition {partition}"))
             );
             ensure!(self.nodes.contains(to), invalid("a move to a node of `nodes`"));
         }
@@ -99,7 +97,12 @@ impl Plan {
         for (name, count) in counts {
             ensure!(
                 self.nodes.contains(name),
-                Violation::new(self.at, format!("no partition left on {name}"), format!("{count} left"))
+                Violation::new(
+                    self.at,
+                    format!("no partition left on {name:?}"),
+                    format!("{count} left after the moves {:?}", self.moves)
+                )
+                .rule("`plan_rebalance` leaves each partition on a node of `nodes`.")
             );
         }
         Ok(())
@@ -181,7 +184,11 @@ pub(super) fn balances_the_nodes(case: &Case<'_, Script>) -> Result<(), Violatio
         let has_underloaded_node = counts.values().any(|&count| count < share);
         if has_overloaded_node && has_underloaded_node {
             let expected = format!("no node above {} partitions, or no node below {share}", share + 1);
-            return Err(Violation::new(plan.at, expected, format!("{counts:?}")));
+            return Err(Violation::new(
+                plan.at,
+                expected,
+                format!("partitions per node after the plan: {counts:?}"),
+            ));
         }
     }
     Ok(())
@@ -201,7 +208,11 @@ pub(super) fn has_the_fewest_moves(case: &Case<'_, Script>) -> Result<(), Violat
         let actual = plan.moves.len();
         ensure!(
             actual <= fewest,
-            Violation::new(plan.at, format!("at most {fewest} moves"), format!("{actual} moves"))
+            Violation::new(
+                plan.at,
+                format!("a plan of length at most {fewest}"),
+                format!("length {actual}: {:?}", plan.moves)
+            )
         );
     }
     Ok(())
@@ -225,8 +236,12 @@ pub(super) fn shares_are_proportional(case: &Case<'_, Script>) -> Result<(), Vio
             let held = counts[name];
             if !rounded_shares.contains(&held) {
                 let share = weighted as f64 / total_capacity as f64;
-                let expected = format!("{share:.2} partitions on {name}, rounded up or down");
-                return Err(Violation::new(plan.at, expected, format!("{held} partitions")));
+                let expected = format!("{share:.2} partitions on {name:?}, rounded up or down");
+                return Err(Violation::new(
+                    plan.at,
+                    expected,
+                    format!("partitions per node after the plan: {counts:?}"),
+                ));
             }
         }
     }
@@ -242,7 +257,11 @@ pub(super) fn uses_all_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
         let has_empty_node = counts.values().any(|&count| count == 0);
         ensure!(
             !has_empty_node,
-            Violation::new(plan.at, "partitions on every node", format!("{counts:?}"))
+            Violation::new(
+                plan.at,
+                "partitions on every node",
+                format!("partitions per node after the plan: {counts:?}")
+            )
         );
     }
     Ok(())

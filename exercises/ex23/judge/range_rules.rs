@@ -42,7 +42,7 @@ pub(super) fn check_changes(case: &Case<'_, Script>, rule: Rule) -> Result<(), V
             continue;
         };
 
-        ensure!(!after.is_empty(), Violation::new(at, "at least one partition", "none"));
+        ensure!(!after.is_empty(), Violation::new(at, "at least one partition", "[]"));
         rule(&Change {
             at,
             step,
@@ -109,13 +109,13 @@ impl Change<'_> {
     /// Returns a violation that contrasts `expected` with the result and the effect of the step.
     fn violation(&self, expected: impl Display) -> Violation {
         let result = match self.response {
-            Response::split((new_id, _)) => format!("{new_id:?}; "),
-            Response::merge((has_merged, _)) => format!("{has_merged}; "),
+            Response::split((new_id, _)) => format!("{new_id:?} "),
+            Response::merge((has_merged, _)) => format!("{has_merged} "),
             _ => String::new(),
         };
         let actual = match self.difference() {
-            ([], []) => format!("{result}no change"),
-            (old, new) => format!("{result}{old:?} became {new:?}"),
+            ([], []) => format!("{result}/* no change */"),
+            (_, new) => format!("{result}/* changed partitions: */ {new:?}"),
         };
         Violation::new(self.at, expected, actual)
     }
@@ -138,7 +138,7 @@ pub(super) fn covers_every_key_once(change: &Change<'_>) -> Result<(), Violation
     let first_key = change.after[0].start;
     let last_key = change.after[change.after.len() - 1].end;
     if first_key != i64::MIN || last_key != i64::MAX {
-        let actual = format!("from {} to {}", named(first_key), named(last_key));
+        let actual = format!("ranges from {} to {}", named(first_key), named(last_key));
         return Err(Violation::new(change.at, "ranges from i64::MIN to i64::MAX", actual));
     }
 
@@ -184,9 +184,15 @@ fn are_adjacent(left: &RangePartition, right: &RangePartition) -> bool {
 pub(super) fn keeps_the_total_size(change: &Change<'_>) -> Result<(), Violation> {
     if matches!(change.step, Step::split { .. } | Step::merge { .. }) {
         let total = total_size(change.before);
+        let total_after = total_size(change.after);
+        let (_, changed) = change.difference();
         ensure!(
-            total_size(change.after) == total,
-            change.violation(format!("a total size of {total}"))
+            total_after == total,
+            Violation::new(
+                change.at,
+                format!("a total size of {total}"),
+                format!("a total size of {total_after}, with {changed:?}")
+            )
         );
     }
     Ok(())
@@ -197,10 +203,11 @@ pub(super) fn splits_in_half(change: &Change<'_>) -> Result<(), Violation> {
     match (change.step, change.response) {
         (Step::dynamic { .. }, _) => {
             let is_initial = matches!(change.after, [only] if only.id == 0 && only.size == 0 && only.node == "node-0");
-            let expected = "partition 0 on node-0, with size 0";
+            let expected = r#"[{id: 0, size: 0, node: "node-0", ..}]"#;
             ensure!(
                 is_initial,
                 Violation::new(change.at, expected, format!("{:?}", change.after))
+                    .rule("R7: `DynamicPartitionScheme::new` creates partition 0, with size 0, on `node-0`.")
             );
             Ok(())
         }
@@ -218,7 +225,11 @@ fn check_declined_split(change: &Change<'_>, key: i64) -> Result<(), Violation> 
 
     let must_split = whole.size >= change.thresholds.split && change.width(index) >= WIDE_RANGE;
 
-    ensure!(!must_split, change.violation(format!("a split of {whole:?}")));
+    let expected = format!(
+        "a split, as size {} >= split_threshold {}",
+        whole.size, change.thresholds.split
+    );
+    ensure!(!must_split, change.violation(expected));
     ensure!(
         change.after == change.before,
         change.violation("no change when `None` is returned")
@@ -234,7 +245,8 @@ fn check_split(change: &Change<'_>, key: i64, new_id: u32) -> Result<(), Violati
     let RangePartition { id, size, node, .. } = whole;
 
     let may_split = *size >= change.thresholds.split;
-    ensure!(may_split, change.violation(format!("no split of {whole:?}")));
+    let expected = format!("None, as size {size} < split_threshold {}", change.thresholds.split);
+    ensure!(may_split, change.violation(expected));
 
     let ([replaced], [left, right]) = change.difference() else {
         return Err(change.violation("one partition becomes two, and the others are unchanged"));
@@ -253,7 +265,7 @@ fn check_split(change: &Change<'_>, key: i64, new_id: u32) -> Result<(), Violati
 
     ensure!(
         left.node == *node && right.node == *node,
-        change.violation(format!("both halves on {node}"))
+        change.violation(format!("both halves on {node:?}"))
     );
     Ok(())
 }
@@ -270,16 +282,18 @@ pub(super) fn merges_small_partitions(change: &Change<'_>) -> Result<(), Violati
 
     let index = change.index_of(*key);
     let small = &change.before[index];
-    let may_merge = small.size < change.thresholds.merge;
+    let size = small.size;
+    let threshold = change.thresholds.merge;
+    let may_merge = size < threshold;
 
     if !has_merged {
         // A design may merge only if the result is small too, and may consider only one neighbour.
         let mut pairs_with_neighbour = change.before.windows(2).filter(|pair| pair.contains(small));
-        let may_decline = pairs_with_neighbour.any(|pair| total_size(pair) >= u128::from(change.thresholds.merge));
+        let may_decline = pairs_with_neighbour.any(|pair| total_size(pair) >= u128::from(threshold));
 
         ensure!(
             !may_merge || may_decline,
-            change.violation(format!("a merge of {small:?}"))
+            change.violation(format!("a merge, as size {size} < merge_threshold {threshold}"))
         );
         ensure!(
             change.after == change.before,
@@ -288,11 +302,14 @@ pub(super) fn merges_small_partitions(change: &Change<'_>) -> Result<(), Violati
         return Ok(());
     }
 
-    ensure!(may_merge, change.violation(format!("false, and no merge of {small:?}")));
+    ensure!(
+        may_merge,
+        change.violation(format!("false, as size {size} >= merge_threshold {threshold}"))
+    );
 
     let is_joined = joins_pair_at(change, index) || joins_pair_at(change, index.saturating_sub(1));
     let id = small.id;
-    let expected = format!("#{id} and a neighbour become one, with both ranges");
+    let expected = format!("partition {id} and a neighbor become one, with both ranges");
     ensure!(is_joined, change.violation(expected));
     Ok(())
 }

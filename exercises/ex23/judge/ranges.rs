@@ -19,8 +19,7 @@ const SMALL: u64 = 1;
 /// More splits than any sensible split point needs to reach a single key.
 const ENOUGH_SPLITS: u8 = 120;
 
-/// R7: an oversized partition splits. Through splits and merges, every key is in exactly one
-/// partition and IDs stay unique.
+/// R7: an oversized partition splits, each key stays in exactly one partition, and IDs stay unique.
 pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [
         id_is_reused_after_merges(),
@@ -38,7 +37,7 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
     verdict.and_then(|| property.every(must_not_panic, |case| check_changes(case, covers_every_key_once)))
 }
 
-/// R7: splits and merges preserve the total size.
+/// R7: `maybe_split` and `maybe_merge` preserve the total size.
 pub fn split_and_merge_preserve_the_total_size(property: &mut PropertyRunner<Script>) -> Verdict {
     let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
     let probes = [merge_without_neighbour, midpoint_overflows()];
@@ -46,14 +45,15 @@ pub fn split_and_merge_preserve_the_total_size(property: &mut PropertyRunner<Scr
     check(property, keeps_the_total_size, fixed.concat(), &probes)
 }
 
-/// R7: starting from an empty partition 0 on `node-0`, a partition splits into two halves once its
-/// size reaches the threshold.
+/// R7: `maybe_split` cuts a partition into two halves on its node, once its size reaches the
+/// threshold.
 pub fn large_partitions_split_in_half(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = sizes_near_thresholds_are_mishandled();
     check(property, splits_in_half, fixed, &[midpoint_overflows()])
 }
 
-/// R7: a partition below the merge threshold merges with one neighbour.
+/// R7: `maybe_merge` joins a partition below the threshold with a neighbor, or returns `false` and
+/// changes nothing.
 pub fn small_partitions_merge(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [sizes_near_thresholds_are_mishandled(), id_is_reused_after_merges()];
     check(

@@ -30,7 +30,8 @@ fn minimum_movement_plans() -> impl Strategy<Value = Vec<Step>> {
     (current, nodes).prop_map(|(current, nodes)| vec![plan(MinimumMovement, current, nodes)])
 }
 
-/// R8: after a `MinimumMovement` plan, no node is overloaded while another is underloaded.
+/// R8: `plan_rebalance` leaves no node overloaded while another is underloaded, and accepts empty
+/// `nodes`.
 pub fn minimum_movement_plan_balances_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let without_nodes = plan(MinimumMovement, vec![0, 1], Vec::new());
     let long_plan_is_cut = plan(MinimumMovement, all_on(0, 300), first_nodes(12));

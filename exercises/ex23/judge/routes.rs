@@ -1,7 +1,7 @@
 //! Routing.
 
-use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, range_count, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
+use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
 use crate::judge::starting_with;
@@ -31,7 +31,8 @@ fn large_router(count: u32, queries: &[Step]) -> Vec<Step> {
     script
 }
 
-/// R10: `lookup` returns the node last given to the key's partition, or `None`.
+/// R10: `lookup` returns the node that `update_routing` last gave to the key's partition, or
+/// `None`.
 pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookup_of_even_key = (0..=10_i64).prop_map(|half| lookup(2 * half));
     let generated = histories(lookup_of_even_key);
@@ -41,8 +42,8 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
 
     let without_a_route = [router(vec![0]), lookup(1)];
     let verdict = property.tolerating_panics(&[without_a_route], |property| {
-        let verdict = property.cases(64).forall(generated, matches_if_specified);
-        verdict.and_then(|| property.every([partition_is_a_byte], matches_if_specified))
+        let verdict = property.cases(64).forall(generated, matches_reference);
+        verdict.and_then(|| property.every([partition_is_a_byte], matches_reference))
     });
 
     let all_routed = large_router(2, &[lookup(0)]);
@@ -51,31 +52,9 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
     property.require_progress(verdict, progress)
 }
 
-/// Returns whether the script routes a partition that its router does not have. The statement
-/// leaves the effect open, and only shrinking produces such a script.
-fn routes_unknown_partition(case: &Case<'_, Script>) -> bool {
-    let mut count = u32::MAX;
-    for (_, step, _) in case.steps() {
-        match step {
-            Step::router { boundaries } => count = range_count(boundaries),
-            Step::routing { partition, .. } if *partition >= count => return true,
-            _ => {}
-        }
-    }
-    false
-}
-
 /// R10: `all_nodes` lists each node that has a partition, and no other node.
 pub fn all_nodes_lists_the_routed_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(64)
-        .forall(histories(Just(all_nodes())), matches_if_specified)
-}
-
-/// Compares with the reference, unless the script routes an unknown partition.
-fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if routes_unknown_partition(case) {
-        return Ok(());
-    }
-    matches_reference(case)
+        .forall(histories(Just(all_nodes())), matches_reference)
 }

@@ -1,6 +1,6 @@
 //! Scatter-gather with responses in any order.
 
-use ex23_protocol::{Response, Script, Step, distinct, steps::*};
+use ex23_protocol::{Response, Script, Started, Step, distinct, steps::*};
 use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
@@ -32,10 +32,14 @@ fn wide_scatters() -> Vec<Step> {
 
 /// Returns the violation that the `scatter` of step `at` does not finish.
 fn never_finishes(at: usize) -> Violation {
-    Violation::new(at, "`scatter` finishes after the last response", "it is still pending")
+    Violation::new(
+        at,
+        "`scatter` finishes after the last response",
+        "`scatter` is still pending",
+    )
 }
 
-/// R15: `scatter` starts every query before it waits for a response.
+/// R15: `scatter` starts every query before it waits, and finishes after the last response.
 pub fn scatter_queries_all_partitions_concurrently(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(48)
@@ -46,7 +50,7 @@ pub fn scatter_queries_all_partitions_concurrently(property: &mut PropertyRunner
 /// Requires that each `scatter` finishes, and has started all its queries when it first waits.
 fn starts_every_query(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
-        let (Step::scatter { partitions, .. }, Response::scatter(started)) = (step, response) else {
+        let (Step::scatter { partitions, .. }, Response::scatter(Started(started))) = (step, response) else {
             continue;
         };
 
@@ -54,7 +58,7 @@ fn starts_every_query(case: &Case<'_, Script>) -> Result<(), Violation> {
         let count = distinct(partitions).len();
         ensure!(
             started as usize == count,
-            Violation::new(at, format!("{count} queries started"), format!("{started} started"))
+            Violation::new(at, format!("queries started before waiting: {count}"), started)
         );
     }
     Ok(())
@@ -77,11 +81,12 @@ fn gathers_the_responses(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut queried = Vec::new();
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (_, Response::scatter(None)) => return Err(never_finishes(at)),
+            (_, Response::scatter(Started(None))) => return Err(never_finishes(at)),
             (Step::scatter { partitions, .. }, _) => queried.extend(distinct(partitions)),
             (_, Response::gather(found)) => {
                 let is_right = sorted(found) == sorted(&queried);
-                ensure!(is_right, Violation::wrong_value(at, &queried, found));
+                let expected = format!("{queried:?} in any order");
+                ensure!(is_right, Violation::new(at, expected, format!("{found:?}")));
                 queried.clear();
             }
             _ => {}

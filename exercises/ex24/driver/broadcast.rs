@@ -1,7 +1,7 @@
 //! The messages of a simulated group, and their labels in diagrams.
 
 use ex24::PbftMessage;
-use ex24_protocol::request_id;
+use ex24_protocol::{Request, request_id};
 
 /// The result of a call, which goes to the other replicas.
 pub(super) enum Broadcast {
@@ -25,13 +25,13 @@ impl Broadcast {
                 request,
             }) => {
                 let label = phase_label("PrePrepare", *view, *seq, digest);
-                format!("{label} (request {})", request_id(request))
+                format!("{label} {:?}", Request(request_id(request)))
             }
             Some(PbftMessage::Prepare { view, seq, digest, .. }) => phase_label("Prepare", *view, *seq, digest),
             Some(PbftMessage::Commit { view, seq, digest, .. }) => phase_label("Commit", *view, *seq, digest),
             Some(PbftMessage::ViewChange { new_view, .. }) => format!("ViewChange v{new_view}"),
             Some(PbftMessage::NewView { view, .. }) => format!("NewView v{view}"),
-            _ => "other".to_owned(),
+            _ => "some other message".to_owned(),
         }
     }
 }

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 
 use ex24::{PbftMessage, PbftReplica};
-use ex24_protocol::{Log, Logs, ReplicaId, ReplicaSet, RequestId, TraitorMessage, Traitors, is_in_set, request};
+use ex24_protocol::{
+    ChangedLogs, Log, Logs, ReplicaId, ReplicaSet, Request, RequestId, TraitorMessage, Traitors, is_in_set, request,
+};
 use runner::collections::VecMap;
 use runner::network::{Envelope, Network};
 
@@ -17,8 +19,8 @@ const MAX_BROADCASTS: usize = 2000;
 /// Describes the state of a replica for a diagram.
 fn describe(replica: &PbftReplica) -> String {
     let log = requests::log(replica.executed());
-    let executed: Vec<RequestId> = log.into_iter().map(|(_, request_id)| request_id).collect();
-    format!("v{} executed {executed:?}", replica.view())
+    let executed: Vec<Request> = log.into_iter().map(|(_, request_id)| Request(request_id)).collect();
+    format!("v{} {executed:?}", replica.view())
 }
 
 /// Replicas and the network between them.
@@ -73,7 +75,7 @@ impl Group {
     }
 
     /// Delivers the pending messages on one link.
-    pub(super) fn deliver(&mut self, from: ReplicaId, to: ReplicaId) -> Logs {
+    pub(super) fn deliver(&mut self, from: ReplicaId, to: ReplicaId) -> ChangedLogs {
         for id in self.network.in_flight(from, to, |_| true) {
             if let Some(envelope) = self.network.deliver(id) {
                 self.dispatch(from, to, &envelope.message);
@@ -83,7 +85,7 @@ impl Group {
     }
 
     /// Delivers all messages ever sent on one link.
-    pub(super) fn replay(&mut self, from: ReplicaId, to: ReplicaId) -> Logs {
+    pub(super) fn replay(&mut self, from: ReplicaId, to: ReplicaId) -> ChangedLogs {
         for id in self.network.recorded(from, to) {
             if let Some(envelope) = self.network.redeliver(id) {
                 self.dispatch(from, to, &envelope.message);
@@ -93,7 +95,7 @@ impl Group {
     }
 
     /// Delivers messages until none is pending.
-    pub(super) fn deliver_all(&mut self) -> Logs {
+    pub(super) fn deliver_all(&mut self) -> ChangedLogs {
         while let Some(Envelope { from, to, message, .. }) = self.network.deliver_next() {
             self.dispatch(from, to, &message);
         }
@@ -109,7 +111,7 @@ impl Group {
     }
 
     /// Lets the traitor with this index, counted from 0, tell `lie` to the `recipients`.
-    pub(super) fn lie(&mut self, traitor_index: u8, recipients: ReplicaSet, lie: &TraitorMessage) -> Logs {
+    pub(super) fn lie(&mut self, traitor_index: u8, recipients: ReplicaSet, lie: &TraitorMessage) -> ChangedLogs {
         let liar = self.traitors.first(self.faults) + traitor_index % self.faults;
 
         let messages = self.traitor(liar).tell(lie);
@@ -199,7 +201,7 @@ impl Group {
     }
 
     /// Returns the logs that have changed since the last call.
-    fn changed_logs(&mut self) -> Logs {
+    fn changed_logs(&mut self) -> ChangedLogs {
         let mut changed = Logs::new();
         for (id, replica) in &self.honest {
             let log = requests::log(replica.executed());
@@ -209,6 +211,6 @@ impl Group {
                 changed.push((*id, log));
             }
         }
-        changed
+        ChangedLogs(changed)
     }
 }

@@ -2,7 +2,7 @@
 //! API.
 
 use ex24::{HotStuffMessage, HotStuffPhase, QuorumCertificate, TendermintPhase};
-use ex24_protocol::{Certificate, Phase, RequestId, Stage, UNKNOWN};
+use ex24_protocol::{Certificate, HotStuffVote, Phase, RequestId, Stage, UNKNOWN};
 
 fn api_phase(phase: Phase) -> HotStuffPhase {
     match phase {
@@ -39,7 +39,7 @@ pub(super) fn message(phase: Phase, view: u64, node: RequestId, justify: Option<
 }
 
 /// Returns the phase, the view and the node of a vote, or `None` for a message of another phase.
-pub(super) fn vote_fields(vote: &HotStuffMessage) -> Option<(Phase, u64, RequestId)> {
+pub(super) fn vote_fields(vote: &HotStuffMessage) -> Option<HotStuffVote> {
     let phase = match vote.phase {
         HotStuffPhase::Prepare => Phase::Prepare,
         HotStuffPhase::PreCommit => Phase::PreCommit,
@@ -48,7 +48,7 @@ pub(super) fn vote_fields(vote: &HotStuffMessage) -> Option<(Phase, u64, Request
         #[allow(unreachable_patterns, reason = "a submission may add phases")]
         _ => return None,
     };
-    Some((phase, vote.view, node_id(vote.node)))
+    Some(HotStuffVote(phase, vote.view, node_id(vote.node)))
 }
 
 pub(super) fn stage(phase: &TendermintPhase) -> Stage {

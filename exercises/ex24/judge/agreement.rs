@@ -77,7 +77,11 @@ fn vote_for_all(faults: u8, names: &[Name], proposals: &[Proposal]) -> Vec<Step>
 fn check_splits(property: &mut PropertyRunner<Script>, attack: fn(&Split) -> Vec<Step>) -> Verdict {
     let scripts: Vec<_> = splits().iter().map(attack).collect();
 
-    let verdict = property.every(scripts, agree);
+    let verdict = property.every(scripts, |case| {
+        // The default group, which applies if shrinking removes the first step, has other traitors.
+        let creates_the_group = matches!(case.steps().next(), Some((_, Step::group { .. }, _)));
+        if creates_the_group { agree(case) } else { Ok(()) }
+    });
     property.require_progress(verdict, progress::group_executes())
 }
 

@@ -1,16 +1,15 @@
 //! Checks of one backup through `on_pre_prepare`, `on_prepare` and `on_commit`.
 
 use ex24_protocol::{ALTERED, BackupResponse, Response, Script, Step, Vote, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
+use runner::Protocol;
 
 use crate::judge::backup_model::{Rule, obeys};
-use crate::judge::group::last_step;
 use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
 
-/// R4: a backup answers a `PrePrepare` with its `Prepare` for the same view, sequence number and
-/// digest.
+/// R4: `on_pre_prepare` returns the backup's own `Prepare` for the same view, number and digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = property.require_progress(Verdict::Passed, prepares(first));
@@ -21,7 +20,8 @@ pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<
     })
 }
 
-/// R5: a backup sends its `Commit` once `2f + 1` replicas have prepared, whatever the others say.
+/// R5: `on_prepare` returns the backup's own `Commit` once `2f + 1` replicas have voted for the
+/// request.
 pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = property.require_progress(Verdict::Passed, commits(first));
@@ -32,54 +32,53 @@ pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Scri
     })
 }
 
-/// R6: `on_commit` returns `true` once for each request that `2f + 1` replicas prepare and commit,
-/// whatever the others say.
+/// R6: `on_commit` returns `true` once for each request that `2f + 1` replicas prepare and commit.
 pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = property.require_progress(Verdict::Passed, executes(first));
     verdict.and_then(|| check_honest_runs(property, first, executes_each_proposal))
 }
 
-/// R4: a backup prepares only proposals of its view, and only one request per sequence number.
+/// R4: `on_pre_prepare` accepts only proposals of the backup's view, and one request per number.
 pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = check_hostile_runs(property, first, Rule::Prepare);
     property.require_progress(verdict, prepares(first))
 }
 
-/// R5: a `Commit` needs the votes of `2f + 1` distinct members for the same view, sequence number
-/// and digest.
+/// R5: `on_prepare` commits only with votes of `2f + 1` distinct members for the accepted view,
+/// number and digest.
 pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = check_hostile_runs(property, first, Rule::Commit);
     property.require_progress(verdict, commits(first))
 }
 
-/// R6: `on_commit` returns `true` at most once per sequence number, and only with the `Commit` of
-/// `2f + 1` distinct members for the same view, number and digest.
+/// R6: `on_commit` is `true` once per number, and only with matching commits of `2f + 1` distinct
+/// members.
 pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = check_hostile_runs(property, first, Rule::Execute);
     property.require_progress(verdict, executes(first))
 }
 
-/// R5: a request is not prepared without its `PrePrepare`, whoever votes for the request.
+/// R5: `on_prepare` returns `None` for a request without a `PrePrepare`, whoever votes.
 pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let mut script = vec![SEVEN.create(BACKUP)];
     script.extend(first.on_prepares(&SEVEN.members_except(&[BACKUP])));
     script.push(prepare(first.vote(SEVEN.size())));
 
-    let verdict = property.every(shrink::by_steps([script]), ignores_all_votes);
+    let verdict = property.every([script], ignores_all_votes);
     property.require_progress(verdict, commits(first))
 }
 
-/// R6: a request is not executed without its `PrePrepare`.
+/// R6: `on_commit` returns `false` for a request without a `PrePrepare`.
 pub fn nothing_is_executed_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let votes = first.on_commits(&FOUR.members_except(&[BACKUP]));
 
-    let verdict = property.every(shrink::by_steps([votes]), ignores_all_votes);
+    let verdict = property.every([votes], ignores_all_votes);
     property.require_progress(verdict, executes(first))
 }
 
@@ -115,8 +114,7 @@ fn prepares(proposal: Proposal) -> Progress<'static, Script> {
         |response: &Response| matches!(response, Response::pre_prepare(Some(BackupResponse::Prepare { .. })));
     Progress::new(
         &[proposal.on_pre_prepare()],
-        "a valid PrePrepare gets no response (if you verify digests, use SHA-256 or export your hash \
-         as `pub fn digest(request: &[u8]) -> [u8; 32]`)",
+        "None (if you verify digests, use SHA-256 or export your own `digest`)",
         is_answer,
     )
 }
@@ -244,45 +242,65 @@ fn votes_for_each_proposal(case: &Case<'_, Script>, kind: fn(Vote) -> BackupResp
             }
             _ => {}
         }
+
         if let Response::pre_prepare(Some(answer)) | Response::prepare(Some(answer)) = response {
             due.retain(|vote| vote != answer);
         }
     }
 
-    match due.first() {
-        Some(vote) => Err(Violation::new(
-            last_step(case),
-            format!("{vote:?} by now"),
-            "no such message",
-        )),
-        None => Ok(()),
+    let Some(&missing) = due.first() else {
+        return Ok(());
+    };
+
+    let last_chance = case.steps().rfind(|(_, step, _)| asks_for(step, missing));
+    let (at, _, response) = last_chance.expect("a vote is due only after its PrePrepare");
+    Err(Violation::new(at, format!("Some({missing:?})"), Script::show(response)))
+}
+
+/// Returns whether `step` delivers one of the messages that lead to `answer`.
+fn asks_for(step: &Step, answer: BackupResponse) -> bool {
+    match (step, answer) {
+        (Step::pre_prepare { seq, .. }, BackupResponse::Prepare(own) | BackupResponse::Commit(own)) => *seq == own.seq,
+        (Step::prepare { vote }, BackupResponse::Commit(own)) => vote.seq == own.seq,
+        _ => false,
     }
 }
 
-/// The property that `on_commit` returns `true` as often as there are proposals.
+/// The property that `on_commit` returns `true` as often as there are proposals. The violation
+/// names the first call at which the two counts part.
 fn executes_each_proposal(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let proposals = case
-        .steps()
-        .filter(|(_, step, _)| matches!(step, Step::pre_prepare { .. }))
-        .count();
-    let executions = case
-        .steps()
-        .filter(|(_, _, response)| **response == Response::commit(true))
-        .count();
+    let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
+    let mut proposals = 0;
+    let mut executions = 0;
+    let mut violations = Vec::new();
 
-    let expected = format!("true from {proposals} of the calls to on_commit");
-    ensure!(
-        executions == proposals,
-        Violation::new(last_step(case), expected, format!("true from {executions}"))
-    );
-    Ok(())
+    for (at, step, response) in case.steps() {
+        proposals += usize::from(matches!(step, Step::pre_prepare { .. }));
+        executions += usize::from(*response == Response::commit(true));
+
+        let is_last_vote = matches!(steps.get(at + 1), None | Some(Step::pre_prepare { .. }));
+        if executions > proposals {
+            violations.push(Violation::new(at, "false, as this number is already executed", true));
+        } else if is_last_vote && executions < proposals {
+            violations.push(Violation::new(
+                at,
+                "true, as 2f + 1 members have sent this Commit",
+                false,
+            ));
+        }
+    }
+
+    match violations.into_iter().next() {
+        Some(violation) if executions != proposals => Err(violation),
+        _ => Ok(()),
+    }
 }
 
 /// The property that no vote gets a `Commit` or executes a request.
 fn ignores_all_votes(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         match response {
-            Response::prepare(Some(answer)) => return Err(Violation::new(at, "None", format!("{answer:?}"))),
+            Response::prepare(Some(answer)) => return Err(Violation::new(at, "None", format!("Some({answer:?})"))),
             Response::commit(true) => return Err(Violation::wrong_value(at, false, true)),
             _ => {}
         }

@@ -29,12 +29,12 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
                         return Err(Violation::new(
                             at,
                             format!("None, because {reason}"),
-                            format!("{answer:?}"),
+                            format!("Some({answer:?})"),
                         ));
                     }
                     backup.record_answer(answer);
                 }
-                Response::commit(true) if rule == Rule::Execute => backup.execute(at)?,
+                Response::commit(true) if rule == Rule::Execute => backup.execute(at, step)?,
                 _ => {}
             }
         }
@@ -149,7 +149,7 @@ impl Backup {
     }
 
     /// Returns why `rule` forbids `answer`, if it does.
-    fn objection(&self, rule: Rule, answer: BackupResponse) -> Option<&'static str> {
+    fn objection(&self, rule: Rule, answer: BackupResponse) -> Option<String> {
         let proposal = match (rule, answer) {
             (Rule::Prepare, BackupResponse::Prepare(vote)) | (Rule::Commit, BackupResponse::Commit(vote)) => {
                 Proposal::of(&vote)
@@ -158,11 +158,15 @@ impl Backup {
         };
 
         if self.has_rival(proposal) {
-            Some("the backup has accepted another request for that number")
+            Some("the backup has accepted another request for that number".to_owned())
         } else if rule == Rule::Prepare && !self.proposals.contains(&proposal) {
-            Some("the backup's view has no such PrePrepare")
+            Some("the backup is in view 0, which has no such PrePrepare".to_owned())
         } else if rule == Rule::Commit && !self.is_quorum(self.prepares.get(&proposal)) {
-            Some("fewer than 2f + 1 members have voted for that view, number and digest")
+            let votes = self.prepares.get(&proposal).map_or(0, BTreeSet::len);
+            let quorum = self.group.quorum();
+            Some(format!(
+                "{votes} of {quorum} votes have arrived, counting the primary and the replica itself"
+            ))
         } else {
             None
         }
@@ -170,12 +174,28 @@ impl Backup {
 
     /// Checks the execution in step `at`. `on_commit` does not say which request it executes, so
     /// executions are only counted.
-    fn execute(&mut self, at: usize) -> Result<(), Violation> {
+    fn execute(&mut self, at: usize, step: &Step) -> Result<(), Violation> {
         self.executions += 1;
         if self.executions > self.committed.len() {
-            let expected = "false, because no further request has matching commits of 2f + 1 members";
-            return Err(Violation::new(at, expected, "true"));
+            return Err(Violation::new(at, self.expected_refusal(step), "true"));
         }
         Ok(())
+    }
+
+    /// Explains why the commit in `step` allows no execution.
+    fn expected_refusal(&self, step: &Step) -> String {
+        let voters = match step {
+            Step::commit { vote } => self.commits.get(&Proposal::of(vote)),
+            _ => None,
+        };
+        if self.is_quorum(voters) {
+            return "false: this number is already executed, or belongs to another request".to_owned();
+        }
+
+        let names = Vec::from_iter(voters.into_iter().flatten().map(|voter| format!("r{voter}"))).join(", ");
+        let count = voters.map_or(0, BTreeSet::len);
+        let quorum = self.group.quorum();
+        let id = self.id;
+        format!("false: only {count} of {quorum} matching commits, from [{names}] (the replica is r{id})")
     }
 }

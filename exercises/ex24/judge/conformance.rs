@@ -6,8 +6,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::scenarios::{invalid_view_changes, view_changes};
 
-/// R17, R16: a replica requests successive views, enters one exactly when it has a valid quorum of
-/// dossiers, and continues after the requests carried over.
+/// R17, R16: a replica enters a view exactly with a quorum of valid dossiers, and runs the three
+/// phases in each view.
 pub fn a_view_change_completes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [
         view_changes::carried_requests(),
@@ -42,7 +42,7 @@ fn check_dossier(at: usize, expected: &[Message], actual: &[Message]) -> Result<
     };
 
     let Some(actual_header) = actual.first() else {
-        return Err(Violation::new(at, format!("{header:?}"), "an empty dossier"));
+        return Err(Violation::new(at, format!("{header:?}"), "[]"));
     };
     ensure!(
         claims_at_least(actual_header, header),

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ex24_protocol::{EMPTY, Log, ReplicaId, RequestId, Response, Script, Step, Traitors, traitors_of};
+use ex24_protocol::{
+    ChangedLogs, EMPTY, Executed, Log, ReplicaId, Request, RequestId, Response, Script, Step, Traitors, traitors_of,
+};
 use judge::{Case, Violation, ensure};
 
 /// The first execution of a sequence number in a group.
@@ -14,7 +16,7 @@ struct Execution {
 /// Returns the logs that changed in a step.
 pub fn changed_logs(response: &Response) -> &[(ReplicaId, Log)] {
     match response {
-        Response::deliver(logs) | Response::replay(logs) | Response::deliver_all(logs) | Response::lie(logs) => logs,
+        Response::deliver(logs) | Response::replay(logs) | Response::deliver_all(logs) | Response::lie(logs) => &logs.0,
         _ => &[],
     }
 }
@@ -26,7 +28,7 @@ pub fn has_request(log: &Log, request_id: RequestId) -> bool {
 
 /// Returns the violation that `replica` has this `log`.
 fn wrong_log(at: usize, expected: String, replica: ReplicaId, log: &Log) -> Violation {
-    Violation::new(at, expected, format!("r{replica} has executed {log:?}"))
+    Violation::new(at, expected, format!("{:?}", ChangedLogs(vec![(replica, log.clone())])))
 }
 
 /// The property that no two honest replicas execute different requests for one sequence number, and
@@ -52,8 +54,9 @@ pub fn agree(case: &Case<'_, Script>) -> Result<(), Violation> {
             for (&seq, first) in &executions {
                 if request_at(log, seq).is_some_and(|request_id| request_id != first.request_id) {
                     let expected = format!(
-                        "request {} as number {seq}, as r{} executed it",
-                        first.request_id, first.replica
+                        "{:?} as number {seq}, as r{} executed it",
+                        Request(first.request_id),
+                        first.replica
                     );
                     return Err(wrong_log(at, expected, *replica, log));
                 }
@@ -62,7 +65,12 @@ pub fn agree(case: &Case<'_, Script>) -> Result<(), Violation> {
             if let Some(previous) = previous_logs.insert(*replica, log) {
                 ensure!(
                     log.starts_with(previous),
-                    wrong_log(at, format!("a log that extends {previous:?}"), *replica, log)
+                    wrong_log(
+                        at,
+                        format!("a log that extends {:?}", Executed(previous.clone())),
+                        *replica,
+                        log
+                    )
                 );
             }
         }
@@ -92,7 +100,7 @@ pub fn never_execute(case: &Case<'_, Script>, request_id: RequestId, reason: &st
                 !has_request(log, request_id),
                 wrong_log(
                     at,
-                    format!("request {request_id} is ignored, because {reason}"),
+                    format!("request{request_id} is ignored, because {reason}"),
                     *replica,
                     log
                 )
@@ -131,7 +139,7 @@ fn all_end_with(case: &Case<'_, Script>, expected: &Log) -> Result<(), Violation
             log == *expected,
             wrong_log(
                 last_step(case),
-                format!("every honest replica has executed {expected:?}"),
+                format!("every honest replica has executed {:?}", Executed(expected.clone())),
                 replica,
                 &log
             )
@@ -151,7 +159,7 @@ pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
         ensure!(
             *response == Response::propose(true),
-            Violation::new(at, "a PrePrepare, because r0 is the primary", "None")
+            Violation::new(at, true, false).rule("`propose` returns a `PrePrepare` on the primary.")
         );
 
         // Only shrinking repeats a request. The outcome is unspecified.
@@ -174,7 +182,7 @@ pub fn all_execute(case: &Case<'_, Script>, requests: &[RequestId]) -> Result<()
                 has_request(log, request_id),
                 wrong_log(
                     last_step(case),
-                    format!("every honest replica has executed request {request_id}"),
+                    format!("every honest replica has executed {:?}", Request(request_id)),
                     *replica,
                     log
                 )

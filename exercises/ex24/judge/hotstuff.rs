@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps::*};
+use ex24_protocol::{Certificate, HotStuffVote, Phase, RequestId, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -137,14 +137,24 @@ fn votes_safely(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         }
 
-        let forbid = |expected: &str| Violation::new(at, expected, format!("{vote:?}"));
+        let forbid = |expected: &str| Violation::new(at, expected, format!("Some({vote:?})"));
         let first_node = *supported.entry(view).or_insert(node);
-        ensure!(first_node == node, forbid("no vote for a second node in this view"));
+        ensure!(
+            first_node == node,
+            forbid(&format!(
+                "None, as the replica has voted for node{first_node} in view {view}"
+            ))
+        );
 
         if let Some((locked_view, locked_node)) = lock {
             let is_locked = *view > locked_view && last_certified_view <= locked_view;
             let extends_lock = *node == locked_node || justify.as_ref().is_some_and(|it| it.node == locked_node);
-            ensure!(!is_locked || extends_lock, forbid("no vote against the lock"));
+            ensure!(
+                !is_locked || extends_lock,
+                forbid(&format!(
+                    "None, as the replica locked node{locked_node} in view {locked_view}"
+                ))
+            );
         }
     }
     Ok(())
@@ -158,21 +168,24 @@ fn proposal(view: u64, node: RequestId) -> Step {
 fn votes_in_each_phase(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         if let (&Step::process { phase, view, node, .. }, &Response::process(vote)) = (step, response) {
-            let expected = PHASES.get(phase as usize + 1).map(|&next| (next, view, node));
+            let expected = PHASES
+                .get(phase as usize + 1)
+                .map(|&next| HotStuffVote(next, view, node));
             ensure!(vote == expected, Violation::wrong_value(at, expected, vote));
         }
     }
     Ok(())
 }
 
-/// R9: a message with a valid certificate gets a vote for the next phase.
+/// R9: `process` answers a valid message with a vote for the next phase, and `Decide` with `None`.
 pub fn hotstuff_votes_on_a_valid_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let convention = Convention::detect(property);
     let scripts = [NODE, RIVAL].map(|node| convention.until(Phase::Decide, convention.first_view, node));
     property.every(shrink::never(scripts), votes_in_each_phase)
 }
 
-/// R10: `PreCommit` and `Commit` get a vote only with a certificate for the same view and node.
+/// R10: `process` votes on `PreCommit` and `Commit` only with a certificate for the same view and
+/// node.
 pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let convention = Convention::detect(property);
     let view = convention.first_view;
@@ -187,13 +200,13 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
     }
 
     let verdict = property.every(shrink::never(scripts), |case| match case.steps().last() {
-        Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "no vote", format!("{vote:?}"))),
+        Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "None", format!("Some({vote:?})"))),
         _ => Ok(()),
     });
     property.require_progress(verdict, votes_for_a_proposal())
 }
 
-/// R10: a replica votes for one proposal per view, and never against its lock.
+/// R10: `process` votes for one proposal per view, and never against the replica's lock.
 pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> Verdict {
     let convention = Convention::detect(property);
     let view = convention.first_view;
@@ -208,7 +221,7 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
     property.require_progress(verdict, votes_for_a_proposal())
 }
 
-/// R18: a certificate is valid exactly if `2f + 1` distinct members have signed it.
+/// R18: `process` accepts a certificate exactly if `2f + 1` distinct members have signed it.
 pub fn hotstuff_certificate_needs_a_quorum_of_signers(property: &mut PropertyRunner<Script>) -> Verdict {
     let view = PAPER.first_view;
 

@@ -9,7 +9,7 @@ mod view_change;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{EMPTY, Message, RequestId, Response, Step};
+use ex24_protocol::{EMPTY, Message, NewView, RequestId, Response, Step};
 
 use crate::judge::messages::{Group, Proposal};
 use evidence::Evidence;
@@ -147,7 +147,7 @@ impl Model {
                     self.dossiers.push(dossier);
                 }
             }
-            Response::on_view_change(Some((view, pre_prepares))) => {
+            Response::on_view_change(Some(NewView(view, pre_prepares))) => {
                 self.latest_view = self.latest_view.max(*view);
                 self.record_start(*view, pre_prepares);
             }
@@ -190,7 +190,7 @@ impl Model {
 fn sent_messages(response: &Response) -> Vec<Message> {
     match response {
         Response::submit(Some(pre_prepare)) => vec![pre_prepare.clone()],
-        Response::receive(sent) | Response::on_new_view(sent) | Response::on_view_change(Some((_, sent))) => {
+        Response::receive(sent) | Response::on_new_view(sent) | Response::on_view_change(Some(NewView(_, sent))) => {
             sent.clone()
         }
         _ => Vec::new(),

@@ -7,17 +7,17 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 /// replicas.
 pub fn tolerating_f_faults_needs_3f_plus_1_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=40).map(|count| vec![max_faults(count), minimum_nodes(count - 1)]);
-    property.every(shrink::by_steps(scripts), matches_reference)
+    property.every(scripts, matches_reference)
 }
 
-/// R3: the quorum of `3f + 1` replicas is `2f + 1`.
+/// R3: `quorum_size` is `2f + 1` in a group of `3f + 1` replicas.
 pub fn quorum_size_is_2f_plus_1(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..14).map(|faults| [quorum(3 * faults + 1)]);
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R3: replica 0 is the only primary of view 0.
+/// R3: in view 0, `is_primary` is true exactly for replica 0.
 pub fn replica_zero_is_the_only_primary_of_view_zero(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [4, 7, 10].map(|total| Vec::from_iter((0..total).map(|id| is_primary(id.into(), total))));
-    property.every(shrink::by_steps(scripts), matches_reference)
+    property.every(scripts, matches_reference)
 }

@@ -9,8 +9,8 @@ use crate::judge::model::is_safe;
 use crate::judge::progress;
 use crate::judge::scenarios::{invalid_view_changes, view_changes};
 
-/// R13, R5, R6: a replica commits and executes only with `2f + 1` votes of distinct members, each
-/// sent by its signer for the same view, sequence number and digest.
+/// R13, R5, R6: `receive` commits and executes only with `2f + 1` matching votes, each sent by its
+/// signer.
 pub fn only_valid_votes_count(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.cases(64).forall(histories(0..=0), is_safe);
 
@@ -18,8 +18,7 @@ pub fn only_valid_votes_count(property: &mut PropertyRunner<Script>) -> Verdict 
     property.require_progress(verdict, progress::group_executes())
 }
 
-/// R16, R17: a dossier proves every prepared request, and the new view carries over the latest
-/// ones, votes on them again and gives their numbers to no other request.
+/// R16, R17: a view change keeps the latest prepared request of each sequence number.
 pub fn a_view_change_preserves_prepared_requests(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = view_changes::carried_requests();
     scripts.extend(invalid_view_changes::proposal_without_votes_wins());
@@ -42,8 +41,7 @@ pub fn new_view_needs_a_quorum_of_view_changes(property: &mut PropertyRunner<Scr
     property.require_progress(verdict, progress::primary_begins_a_new_view())
 }
 
-/// R17: a `NewView` is ignored unless it has a quorum of valid dossiers and carries over exactly
-/// the requests that they prove.
+/// R17: `on_new_view` needs a quorum of valid dossiers, and exactly the requests that they prove.
 pub fn invalid_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.every(invalid_view_changes::invalid_new_view_is_followed(), is_safe);
     property.require_progress(verdict, progress::backup_follows_a_new_view())

@@ -132,8 +132,8 @@ fn heights() -> impl Strategy<Value = Vec<Step>> {
     vec(height, 1..=3).prop_map(|heights| heights.concat())
 }
 
-/// R19: a replica goes through the phases of each round. Until `commit`, a locked replica prevotes
-/// only for the locked value, or for a value whose `valid_round` is after the lock.
+/// R19: `phase` follows the round, and `prevote` refuses exactly the values that the lock of this
+/// height forbids.
 pub fn tendermint_prevote_respects_the_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = heights().prop_map(|steps| observe(steps, &[stage()]));
     let lock_is_not_renewed = vec![

@@ -14,7 +14,8 @@ fn requests() -> impl Strategy<Value = Step> {
     (1..=3_u64, 0..4_u64).prop_map(|(view, replica)| vote(view, replica))
 }
 
-/// R8: a view counts as requested when `quorum` distinct replicas have requested it.
+/// R8: `is_view_change_complete` is true exactly if `quorum` distinct replicas have requested the
+/// view.
 pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => requests(), 2 => (1..=3_u64).prop_map(is_complete)];
     let scripts = (2..=4_u32, vec(step, 3..16)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
@@ -22,13 +23,13 @@ pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner
     property.cases(96).forall(scripts, matches_model)
 }
 
-/// R8: `complete_view_change` succeeds exactly for a higher view that a quorum has requested.
+/// R8: a quorum of requests completes a view, and `complete_view_change` enters it exactly if it is
+/// higher.
 pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     complete_views(property, matches_model)
 }
 
-/// R8: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
-/// that is not higher than the current one. A higher view is not called complete without a quorum.
+/// R8: a view change needs a quorum of distinct replicas, and `complete_view_change` a higher view.
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
     let unrequested_views = [votes(3), is_complete(1), complete(1), complete(0)];
     let verdict = property.tolerating_panics(&[unrequested_views], |property| {
@@ -79,6 +80,17 @@ impl Manager {
         self.has_quorum(view) && view > self.current_view
     }
 
+    /// Returns the violation that the step `at` has given the wrong answer `actual` about `view`.
+    fn violation(&self, at: usize, view: u64, actual: bool) -> Violation {
+        let Self {
+            quorum, current_view, ..
+        } = self;
+        let voters = self.voters.get(&view).map_or(0, BTreeSet::len);
+
+        let reason = format!("/* distinct replicas: {voters}, quorum: {quorum}, current view: {current_view} */");
+        Violation::new(at, format!("{} {reason}", !actual), actual)
+    }
+
     fn record(&mut self, step: &Step, response: &Response) {
         match *step {
             Step::votes { quorum } => *self = Self::new(quorum),
@@ -98,11 +110,11 @@ fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
         match (step, response) {
             (Step::is_complete { view }, Response::is_complete(actual)) if *view > manager.current_view => {
                 let expected = manager.has_quorum(*view);
-                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
+                ensure!(*actual == expected, manager.violation(at, *view, *actual));
             }
             (Step::complete { view }, Response::complete(actual)) => {
                 let expected = manager.may_enter(*view);
-                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
+                ensure!(*actual == expected, manager.violation(at, *view, *actual));
             }
             _ => {}
         }
@@ -116,14 +128,11 @@ fn enters_only_allowed_views(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut manager = Manager::new(DEFAULT_QUORUM);
     for (at, step, response) in case.steps() {
         if let (Step::complete { view }, Response::complete(true)) = (step, response) {
-            ensure!(manager.may_enter(*view), Violation::wrong_value(at, false, true));
+            ensure!(manager.may_enter(*view), manager.violation(at, *view, true));
         }
         if let (Step::is_complete { view }, Response::is_complete(true)) = (step, response) {
             let is_past = *view <= manager.current_view;
-            ensure!(
-                is_past || manager.has_quorum(*view),
-                Violation::wrong_value(at, false, true)
-            );
+            ensure!(is_past || manager.has_quorum(*view), manager.violation(at, *view, true));
         }
         manager.record(step, response);
     }

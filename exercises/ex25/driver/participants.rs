@@ -1,7 +1,7 @@
 //! Scripted participants, which record their messages.
 
 use ex25::{Participant, ParticipantHandle, ParticipantVote, Reply, Transaction, TwoPCError};
-use ex25_protocol::{Ack, Behavior, Message, Messages, Request, Scenario, Vote};
+use ex25_protocol::{Ack, Answer, Behavior, Message, Messages, Request, Scenario, Vote};
 use runner::trace;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -47,7 +47,7 @@ impl Group {
         behaviors.resize(self.size, Behavior::AGREES);
         self.current().behaviors = behaviors;
 
-        trace::local("coordinator", "execute");
+        trace::local("coordinator", "execute()");
         let _ = tokio::time::timeout(PATIENCE, transaction).await;
         sleep(PATIENCE).await;
         std::mem::take(&mut self.current().messages)
@@ -85,23 +85,30 @@ impl Member {
         (current.behaviors[self.index], repeats)
     }
 
-    fn record_answer(&self, request: Request, label: &str) {
-        trace::message(format_args!("p{}", self.index), "coordinator", label);
-        self.group.current().messages.push(Message::From(self.index, request));
+    fn record_answer(&self, request: Request, answer: Answer) {
+        trace::message(
+            format_args!("p{}", self.index),
+            "coordinator",
+            format_args!("{answer:?}"),
+        );
+        self.group
+            .current()
+            .messages
+            .push(Message::From(self.index, request, answer));
     }
 
-    async fn vote(self) -> Result<ParticipantVote, TwoPCError> {
-        let (behavior, _) = self.receive(Request::Vote);
+    async fn vote(self, request: Request) -> Result<ParticipantVote, TwoPCError> {
+        let (behavior, _) = self.receive(request);
         sleep(Duration::from_millis(behavior.after_ms)).await;
 
-        let (label, answer) = match behavior.vote {
-            Vote::Yes => ("VoteCommit", Ok(ParticipantVote::VoteCommit)),
-            Vote::No => ("VoteAbort", Ok(ParticipantVote::VoteAbort)),
-            Vote::VotesTimeout => ("Timeout", Ok(ParticipantVote::Timeout)),
-            Vote::Fails => ("Error", Err(TwoPCError::ParticipantFailed)),
+        let answer = match behavior.vote {
+            Vote::Yes => Ok(ParticipantVote::VoteCommit),
+            Vote::No => Ok(ParticipantVote::VoteAbort),
+            Vote::VotesTimeout => Ok(ParticipantVote::Timeout),
+            Vote::Fails => Err(TwoPCError::ParticipantFailed),
             Vote::Silent => std::future::pending().await,
         };
-        self.record_answer(Request::Vote, label);
+        self.record_answer(request, Answer::Vote(behavior.vote));
         answer
     }
 
@@ -114,24 +121,24 @@ impl Member {
 
         match ack {
             Ack::Fails(times) if repeats < usize::from(times) => {
-                self.record_answer(request, "Error");
+                self.record_answer(request, Answer::Error);
                 return Err(TwoPCError::ParticipantFailed);
             }
             Ack::Late(times) if repeats < usize::from(times) => sleep(self.group.timeout * 3).await,
             _ => sleep(self.group.timeout / 20).await,
         }
-        self.record_answer(request, "Ack");
+        self.record_answer(request, Answer::Ack);
         Ok(())
     }
 }
 
 impl Participant for Member {
     fn prepare(&self, _: &dyn Transaction) -> Reply<ParticipantVote> {
-        Box::pin(self.clone().vote())
+        Box::pin(self.clone().vote(Request::Prepare))
     }
 
     fn can_commit(&self, _: &dyn Transaction) -> Reply<ParticipantVote> {
-        Box::pin(self.clone().vote())
+        Box::pin(self.clone().vote(Request::CanCommit))
     }
 
     fn pre_commit(&self) -> Reply<()> {

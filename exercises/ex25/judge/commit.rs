@@ -12,52 +12,61 @@ use crate::judge::scenarios::*;
 /// The step that runs a scenario with one of the two protocols.
 type Protocol = fn(Scenario) -> Step;
 
-/// R1: a transaction commits only after every participant has voted for it, and is then not aborted.
+/// R1: in 2PC, `execute` commits only after a `VoteCommit` from every participant, and then never
+/// aborts.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, two_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, two_phases))
 }
 
-/// R2: unless the transaction commits, every participant that votes to commit receives `abort`.
+/// R2: unless it commits, 2PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
+/// late.
 pub fn two_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, two_phases, abort_reaches_all).and_then(|| require_abort(property, two_phases))
 }
 
-/// R3: after a unanimous vote, every participant receives `commit`, even if another `commit` fails.
+/// R3: 2PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
+/// fails.
 pub fn two_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, two_phases, commit_reaches_all)
 }
 
-/// R4: a vote counts if it arrives within the timeout, and not if it arrives later.
+/// R4: in 2PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
+/// `new`.
 pub fn two_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     check_timeout(property, two_phases)
 }
 
-/// R6: a transaction commits only after every participant has voted for it, and is then not aborted.
+/// R6: in 3PC, `execute` commits only after a `VoteCommit` from every participant, and then never
+/// aborts.
 pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, three_phases))
 }
 
-/// R6: unless the transaction commits, every participant that votes to commit receives `abort`.
+/// R6: unless it commits, 3PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
+/// late.
 pub fn three_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, abort_reaches_all).and_then(|| require_abort(property, three_phases))
 }
 
-/// R6: after a unanimous vote, every participant receives `commit`, even if another `commit` fails.
+/// R6: 3PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
+/// fails.
 pub fn three_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, commit_reaches_all)
 }
 
-/// R6: a vote counts if it arrives within the timeout, and not if it arrives later.
+/// R6: in 3PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
+/// `new`.
 pub fn three_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     check_timeout(property, three_phases)
 }
 
-/// R5: `commit` is sent only after every participant has received `pre_commit`.
+/// R5: in 3PC, `execute` finishes `pre_commit` for every participant before any `commit`.
 pub fn three_phase_messages_are_sent_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, pre_commit_comes_first)
 }
 
-/// R12: after an interrupted `execute` and `recover`, all participants have the same decision.
+/// R12: `execute` and `recover` give all participants one decision, which is `commit` only if all
+/// agree.
 pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Script>) -> Verdict {
     let crash_ms = prop_oneof![0..2 * PROMPT_MS, 0..MAX_TIMEOUT_MS];
     let scripts = (any_scenario(), crash_ms).prop_map(|(scenario, crash_ms)| vec![recover(scenario, crash_ms)]);
@@ -112,7 +121,7 @@ fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol)
         for (at, _, response) in case.steps() {
             ensure!(
                 !commits(response),
-                Violation::new(at, "no Commit, because p0 refuses", format!("{response:?}"))
+                Violation::new(at, "no commit(), because p0 refuses", "p0.commit()")
             );
         }
         Ok(())
@@ -121,13 +130,19 @@ fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol)
 
 fn require_commit(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
     let script = [protocol(single(MAX_TIMEOUT_MS, vec![Behavior::AGREES; 3]))];
-    property.require_progress(Verdict::Passed, Progress::new(&script, "nobody commits", commits))
+    property.require_progress(
+        Verdict::Passed,
+        Progress::new(&script, "no participant gets commit()", commits),
+    )
 }
 
 /// Checks that a refusal prevents the commit. A coordinator that always commits owes no `abort`.
 fn require_abort(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
     let script = vec![protocol(single(MAX_TIMEOUT_MS, vec![voter(Vote::No, 0); 2]))];
-    property.every([script], |case: &Case<'_>| check_executions(case, commit_is_unanimous))
+    property.every([script], |case: &Case<'_>| {
+        check_executions(case, commit_is_unanimous)
+            .map_err(|violation| violation.rule("`execute` aborts after a `VoteAbort`."))
+    })
 }
 
 fn commits(response: &Response) -> bool {

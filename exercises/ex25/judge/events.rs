@@ -3,7 +3,7 @@
 use ex25_protocol::{Event, EventKind::*, Script, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
-/// R10: `append` drops no event, however many the store has.
+/// R10: `append` adds each event to `events` once, however many the store has.
 pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .every([vec![append_many(3)]], matches_reference)

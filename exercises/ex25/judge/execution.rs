@@ -1,14 +1,31 @@
 //! The rules of atomic commitment, on the messages of one transaction.
 
-use ex25_protocol::Request::{Abort, Commit, PreCommit};
-use ex25_protocol::{Ack, Behavior, Message, Request, Response, Step, Vote};
+use ex25_protocol::Request::{Abort, CanCommit, Commit, PreCommit, Prepare};
+use ex25_protocol::{Ack, Answer, Behavior, Message, Request, Response, Step, Vote};
 use judge::Violation;
 
 use crate::judge::Case;
-use crate::judge::scenarios::{MAX_GROUP, MIN_TIMEOUT_MS, PROMPT_MS};
+use crate::judge::scenarios::{MAX_GROUP, PROMPT_MS};
 
-/// A rule. The error says what was expected.
-pub type Rule = fn(&Execution<'_>) -> Result<(), String>;
+/// The most messages of a transaction that a violation lists in full.
+const MAX_LISTED_MESSAGES: usize = 8;
+
+/// An expectation that a transaction does not meet.
+pub struct Unmet {
+    /// The participant whose messages show the fault.
+    participant: usize,
+    expected: String,
+}
+
+fn unmet(participant: usize, expected: impl Into<String>) -> Result<(), Unmet> {
+    Err(Unmet {
+        participant,
+        expected: expected.into(),
+    })
+}
+
+/// A rule on one transaction.
+pub type Rule = fn(&Execution<'_>) -> Result<(), Unmet>;
 
 /// One transaction and its messages.
 pub struct Execution<'a> {
@@ -43,6 +60,38 @@ impl Execution<'_> {
     }
 }
 
+fn has_answered(messages: &[Message], participant: usize, request: Request) -> bool {
+    let is_answer =
+        |message: &Message| matches!(*message, Message::From(from, to, _) if from == participant && to == request);
+    messages.iter().any(is_answer)
+}
+
+/// Lists `messages`. A long list keeps only the messages of `participant`, the first request of
+/// each kind, refusals and errors.
+fn list_messages(messages: &[Message], participant: usize) -> String {
+    let mut parts: Vec<String> = Vec::new();
+    let mut requests = Vec::new();
+    for message in messages {
+        let is_relevant = match *message {
+            Message::To(_, request) if !requests.contains(&request) => {
+                requests.push(request);
+                true
+            }
+            Message::To(index, _) | Message::From(index, _, Answer::Ack | Answer::Vote(Vote::Yes)) => {
+                index == participant
+            }
+            _ => true,
+        };
+
+        if is_relevant || messages.len() <= MAX_LISTED_MESSAGES {
+            parts.push(format!("{message:?}"));
+        } else if parts.last().map(String::as_str) != Some("..") {
+            parts.push("..".to_owned());
+        }
+    }
+    format!("[{}]", parts.join(", "))
+}
+
 /// Checks `rule` on each transaction of a script.
 pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
@@ -54,20 +103,20 @@ pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
         };
 
         for (index, (behaviors, messages)) in scenario.transactions.iter().zip(runs).enumerate() {
-            // Shrinking can make a scenario invalid.
-            let timeout_ms = scenario.timeout_ms;
-            if timeout_ms < MIN_TIMEOUT_MS || behaviors.len() != scenario.transactions[0].len() {
-                break;
-            }
-
             let execution = Execution {
-                timeout_ms,
+                timeout_ms: scenario.timeout_ms,
                 behaviors,
                 messages,
             };
-            if let Err(expected) = rule(&execution) {
-                let expected = format!("in transaction {index}, {expected}");
-                return Err(Violation::new(at, expected, format!("{messages:?}")));
+            if let Err(Unmet {
+                participant,
+                mut expected,
+            }) = rule(&execution)
+            {
+                if runs.len() > 1 {
+                    expected = format!("in transaction {}, {expected}", index + 1);
+                }
+                return Err(Violation::new(at, expected, list_messages(messages, participant)));
             }
         }
     }
@@ -75,17 +124,18 @@ pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
 }
 
 /// Checks that there is only one decision, and that all have voted for a commit beforehand.
-pub fn commit_is_unanimous(txn: &Execution<'_>) -> Result<(), String> {
+pub fn commit_is_unanimous(txn: &Execution<'_>) -> Result<(), Unmet> {
     if txn.sends(Commit) && txn.sends(Abort) {
-        return Err("either Commit or Abort, but not both".to_owned());
+        return unmet(0, "commit() or abort(), but not both");
     }
 
     for request in [PreCommit, Commit] {
         let Some(earlier) = txn.before(request) else { continue };
         for (index, behavior) in txn.behaviors.iter().enumerate() {
-            let has_agreed = behavior.vote == Vote::Yes && earlier.contains(&Message::From(index, Request::Vote));
+            let has_voted = has_answered(earlier, index, Prepare) || has_answered(earlier, index, CanCommit);
+            let has_agreed = behavior.vote == Vote::Yes && has_voted;
             if !has_agreed {
-                return Err(format!("no {request:?}, because p{index} has not voted to commit"));
+                return unmet(index, format!("no {request:?} without a VoteCommit from p{index}"));
             }
         }
     }
@@ -93,22 +143,23 @@ pub fn commit_is_unanimous(txn: &Execution<'_>) -> Result<(), String> {
 }
 
 /// Checks that, without a commit, no participant that was asked and agrees is left waiting.
-pub fn abort_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+pub fn abort_reaches_all(txn: &Execution<'_>) -> Result<(), Unmet> {
     if txn.sends(Commit) {
         return Ok(());
     }
 
     for (index, behavior) in txn.behaviors.iter().enumerate() {
-        let is_prepared = behavior.vote == Vote::Yes && txn.sends_to(index, Request::Vote);
+        let is_asked = txn.sends_to(index, Prepare) || txn.sends_to(index, CanCommit);
+        let is_prepared = behavior.vote == Vote::Yes && is_asked;
         if is_prepared && !txn.sends_to(index, Abort) {
-            return Err(format!("a decision for p{index}, which votes to commit"));
+            return unmet(index, format!("a call of p{index}.abort(), since nobody gets commit()"));
         }
     }
     Ok(())
 }
 
 /// Checks that a commit, whether it has begun or is due, is sent to every participant.
-pub fn commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+pub fn commit_reaches_all(txn: &Execution<'_>) -> Result<(), Unmet> {
     if txn.must_commit() {
         return all_receive_commit(txn);
     }
@@ -116,7 +167,7 @@ pub fn commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
 }
 
 /// Checks that a commit is sent to all participants or to none.
-pub fn begun_commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+pub fn begun_commit_reaches_all(txn: &Execution<'_>) -> Result<(), Unmet> {
     if txn.sends(Commit) {
         return all_receive_commit(txn);
     }
@@ -125,7 +176,7 @@ pub fn begun_commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
 
 /// Checks that a prepared participant on which the decision has only failed before a crash is sent
 /// the decision afterwards.
-pub fn recovery_repeats_the_decision(txn: &Execution<'_>) -> Result<(), String> {
+pub fn recovery_repeats_the_decision(txn: &Execution<'_>) -> Result<(), Unmet> {
     let Some(crash) = txn.messages.iter().position(|message| *message == Message::Crash) else {
         return Ok(());
     };
@@ -140,40 +191,38 @@ pub fn recovery_repeats_the_decision(txn: &Execution<'_>) -> Result<(), String> 
 
         let has_missed_it = behavior.vote == Vote::Yes && (1..=usize::from(failures)).contains(&attempts);
         if has_missed_it && !after.iter().any(is_decision) {
-            return Err(format!(
-                "the decision again for p{index}, which has not acknowledged it"
-            ));
+            return unmet(index, format!("recover() sends the decision to p{index} again"));
         }
     }
     Ok(())
 }
 
-fn all_receive_commit(txn: &Execution<'_>) -> Result<(), String> {
+fn all_receive_commit(txn: &Execution<'_>) -> Result<(), Unmet> {
     match (0..txn.behaviors.len()).find(|&index| !txn.sends_to(index, Commit)) {
-        Some(index) => Err(format!("Commit for p{index}")),
+        Some(index) => unmet(index, format!("a call of p{index}.commit()")),
         None => Ok(()),
     }
 }
 
 /// Checks that `PreCommit` is sent to all before any `Commit`, and is acknowledged if nothing fails.
-pub fn pre_commit_comes_first(txn: &Execution<'_>) -> Result<(), String> {
+pub fn pre_commit_comes_first(txn: &Execution<'_>) -> Result<(), Unmet> {
     let Some(earlier) = txn.before(Commit) else {
         return Ok(());
     };
 
     for index in 0..txn.behaviors.len() {
         if !earlier.contains(&Message::To(index, PreCommit)) {
-            return Err(format!("PreCommit for p{index} before any Commit"));
+            return unmet(index, format!("p{index}.pre_commit() before any commit()"));
         }
-        if txn.must_commit() && !earlier.contains(&Message::From(index, PreCommit)) {
-            return Err(format!("no Commit before p{index} has acknowledged PreCommit"));
+        if txn.must_commit() && !has_answered(earlier, index, PreCommit) {
+            return unmet(index, format!("no commit() before p{index} has answered pre_commit()"));
         }
     }
     Ok(())
 }
 
 /// Checks that a single participant's vote counts if clearly in time, and not if clearly late.
-pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), String> {
+pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), Unmet> {
     let [behavior] = txn.behaviors else { return Ok(()) };
     let percent_of_timeout = 100 * behavior.after_ms / txn.timeout_ms;
 
@@ -181,7 +230,7 @@ pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), String> {
         return all_receive_commit(txn);
     }
     if percent_of_timeout >= 120 && txn.sends(Commit) {
-        return Err("no Commit, because the vote misses the timeout".to_owned());
+        return unmet(0, "no commit(), because the vote misses the timeout");
     }
     Ok(())
 }

@@ -1,38 +1,46 @@
 //! The checks of sagas. A call that fails may be retried.
 
-use ex25_protocol::{Call, PlannedStep, Response, Script, Step, steps::saga};
+use ex25_protocol::{Call, PlannedStep, Response, SagaRun, Script, Step, steps::saga};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{bool::weighted, collection::vec, prelude::*};
 
 use crate::judge::Case;
 
-/// A rule on a plan, its calls, and whether its result is `Ok`. The error says what was expected.
-type Rule = fn(&[PlannedStep], &[Call], bool) -> Result<(), String>;
+/// A rule on a plan, its calls, and whether its result is `Ok`. The error has the expected and
+/// the actual outcome.
+type Rule = fn(&[PlannedStep], &[Call], bool) -> Result<(), [String; 2]>;
 
-/// R7: actions run in order up to the first failure, and the result is `Ok` only if none fails.
+/// R7: `execute` runs the actions in order up to the first failure, and returns `Ok` exactly if
+/// none fails.
 pub fn saga_runs_actions_until_one_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     check_sagas(property, |plan, calls, is_ok| {
         let failed = plan.iter().position(|step| step.action_fails);
         if is_ok != failed.is_none() {
-            return Err(format!("`is_ok()` is {}", failed.is_none()));
+            let results = if is_ok {
+                ["Err(..)", "Ok(())"]
+            } else {
+                ["Ok(())", "Err(..)"]
+            };
+            return Err(results.map(str::to_owned));
         }
 
         let count = failed.map_or(plan.len(), |failed| failed + 1);
         let expected: Vec<_> = (0..count).map(Call::Action).collect();
         let actions = calls.iter().filter(|call| matches!(call, Call::Action(_)));
         if !calls.starts_with(&expected) || actions.count() != count {
-            return Err(format!("the actions {expected:?}"));
+            return Err([format!("{expected:?}, then no other action"), format!("{calls:?}")]);
         }
         Ok(())
     })
 }
 
-/// R7: a saga without steps returns `Ok`.
+/// R7: `execute` returns `Ok` for a saga without steps.
 pub fn empty_saga_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every([vec![saga(Vec::new())]], matches_reference)
 }
 
-/// R8: after a failure, exactly the completed steps are compensated, in reverse order.
+/// R8: `execute` compensates only if an action fails, and then exactly the completed steps, last
+/// first.
 pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner<Script>) -> Verdict {
     check_sagas(property, |plan, calls, _| {
         let to_undo = plan.iter().position(|step| step.action_fails).unwrap_or(0);
@@ -42,7 +50,7 @@ pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner
 
         let stops_at_a_failure = expected.starts_with(&actual) && actual.last().is_some_and(|&call| fails(plan, call));
         if actual != expected && !stops_at_a_failure {
-            return Err(format!("the compensations {expected:?}"));
+            return Err([format!("{expected:?}"), format!("{actual:?}")]);
         }
         Ok(())
     })
@@ -52,11 +60,11 @@ pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner
 fn check_sagas(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
     let holds = |case: &Case<'_>| {
         for (at, step, response) in case.steps() {
-            if let (Step::saga { plan }, Response::saga((calls, is_ok))) = (step, response)
+            if let (Step::saga { plan }, Response::saga(SagaRun { calls, is_ok })) = (step, response)
                 && !plan.is_empty()
             {
                 rule(plan, &without_retries(plan, calls), *is_ok)
-                    .map_err(|expected| Violation::new(at, expected, format!("{calls:?}, {is_ok}")))?;
+                    .map_err(|[expected, actual]| Violation::new(at, expected, actual))?;
             }
         }
         Ok(())

@@ -13,8 +13,8 @@ const TWO_PHASE_AGREEMENT: &[SurvivorState] = &[Ready, Committed];
 /// The states that can occur together after a unanimous vote in three-phase commit.
 const THREE_PHASE_AGREEMENT: &[SurvivorState] = &[Ready, PreCommitted, Committed];
 
-/// R13: 2PC survivors commit if one has committed, abort if one has aborted or has not voted, and
-/// wait if all are ready.
+/// R13: `terminate` gives `Commit` if one is `Committed`, `None` if all are `Ready`, and otherwise
+/// `Abort`.
 pub fn two_phase_termination_blocks_only_if_all_are_ready(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(
         shrink::never(terminations(terminate_two, TWO_PHASE_AGREEMENT)),
@@ -22,7 +22,8 @@ pub fn two_phase_termination_blocks_only_if_all_are_ready(property: &mut Propert
     )
 }
 
-/// R13: 3PC survivors commit if one of them is `PreCommitted` or `Committed`, and abort otherwise.
+/// R13: `terminate` gives `DoCommit` if one is `PreCommitted` or `Committed`, and otherwise
+/// `Abort`.
 pub fn three_phase_termination_commits_only_after_pre_commit(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(
         shrink::never(terminations(terminate_three, THREE_PHASE_AGREEMENT)),

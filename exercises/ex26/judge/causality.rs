@@ -1,6 +1,6 @@
 //! Generates histories, and computes their causal order (Lamport 1978, "The Partial Ordering").
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ex26_protocol::{Event, Happening, PROCESSES, Relation, Step, happenings};
 use proptest::{collection::vec, prelude::*};
@@ -17,6 +17,16 @@ pub fn histories(step: fn(Vec<Event>) -> Step) -> impl Strategy<Value = Vec<Step
         3 => (processes(), any::<u8>()).prop_map(|(process, choice)| Event::Receive(process, choice)),
     ];
     vec(event, 1..20).prop_map(move |events| vec![step(events)])
+}
+
+/// Returns the non-zero `counts` by node, as the statement writes a vector.
+pub fn by_node(counts: &[u64]) -> BTreeMap<usize, u64> {
+    counts
+        .iter()
+        .copied()
+        .enumerate()
+        .filter(|(_, count)| *count > 0)
+        .collect()
 }
 
 /// A history with its happened-before relation. An event is identified by its index.
@@ -53,9 +63,9 @@ impl History {
         if first == second {
             Relation::Equal
         } else if self.causes[second].contains(&first) {
-            Relation::Before
+            Relation::HappenedBefore
         } else if self.causes[first].contains(&second) {
-            Relation::After
+            Relation::HappenedAfter
         } else {
             Relation::Concurrent
         }

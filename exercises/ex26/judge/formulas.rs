@@ -61,7 +61,7 @@ fn expected_answer(step: &Step, client_offset: i128) -> Option<Expected> {
     match step {
         Step::drift { rates, elapsed_ns } => Some(Expected::floating_point(drift_of(rates, *elapsed_ns)?.abs())),
         Step::offset { sample } => Some(Expected::rounded(offset_of(sample))),
-        // Shrinking can make the delay negative, which the statement leaves open.
+        // The statement leaves a negative delay open.
         Step::delay { sample } if delay_of(sample) >= 0 => Some(Expected::rounded(delay_of(sample))),
         Step::synchronized_at { local } => Some(Expected::rounded(local + client_offset)),
         _ => None,

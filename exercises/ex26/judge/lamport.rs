@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::causality::{HISTORIES, History, histories};
 use crate::judge::extremes::{times, times_and_nodes};
 
-/// R4: `tick` and `send` add 1, and `receive` sets the time to the larger of both times plus 1.
+/// R4: from 0, `tick` and `send` add 1, and `receive` takes the larger time plus 1.
 pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(HISTORIES)
@@ -24,9 +24,10 @@ fn follows_lamports_rules(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         };
 
+        let history = happenings(events);
         let mut clocks = [0_u64; PROCESSES as usize];
         let mut expected: Vec<Stamp> = Vec::new();
-        for event in happenings(events) {
+        for event in &history {
             let received = event.sent_at.map_or(0, |sent_at| expected[sent_at].time);
             let clock = &mut clocks[event.process as usize];
             *clock = received.max(*clock) + 1;
@@ -41,16 +42,17 @@ fn follows_lamports_rules(case: &Case<'_, Script>) -> Result<(), Violation> {
             Violation::wrong_value(at, expected, actual)
         );
         for (event, (right, found)) in expected.iter().zip(actual).enumerate() {
-            ensure!(
-                found == right,
-                Violation::new(at, format!("e{event} has {right}"), found)
-            );
+            if found != right {
+                let call = history[event].call();
+                let expected = format!("{right:?} after `{call}` (e{event})");
+                return Err(Violation::new(at, expected, format!("{found:?}")));
+            }
         }
     }
     Ok(())
 }
 
-/// R5: if one event happened before another, its Lamport time is smaller.
+/// R5: `tick`, `send` and `receive` give an event a greater Lamport time than each of its causes.
 pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(HISTORIES)
@@ -85,8 +87,13 @@ fn causes_have_smaller_times(case: &Case<'_, Script>) -> Result<(), Violation> {
             for &cause in causes {
                 let cause_time = stamps[cause].time;
                 if time <= cause_time {
-                    let expected = format!("e{event} has a time above {cause_time}, the time of its cause e{cause}");
-                    return Err(Violation::new(at, expected, format!("time {time}")));
+                    let call = history.events[event].call();
+                    let expected = format!("a time above {cause_time}, the time of its cause e{cause}");
+                    return Err(Violation::new(
+                        at,
+                        expected,
+                        format!("{time} after `{call}` (e{event})"),
+                    ));
                 }
             }
         }
@@ -163,7 +170,7 @@ fn clock_advances(case: &Case<'_, Script>) -> Result<(), Violation> {
         if let Some(cause) = past.latest
             && past.has_new_event
         {
-            let expected = format!("a time above {cause}, the time of a cause");
+            let expected = format!("a time above {cause}, which the clock has shown or received");
             ensure!(shown > cause, Violation::new(at, expected, shown));
         }
 

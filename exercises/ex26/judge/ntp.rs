@@ -46,17 +46,17 @@ fn check_exchanges(property: &mut PropertyRunner<Script>, step: fn(Sample) -> St
     check_formulas(property, vec![script(EXAMPLE)], exchanges().prop_map(script))
 }
 
-/// R10: the offset is ((t2 - t1) + (t3 - t4)) / 2, which is negative if the server is behind.
+/// R10: `offset` is ((t2 - t1) + (t3 - t4)) / 2 in nanoseconds, negative if the server is behind.
 pub fn offset_follows_the_ntp_formula(property: &mut PropertyRunner<Script>) -> Verdict {
     check_exchanges(property, offset)
 }
 
-/// R10: the delay is (t4 - t1) - (t3 - t2), which excludes the time spent in the server.
+/// R10: `delay` is (t4 - t1) - (t3 - t2), which excludes the time spent in the server.
 pub fn delay_excludes_server_processing_time(property: &mut PropertyRunner<Script>) -> Verdict {
     check_exchanges(property, delay)
 }
 
-/// R11: the synchronized time is the local time plus the offset of the last exchange.
+/// R11: `synchronized_at` and `synchronized_time` add the offset of the last `apply`, if any.
 pub fn synchronized_time_is_local_time_plus_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     let offset_is_misapplied = apply_and_read(&[EXAMPLE], 600 * SECOND);
     let current_time_is_not_corrected = [apply(EXAMPLE), synchronized_time()];

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use crate::judge::formulas::check_formulas;
 
-/// R2: `estimate_drift` is the magnitude of `ppm` millionths of the elapsed time.
+/// R2: `estimate_drift` is the magnitude of the last rate set, in millionths of the elapsed time.
 pub fn estimate_drift_is_rate_times_elapsed_time(property: &mut PropertyRunner<Script>) -> Verdict {
     const SECOND_NS: u64 = 1_000_000_000;
     const MONTH_NS: u64 = 30 * 86_400 * SECOND_NS;

@@ -52,7 +52,7 @@ pub fn timestamps_are_ordered_by_time_first(property: &mut PropertyRunner<Script
     check_exact_order(property, lists, fixed)
 }
 
-/// R12: timestamps with equal times are ordered by node ID.
+/// R12: timestamps are ordered by `time`, and by `node_id` if the times are equal.
 pub fn timestamp_ties_are_broken_by_node_id(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut node_ids_collide = Vec::new();
     for node in NODES {

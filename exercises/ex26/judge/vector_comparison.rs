@@ -4,7 +4,7 @@ use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::btree_map, prelude::*};
 
-use crate::judge::causality::{HISTORIES, History, histories};
+use crate::judge::causality::{HISTORIES, History, by_node, histories};
 use crate::judge::extremes::{LAST_OF_MANY, NODES, boundary_times, many_nodes, nodes, times};
 
 /// The nodes of the two clocks that a script compares. Neither is in [`NODES`].
@@ -18,13 +18,12 @@ enum Pairs {
     Concurrent,
 }
 
-/// R8: a vector clock is before another exactly if no entry is greater and at least one is
-/// smaller.
+/// R8: `compare` puts a clock before another exactly if no entry is greater and one is smaller.
 pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
     check_comparisons(property, Pairs::Ordered)
 }
 
-/// R8: two vector clocks are concurrent if each has an entry greater than the other's.
+/// R8: `compare` returns `Concurrent` if each clock has an entry greater than the other's.
 pub fn vector_compare_detects_concurrent_events(property: &mut PropertyRunner<Script>) -> Verdict {
     check_comparisons(property, Pairs::Concurrent)
 }
@@ -65,7 +64,8 @@ fn follows_causality(case: &Case<'_, Script>, pairs: Pairs) -> Result<(), Violat
                 let is_checked = (expected == Relation::Concurrent) == (pairs == Pairs::Concurrent);
 
                 if is_checked && actual != expected {
-                    let expected = format!("e{first}.compare(&e{second}) is {expected:?}");
+                    let [a, b] = [first, second].map(|event| by_node(&history.vector_time(event)));
+                    let expected = format!("{expected:?}, with a = {a:?} after e{first} and b = {b:?} after e{second}");
                     return Err(Violation::new(at, expected, format!("{actual:?}")));
                 }
             }

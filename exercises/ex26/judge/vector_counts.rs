@@ -7,7 +7,7 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
-use crate::judge::causality::{HISTORIES, History, histories};
+use crate::judge::causality::{HISTORIES, History, by_node, histories};
 use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
 
 /// R7: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
@@ -35,17 +35,18 @@ fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         for (event, actual) in clocks.iter().enumerate() {
             let expected = history.vector_time(event);
-            ensure!(
-                *actual == expected,
-                Violation::new(at, format!("{expected:?} after e{event}"), format!("{actual:?}"))
-            );
+            if *actual != expected {
+                let right = by_node(&expected);
+                let call = history.events[event].call();
+                let expected = format!("{right:?} after `{call}` (e{event})");
+                return Err(Violation::new(at, expected, format!("{:?}", by_node(actual))));
+            }
         }
     }
     Ok(())
 }
 
-/// R7: `send` returns at least every count that the clock has received, and a higher count of its
-/// own than before.
+/// R7: `send` returns at least every entry that `receive` got, and a greater own entry each time.
 pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     // Only a restart puts a clock behind in its own entry.
     let may_panic = [[vector_receive(0, vec![(0, 1)])]];
@@ -135,7 +136,11 @@ fn forgets_no_count(case: &Case<'_, Script>) -> Result<(), Violation> {
                     let count = sent_count(other);
                     ensure!(
                         count >= minimum,
-                        Violation::new(at, format!("at least {minimum} for node {other}"), count)
+                        Violation::new(
+                            at,
+                            format!("at least {minimum} for node {other}"),
+                            format!("{count} for node {other}")
+                        )
                     );
                 }
                 minimums.insert(*node, sent_count(*node).saturating_add(1));

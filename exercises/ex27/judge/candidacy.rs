@@ -12,7 +12,8 @@ use crate::judge::election_scripts::{ask_for_vote, unanimous_election};
 const CANDIDACY: &[Aspect] = &[Aspect::VoteRequest, Aspect::Role, Aspect::CurrentTerm];
 const VICTORY: &[Aspect] = &[Aspect::Victory, Aspect::Role];
 
-/// R1: `start_election` makes the node a candidate that requests votes for the next term.
+/// R1: a new node follows in term 0, and each `start_election` makes it a candidate in the next
+/// term.
 pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (2..8_u16, 1..5_usize).prop_map(|(size, elections)| {
         let mut script = vec![new_node(size), role(), current_term()];
@@ -24,7 +25,8 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
     property.cases(32).forall(scripts, agrees_if_possible(CANDIDACY))
 }
 
-/// R14: a vote request carries the index and term last given to `update_log`.
+/// R14: `start_election` requests votes for the next term, with the values last given to
+/// `update_log`.
 pub fn vote_request_carries_the_last_log_index_and_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let growing_logs = vec((1..9_u64, 1..5_u64), 1..4).prop_map(|rounds| {
         let mut script = vec![new_node(3)];
@@ -64,7 +66,8 @@ fn counting_votes(size: u16, response: impl Strategy<Value = Step>) -> impl Stra
     })
 }
 
-/// R3: a candidate becomes leader exactly when more than half of the nodes have voted for it.
+/// R3: `handle_vote_response` makes a leader, and returns `true`, exactly at the vote that gives a
+/// majority.
 pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     // One voter in four refuses, and a voter's answer is always the same.
     let scripts = (2..8_u16, 0..4_u64).prop_flat_map(|(size, refusing_remainder)| {

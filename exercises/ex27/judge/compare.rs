@@ -95,7 +95,10 @@ pub fn agrees_on(aspects: &'static [Aspect]) -> impl Fn(&Case<'_>) -> Result<(),
 fn describe_difference(case: &Case<'_>, at: usize, actual: &Response) -> Violation {
     match append_response(&case.expected()[at]) {
         Some(expected) if !expected.success => {
-            let expected = format!("term: {}, success: false", expected.term);
+            let expected = format!(
+                "AppendEntriesResponse {{ term: {}, success: false, .. }}",
+                expected.term
+            );
             Violation::new(at, expected, Script::show(actual))
         }
         _ => case.wrong_response(at),

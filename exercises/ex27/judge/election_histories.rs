@@ -106,7 +106,7 @@ fn is_possible_log(last: Position) -> bool {
 
 /// Returns whether a real cluster can cause these steps, and the statement determines their
 /// results.
-fn is_possible(steps: &[&Step]) -> bool {
+pub fn is_possible(steps: &[&Step]) -> bool {
     let mut context = Context::default();
     for step in steps {
         if !context.allows(step) {

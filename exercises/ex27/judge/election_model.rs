@@ -49,9 +49,13 @@ pub fn election_is_safe(case: &Case<'_>) -> Result<(), Violation> {
 /// Returns the rule that an unsafe response to `step` breaks.
 fn broken_rule(step: &Step) -> &'static str {
     match step {
-        Step::start_election {} => "R1: a candidate stands in a new term, with its own ID.",
-        Step::request_vote { .. } => "R2: a node votes once per term, in its current term.",
-        Step::vote_response { .. } | Step::role {} => "R3: a node leads only with a majority in its current term.",
+        Step::start_election {} => "R1: `start_election` stands in a new term, with the node's own ID.",
+        Step::request_vote { .. } => {
+            "R2: a node votes for one candidate per term, itself included, and never in a stale term."
+        }
+        Step::vote_response { .. } | Step::role {} => {
+            "R3: a node leads only if more than half of the nodes voted for it in its current term."
+        }
         _ => "R4: a node adopts a higher term, and never returns to a lower one.",
     }
 }
@@ -60,7 +64,7 @@ impl Model {
     /// Records a step, and fails if the response is unsafe.
     fn record(&mut self, step: &Step, response: &Response) -> Result<(), Mismatch> {
         match (step, response) {
-            (_, Response::current_term(term)) => self.enter_term(*term, "it is in")?,
+            (_, Response::current_term(term)) => self.enter_term(*term, term.to_string())?,
             (_, Response::start_election(request)) => self.record_candidacy(request)?,
             (&Step::request_vote { from, term, .. }, Response::request_vote(vote)) if vote.granted => {
                 self.record_vote(term, from)?;
@@ -85,7 +89,10 @@ impl Model {
         self.record_vote(request.term, OWN_ID)?;
 
         if request.candidate != OWN_ID {
-            return Err(Mismatch::new("a request of node 1", format!("{request:?}")));
+            return Err(Mismatch::new(
+                "candidate_id: 1",
+                format!("candidate_id: {}", request.candidate),
+            ));
         }
 
         if self.candidacy_term != request.term {
@@ -97,7 +104,7 @@ impl Model {
 
     /// Records a vote. Fails if `term` is stale, or another candidate has the vote of that term.
     fn record_vote(&mut self, term: u64, candidate: u64) -> Result<(), Mismatch> {
-        self.enter_term(term, "it votes in")?;
+        self.enter_term(term, format!("a vote in term {term}"))?;
 
         let first_candidate = *self.votes.entry(term).or_insert(candidate);
         if first_candidate != candidate {
@@ -107,15 +114,12 @@ impl Model {
         Ok(())
     }
 
-    /// Records that the node acts in `term`. Fails, with `action` in the message, if the node has
+    /// Records that the node acts in `term`. Fails, with `actual` in the message, if the node has
     /// already reached a later term.
-    fn enter_term(&mut self, term: u64, action: &str) -> Result<(), Mismatch> {
+    fn enter_term(&mut self, term: u64, actual: String) -> Result<(), Mismatch> {
         if term < self.term {
-            let expected = format!(
-                "a node that has reached term {} never acts in an earlier one",
-                self.term
-            );
-            return Err(Mismatch::new(expected, format!("{action} term {term}")));
+            let expected = format!("no term below {}, which the node has reached", self.term);
+            return Err(Mismatch::new(expected, actual));
         }
         self.term = term;
         Ok(())
@@ -127,9 +131,9 @@ impl Model {
         let votes = if is_current { self.supporters.len() as u64 } else { 0 };
 
         if 2 * votes <= self.cluster_size {
-            let expected = "a leader has the votes of a majority in the current term";
+            let expected = format!("no Leader with fewer than {} distinct votes", self.cluster_size / 2 + 1);
             let actual = format!(
-                "it leads with {votes} of {} votes in term {}",
+                "Leader with {votes} of {} votes in term {}",
                 self.cluster_size, self.term
             );
             return Err(Mismatch::new(expected, actual));

@@ -1,25 +1,27 @@
 //! The critical check of one node in elections.
 
 use ex27_protocol::{Response, Role, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict, assuming};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::election_histories::histories;
+use crate::judge::election_histories::{histories, is_possible};
 use crate::judge::election_model::election_is_safe;
 use crate::judge::election_scripts::{ask_for_vote, grant, refuse, unanimous_election};
 
-/// R2, R3, R1, R4: a node votes at most once per term and never in a stale one, and leads only with
-/// the votes of a majority of the cluster in its current term.
+/// R2, R3, R1, R4: a node votes once per term, never in a stale term, and leads only with a
+/// majority in its term.
 pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
     let half_is_a_majority = [2, 4, 6].map(unanimous_election);
     let own_vote_is_forgotten =
         [refuse(2, 1), grant(2, 1)].map(|response| vec![new_node(3), start_election(), response, ask_for_vote(3, 1)]);
     let fixed = [Vec::from(half_is_a_majority), own_vote_is_forgotten.into()];
 
+    // Shrinking could leave messages that no member would send.
+    let predicate = assuming(is_possible, election_is_safe);
     let verdict = property
-        .forall(histories(), election_is_safe)
-        .and_then(|| property.forall(repeated_elections(), election_is_safe))
-        .and_then(|| property.every(fixed.concat(), election_is_safe));
+        .forall(histories(), &predicate)
+        .and_then(|| property.forall(repeated_elections(), &predicate))
+        .and_then(|| property.every(fixed.concat(), &predicate));
     require_a_leader(property, verdict)
 }
 

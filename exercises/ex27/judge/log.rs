@@ -13,7 +13,7 @@ fn is_success(response: &Response) -> bool {
     append_response(response).is_some_and(|answer| answer.success)
 }
 
-/// R5: `append` stores the term and command at the index after the last entry.
+/// R5: `append` stores the term and command after the last entry, and returns the new index.
 pub fn append_stores_the_entry_at_the_next_index(property: &mut PropertyRunner<Script>) -> Verdict {
     let previous_leader = prop::option::weighted(0.8, 1..=TERMS);
     let scripts = (any_slot(), previous_leader, vec(1..99_u8, 1..6)).prop_map(|(slot, previous_leader, values)| {
@@ -33,8 +33,8 @@ pub fn append_stores_the_entry_at_the_next_index(property: &mut PropertyRunner<S
         .forall(scripts, agrees_on(&[Aspect::NewIndex, Aspect::Entries]))
 }
 
-/// R6: a log accepts a current request whose previous entry matches, and removes entries only from
-/// the first conflict on.
+/// R6: `handle_append_entries` stores exactly the current, matching requests, and cuts at the first
+/// conflict.
 pub fn follower_truncates_only_from_the_first_conflict(property: &mut PropertyRunner<Script>) -> Verdict {
     let conflicts = conflict_is_overlooked(READ_ENTRIES).into_iter().map(without_commits);
 
@@ -55,7 +55,7 @@ fn without_commits(mut script: Vec<Step>) -> Vec<Step> {
     script
 }
 
-/// R6: a response carries `current_term`, also if the request's term is lower.
+/// R6: `handle_append_entries` responds with `current_term`, also if the request's term is lower.
 pub fn append_response_carries_the_higher_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = agrees_on(&[Aspect::FollowerTerm]);
     property
@@ -78,7 +78,7 @@ pub fn successful_append_returns_the_match_index(property: &mut PropertyRunner<S
     property.require_progress(verdict, progress)
 }
 
-/// R7: after a mismatch, `match_index` is an index below `prev_log_index`.
+/// R7: `handle_append_entries` refuses a mismatch, with a `match_index` below `prev_log_index`.
 pub fn rejected_append_returns_a_lower_match_index(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .forall(requests(NO_COMMIT, READ_ENTRIES), hints_go_back)
@@ -102,15 +102,15 @@ pub fn hints_go_back(case: &Case<'_>) -> Result<(), Violation> {
         let goes_back = actual.match_index.is_some_and(|hint| hint < prev_index);
 
         if is_mismatch && (actual.success || !goes_back) {
-            let expected = format!("a refusal with match_index: Some(i) with i < {prev_index}");
+            let expected = format!("success: false, match_index: Some(i), i < {prev_index}");
             return Err(Violation::new(at, expected, format!("{actual:?}")));
         }
     }
     Ok(())
 }
 
-/// R8: after a success, `commit_index` rises to the smaller of `leader_commit` and the last index
-/// of the request.
+/// R8: only a success moves `commit_index`: up, to the smaller of `leader_commit` and the request's
+/// last index.
 pub fn follower_commits_only_up_to_the_last_new_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = agrees_on(&[Aspect::CommitIndex]);
     property

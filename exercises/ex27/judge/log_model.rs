@@ -1,15 +1,17 @@
 //! A model of a log, built from the submission's responses. The model rejects only changes that
 //! lose or corrupt entries.
 
-use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step};
+use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, KeptSnapshot, OWN_TERM, Position, Response, Step};
 use judge::Violation;
 
 use crate::judge::Mismatch;
 
 const APPENDING: &str = "R5: `append` adds one entry at the end of the log.";
-const RECEIVING: &str = "R6: a log accepts only a current, matching request, and removes only conflicting entries.";
+const RECEIVING: &str =
+    "R6: `handle_append_entries` accepts only a current, matching request, and removes only from a conflict on.";
 const COMMITTING: &str = "R8: `commit_index` never decreases, and covers only entries known to match the leader's.";
-const COMPACTION: &str = "R9: a snapshot replaces the whole log, which then continues as if nothing had been removed.";
+const COMPACTION: &str =
+    "R9: `create_snapshot` covers the whole log, which then continues as if nothing had been removed.";
 
 /// The most indices that a message lists.
 const MAX_LISTED_INDICES: usize = 20;
@@ -141,16 +143,19 @@ impl<'a> Model<'a> {
             let is_removable =
                 old.index <= self.covered || allowed.removable_from.is_some_and(|from| old.index >= from);
             if !is_removable && !holds(entries, old) {
-                let expected = format!("{old:?} stays, because nothing conflicts with it");
-                return Err(Mismatch::new(expected, "it is removed"));
+                let expected = format!("entries() keeps {old:?}, which has no conflict");
+                return Err(Mismatch::new(expected, "that entry is removed or replaced"));
             }
         }
 
         let unchanged = entries.iter().take_while(|entry| holds(self.entries, entry)).count();
         for entry in &entries[unchanged..] {
             if !holds(&allowed.new_entries, entry) {
-                let expected = "from its first change on, the log has only entries of a matching call";
-                return Err(Mismatch::new(expected, format!("it has {entry:?}")));
+                let expected = "from the first changed index on, only entries of an acceptable call";
+                return Err(Mismatch::new(
+                    expected,
+                    format!("entries() still has or gains {entry:?}"),
+                ));
             }
         }
 
@@ -181,8 +186,12 @@ impl<'a> Model<'a> {
     /// Records the new commit index. Fails if the index has decreased or covers an unsafe entry.
     fn update_commit(&mut self, commit: u64) -> Result<(), Mismatch> {
         if commit < self.commit || commit > self.safe_commit {
-            let expected = format!("a commit index from {} to {}", self.commit, self.safe_commit);
-            return Err(Mismatch::new(expected, commit.to_string()));
+            let expected = if self.commit == self.safe_commit {
+                format!("commit_index() == {}", self.commit)
+            } else {
+                format!("{} <= commit_index() <= {}", self.commit, self.safe_commit)
+            };
+            return Err(Mismatch::new(expected, format!("commit_index() == {commit}")));
         }
         self.commit = commit;
         Ok(())
@@ -195,8 +204,11 @@ impl<'a> Model<'a> {
 
         let entry = Entry::new(Position::new(self.last_index() + 1, term), value, len);
         if after.last() != Some(&entry) {
-            let expected = format!("a log that ends in {entry:?}");
-            return Err(Mismatch::new(expected, format!("it ends in {:?}", after.last())));
+            let expected = format!("entries().last() == Some({entry:?})");
+            return Err(Mismatch::new(
+                expected,
+                format!("entries().last() == {:?}", after.last()),
+            ));
         }
 
         Ok(Allowed {
@@ -217,13 +229,13 @@ impl<'a> Model<'a> {
         let conflict = self.first_conflict(request);
 
         if request.term < self.term {
-            require_refusal(response, "its term is stale")?;
+            require_refusal(response, "the request's term is stale")?;
             return Ok(Allowed::default());
         }
 
         let lacks_prev = request.prev.index > self.covered && !self.matches(request.prev);
         if lacks_prev {
-            require_refusal(response, "the log lacks its previous entry")?;
+            require_refusal(response, "no entry has prev_log_index and prev_log_term")?;
             // It is safe to remove a conflicting previous entry, and all entries after that one.
             return Ok(Allowed {
                 removable_from: conflict.filter(|index| *index == request.prev.index),
@@ -238,10 +250,10 @@ impl<'a> Model<'a> {
         let acknowledged = response.match_index.unwrap_or(last_sent);
         if response.success && acknowledged > self.verified {
             let expected = format!(
-                "a success up to index {} at most, the last that is known to match",
+                "match_index at most {}, the last index known to match the leader's log",
                 self.verified
             );
-            return Err(Mismatch::new(expected, format!("a success up to index {acknowledged}")));
+            return Err(Mismatch::new(expected, format!("{response:?}")));
         }
 
         Ok(Allowed {
@@ -294,7 +306,10 @@ impl<'a> Model<'a> {
             && kept != Entry::new(kept.position(), value, len)
         {
             self.snapshot_rule = Some(COMPACTION);
-            return Err(Mismatch::new("a snapshot of the given state", format!("{kept:?}")));
+            return Err(Mismatch::new(
+                "a snapshot whose data is state_data",
+                format!("{:?}", KeptSnapshot(kept)),
+            ));
         }
         self.record_compaction(kept_end)
     }
@@ -314,7 +329,7 @@ impl<'a> Model<'a> {
         let has_right_term = end.index == self.covered || self.matches(end);
         if !has_right_index || !has_right_term {
             let last_entry = self.entries.last().map(Entry::position);
-            let expected = format!("a snapshot with the index and term of the last entry, {last_entry:?}");
+            let expected = format!("a snapshot up to the last entry, {last_entry:?}");
             return Err(Mismatch::new(expected, format!("{snapshot_end:?}")));
         }
 
@@ -327,7 +342,10 @@ impl<'a> Model<'a> {
 /// Fails if `response` is a success, although the request must be refused for this `reason`.
 fn require_refusal(response: &AppendResponse, reason: &str) -> Result<(), Mismatch> {
     if response.success {
-        return Err(Mismatch::new(format!("a refusal, because {reason}"), "a success"));
+        return Err(Mismatch::new(
+            format!("success: false, because {reason}"),
+            "success: true",
+        ));
     }
     Ok(())
 }

@@ -62,9 +62,9 @@ fn observation_after<'a>(case: &Case<'a>, at: usize, step: &Step) -> Option<Obse
         }
 
         match response {
-            Response::entries(entries) => observation.entries = entries,
+            Response::entries(entries) => observation.entries = &entries.0,
             Response::commit_index(commit) => observation.commit = *commit,
-            Response::kept_snapshot(snapshot) => observation.snapshot = *snapshot,
+            Response::kept_snapshot(snapshot) => observation.snapshot = snapshot.map(|kept| kept.0),
             _ => {}
         }
     }

@@ -9,8 +9,8 @@ use crate::judge::log_histories::histories;
 use crate::judge::log_observations::{log_is_safe, observed};
 use crate::judge::log_scripts::{conflict_is_overlooked, long_request_is_cut_short};
 
-/// R6, R8, R5, R9: before and after a snapshot, a log loses only conflicting entries, accepts only
-/// current requests that match, and acknowledges and commits only entries known to be the leader's.
+/// R6, R8, R5, R9: a log loses only conflicting entries, and acknowledges and commits only the
+/// leader's entries.
 pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
     let as_follower = requests(WHOLE, NO_QUERIES).prop_map(observed);
     let in_both_roles = histories(None).prop_map(observed);

@@ -7,13 +7,15 @@ use crate::judge::Case;
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::membership_scripts::{changes, has_valid_changes, quorums_near_a_majority};
 
-/// R16: a quorum is a majority of the current servers and, during a change, also of the next ones.
+/// R16: `has_quorum` asks for a majority of the current servers and, during a change, of the next
+/// servers too.
 pub fn joint_quorum_needs_old_and_new_majorities(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = assuming(has_valid_changes, agrees_on(&[Aspect::Quorum]));
     property.forall(changes(quorums_near_a_majority), predicate)
 }
 
-/// R11: only one change is in progress at a time, and it takes effect when it is committed.
+/// R11: `start_change` accepts one change at a time, which stays in progress until `commit_change`
+/// applies it.
 pub fn membership_changes_apply_one_at_a_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = changes(|_| vec![joint_consensus(), current_config()]);
 
@@ -21,7 +23,8 @@ pub fn membership_changes_apply_one_at_a_time(property: &mut PropertyRunner<Scri
     property.forall(scripts, &predicate)
 }
 
-/// R11: no change starts during another change, and a commit applies exactly the accepted change.
+/// R11: `start_change` refuses during a change, and `commit_change` applies exactly the accepted
+/// change.
 pub fn membership_changes_never_overlap(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = changes(|_| vec![current_config()]);
     let add = |server| start_change(Change::Add(server));

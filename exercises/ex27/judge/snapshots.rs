@@ -41,8 +41,8 @@ pub fn a_snapshot_covers_the_whole_log(property: &mut PropertyRunner<Script>) ->
     )
 }
 
-/// R9: after a snapshot, indices continue, and the log handles commands, requests and further
-/// snapshots as before.
+/// R9: after `create_snapshot`, indices continue, and commands, requests and snapshots work as
+/// before.
 pub fn log_continues_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let as_leader = (1..4).map(|threshold| compact_own_commands(threshold, &[3, 1, 1, 2, 1, 3]));
     let as_follower = (any_slot(), 1..=TERMS).prop_flat_map(|(slot, term)| requests_after_compaction(slot, term));
@@ -84,8 +84,8 @@ pub fn manager_keeps_the_newest_snapshot(property: &mut PropertyRunner<Script>) 
     property.cases(64).forall(scripts, agrees_on(&[Aspect::KeptSnapshot]))
 }
 
-/// R15: unless its index is already committed, `restore` commits and removes the covered entries,
-/// and keeps later entries only if the log matches the snapshot.
+/// R15: above `commit_index`, `restore` commits and removes what it covers, and keeps the rest only
+/// on a match.
 pub fn restore_commits_and_removes_the_covered_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_slot().prop_flat_map(|slot| {
         let restoration = (1..=TERMS, 1..WHOLE).prop_map(move |(term, index)| restore(slot, term, index));

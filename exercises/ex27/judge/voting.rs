@@ -8,8 +8,8 @@ use crate::judge::compare::Aspect;
 use crate::judge::election_histories::agrees_if_possible;
 use crate::judge::election_scripts::{ask_for_vote, in_any_role, refuse};
 
-/// R2: in each term, a node votes for the first candidate, itself included, also when that
-/// candidate asks again.
+/// R2: a node's vote goes only to the first candidate of its current term, itself included, even if
+/// asked again.
 pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let request = (2..6_u64, 1..5_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term));
     let event = prop_oneof![6 => request, 1 => Just(start_election())];
@@ -18,7 +18,8 @@ pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Ver
     property.forall(scripts, agrees_if_possible(&[Aspect::Vote]))
 }
 
-/// R14: the vote goes to the first candidate whose log is at least as up to date as the voter's.
+/// R14: `handle_request_vote` votes for a term's first candidate whose log is at least as up to
+/// date.
 pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> Verdict {
     /// The node's first term, which no entry exceeds.
     const FIRST_TERM: u64 = 4;
@@ -44,7 +45,7 @@ fn with_reads(event: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<S
     vec(event_and_read, 1..8).prop_map(|pairs| pairs.concat())
 }
 
-/// R4: a message with a higher term makes the node a follower in that term, which its responses
+/// R4: a higher term, and no other, makes the node a follower in that term, which its responses
 /// then carry.
 pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
     let message = prop_oneof![

@@ -2,9 +2,6 @@
 
 use crate::{AppendRequest, Change, Entry, Position, Slot};
 
-/// The most entries of a request that are listed one by one.
-const MAX_LISTED_ENTRIES: usize = 10;
-
 /// Renders the call that delivers a vote request.
 pub fn request_vote(from: u64, term: u64, last: Position) -> String {
     let log = format!("last_log_index: {}, last_log_term: {}", last.index, last.term);
@@ -20,43 +17,60 @@ pub fn vote_response(from: u64, term: u64, granted: bool) -> String {
 pub fn append_entries(slot: Slot, request: &AppendRequest) -> String {
     let Position { index, term } = request.prev;
     let fields = [
-        format!("term: {}, leader_id: 2", request.term),
+        format!("term: {}", request.term),
         format!("prev_log_index: {index}, prev_log_term: {term}"),
-        format!("entries: vec![{}]", entries(&request.entries)),
+        format!("entries: {}", entries(&request.entries)),
         format!("leader_commit: {}", request.commit),
     ];
 
     let fields = fields.join(", ");
-    format!("log{slot}.handle_append_entries(&AppendEntries {{ {fields} }}, highest_term)")
+    format!("log{slot}.handle_append_entries(&AppendEntries {{ {fields}, .. }}, highest_term)")
 }
 
-/// Renders entries, separated by commas. A long list shows only its first and last entry.
-fn entries(list: &[Entry]) -> String {
-    match list {
-        [first, between @ .., last] if list.len() > MAX_LISTED_ENTRIES => {
-            format!("{}, /* {} more */ {}", entry(first), between.len(), entry(last))
-        }
-        _ => list.iter().map(entry).collect::<Vec<_>>().join(", "),
+/// Renders a list of entries. Consecutive entries that are alike become one range of indices.
+pub fn entries(list: &[Entry]) -> String {
+    let is_continued = |left: &Entry, right: &Entry| {
+        left.index.checked_add(1) == Some(right.index) && left.term == right.term && command(left) == command(right)
+    };
+
+    let mut ranges = Vec::new();
+    for range in list.chunk_by(is_continued) {
+        let first = &range[0];
+        let indices = match range {
+            [_, .., last] => format!("{}..={}", first.index, last.index),
+            _ => first.index.to_string(),
+        };
+        ranges.push(format!(
+            "{{ index: {indices}, term: {}, {} }}",
+            first.term,
+            command(first)
+        ));
     }
+    format!("[{}]", ranges.join(", "))
 }
 
-fn entry(entry: &Entry) -> String {
-    let Entry { index, term, .. } = entry;
-    format!("LogEntry {{ term: {term}, index: {index}, command: {} }}", bytes(entry))
+/// Renders the field `command`, or `..` if the command follows from the entry's index and term.
+fn command(entry: &Entry) -> String {
+    if *entry == Entry::numbered(entry.index, entry.term) {
+        "..".to_owned()
+    } else {
+        format!("command: {}", bytes(entry.value, entry.len))
+    }
 }
 
 /// Renders a `Snapshot`.
 pub fn snapshot(snapshot: &Entry) -> String {
     let Entry { index, term, .. } = snapshot;
-    let data = bytes(snapshot);
+    let data = bytes(snapshot.value, snapshot.len);
     format!("Snapshot {{ last_included_index: {index}, last_included_term: {term}, data: {data} }}")
 }
 
-/// Renders the command of an entry, or the data of a snapshot.
-fn bytes(entry: &Entry) -> String {
-    match entry.len {
-        1 => format!("vec![{}]", entry.value),
-        len => format!("vec![{}; {len}]", entry.value),
+/// Renders the command of an entry, or the data of a snapshot: `len` times the byte `value`.
+pub fn bytes(value: u8, len: u32) -> String {
+    match len {
+        0 => "[]".to_owned(),
+        1 => format!("[{value}]"),
+        _ => format!("[{value}; {len}]"),
     }
 }
 

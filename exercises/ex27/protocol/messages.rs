@@ -4,8 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::lines;
+
 /// The index and the term of a log entry.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
     /// The index.
     pub index: u64,
@@ -50,7 +52,7 @@ impl Entry {
     /// Returns an entry with a command of one byte: in a short log, the term is the command's tens
     /// digit and the index its units digit.
     pub fn numbered(index: u64, term: u64) -> Self {
-        let value = index.wrapping_add(10 * term) as u8;
+        let value = index.wrapping_add(term.wrapping_mul(10)) as u8;
         Self::new(Position { index, term }, value, 1)
     }
 
@@ -60,19 +62,16 @@ impl Entry {
     }
 }
 
-impl fmt::Debug for Entry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:t{}=", self.index, self.term)?;
-        match self.len {
-            0 => write!(f, "[]"),
-            1 => write!(f, "{}", self.value),
-            len => write!(f, "[{}; {len}]", self.value),
-        }
-    }
-}
+/// The entries of a log.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entries(pub Vec<Entry>);
+
+/// The `Snapshot` of a manager.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptSnapshot(pub Entry);
 
 /// A `RequestVote`.
-#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRequest {
     /// The term.
     pub term: u64,
@@ -83,7 +82,7 @@ pub struct VoteRequest {
 }
 
 /// A `RequestVoteResponse`.
-#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteResponse {
     /// The voter's term.
     pub term: u64,
@@ -105,7 +104,7 @@ pub struct AppendRequest {
 }
 
 /// An `AppendEntriesResponse`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendResponse {
     /// The term.
     pub term: u64,
@@ -134,4 +133,63 @@ pub enum Role {
     Candidate,
     /// Leads.
     Leader,
+}
+
+impl fmt::Debug for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{{ index: {}, term: {} }}", self.index, self.term)
+    }
+}
+
+impl fmt::Debug for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let command = lines::bytes(self.value, self.len);
+        write!(
+            f,
+            "{{ index: {}, term: {}, command: {command} }}",
+            self.index, self.term
+        )
+    }
+}
+
+impl fmt::Debug for Entries {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&lines::entries(&self.0))
+    }
+}
+
+impl fmt::Debug for KeptSnapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&lines::snapshot(&self.0))
+    }
+}
+
+impl fmt::Debug for VoteRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("RequestVote")
+            .field("term", &self.term)
+            .field("candidate_id", &self.candidate)
+            .field("last_log_index", &self.last.index)
+            .field("last_log_term", &self.last.term)
+            .finish()
+    }
+}
+
+impl fmt::Debug for VoteResponse {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("RequestVoteResponse")
+            .field("term", &self.term)
+            .field("vote_granted", &self.granted)
+            .finish()
+    }
+}
+
+impl fmt::Debug for AppendResponse {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("AppendEntriesResponse")
+            .field("term", &self.term)
+            .field("success", &self.success)
+            .field("match_index", &self.match_index)
+            .finish()
+    }
 }

@@ -68,7 +68,7 @@ pub fn counter_equality_compares_every_node_count(property: &mut PropertyRunner<
         .and_then(|| property.every(totals_or_orders_are_compared, matches_reference))
 }
 
-/// R3: `merge` keeps the larger count of each node, so the value counts each increment once.
+/// R3: `value` counts each `increment` once, and `merge` keeps the larger count of each node.
 pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let counts_are_truncated = vec![
         increment_many(FIRST, 2, 300),

@@ -45,8 +45,12 @@ fn writes_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
             // An empty value is a usual result for a missing key.
             (_, Response::read(Some(value))) if !value.is_empty() => {
                 let is_from_failed_write = rejected.contains(value) && !accepted.contains(value);
-                let expected = "anything but the value of a failed write";
-                ensure!(!is_from_failed_write, Violation::new(at, expected, value));
+                let expected = format!("anything but {value:?}");
+                let violation = Violation::new(at, expected, format!("Some({value:?})"));
+                ensure!(
+                    !is_from_failed_write,
+                    violation.rule("R6: a `write` that fails stores nothing.")
+                );
             }
             _ => {}
         }
@@ -61,18 +65,25 @@ pub fn read_fails_while_its_point_is_enabled(property: &mut PropertyRunner<Scrip
 
 fn reads_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut written_keys = BTreeSet::new();
+    // A shrunk script may read a key that was never written, which the statement leaves open.
+    let mut specified_keys = BTreeSet::new();
 
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::write { key, .. }, Response::write(true)) => {
-                written_keys.insert(key);
+            (Step::write { key, .. }, Response::write(is_ok)) => {
+                if *is_ok {
+                    written_keys.insert(key);
+                }
+                if case.expected()[at] == Response::write(true) {
+                    specified_keys.insert(key);
+                }
             }
-            (Step::read { key }, Response::read(value)) => {
+            (Step::read { key }, Response::read(value)) if specified_keys.contains(key) => {
                 let must_fail = case.expected()[at] == Response::read(None);
                 if must_fail {
-                    ensure!(value.is_none(), Violation::new(at, "an error", "a value"));
+                    ensure!(value.is_none(), Violation::new(at, "Err(..)", "Ok(..)"));
                 } else if written_keys.contains(key) {
-                    ensure!(value.is_some(), Violation::new(at, "a value", "an error"));
+                    ensure!(value.is_some(), Violation::new(at, "Ok(..)", "Err(..)"));
                 }
             }
             _ => {}

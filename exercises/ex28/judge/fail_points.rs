@@ -2,7 +2,7 @@
 
 use ex28_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::one_of;
@@ -45,7 +45,7 @@ fn check_answers(property: &mut PropertyRunner<Script>, ask: Ask) -> Verdict {
     }
 
     let verdict = property.cases(80).forall(vec(step, 4..24), follows_the_last_setting);
-    verdict.and_then(|| property.every(shrink::by_steps([similar_names_are_confused]), follows_the_last_setting))
+    verdict.and_then(|| property.every([similar_names_are_confused], follows_the_last_setting))
 }
 
 /// R4: a point is enabled or disabled according to its last `cfg`.
@@ -53,7 +53,7 @@ pub fn cfg_enables_and_disables_a_fail_point(property: &mut PropertyRunner<Scrip
     check_answers(property, is_enabled)
 }
 
-/// R4: a handle sees later changes to its point.
+/// R4: on a handle from `get`, `is_enabled` follows the point's last `cfg`, even a later one.
 pub fn fail_point_handles_see_later_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     const HANDLES: Slot = 2;
 

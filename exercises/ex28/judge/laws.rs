@@ -64,7 +64,6 @@ impl Demand {
 
 /// Runs `broken_laws` with `cases` cases on each of the merges `kinds`, and enforces `demand`.
 fn check(property: &mut PropertyRunner<Script>, kinds: &[Merge], cases: u32, demand: Demand) -> Verdict {
-    // Shrinking would lower `cases`, and a violation could then rightly be missed.
     let scripts = shrink::never(kinds.iter().map(|kind| [laws(*kind, cases)]));
 
     property.every(scripts, |case| {
@@ -107,8 +106,7 @@ pub fn broken_laws_reports_no_law_that_holds(property: &mut PropertyRunner<Scrip
     require_some_law(property, verdict)
 }
 
-/// R9: `broken_laws` reports every law that fails in many of the cases, but does not report all
-/// laws for every merge.
+/// R9: `broken_laws` reports every law that fails in many of the cases.
 pub fn broken_laws_reports_every_violated_law(property: &mut PropertyRunner<Script>) -> Verdict {
     // Rock, paper, scissors breaks associativity only with three distinct states.
     let mut rarely_faulty = vec![Merge::Noted, Merge::RockPaperScissors];

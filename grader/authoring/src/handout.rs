@@ -22,7 +22,7 @@ use moulinette_course::files::handout::{
     Handout, HandoutIndex, INDEX, INDEX_DIGEST, Options, PublishedExercise,
 };
 use moulinette_course::starters::portable_manifest;
-use moulinette_course::{Course, catalog};
+use moulinette_course::{Course, catalog, config};
 use moulinette_host::toolchain::pinned;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::language::Language;
@@ -33,6 +33,7 @@ pub mod classroom50;
 mod error;
 pub mod gradescope;
 mod kit;
+mod phrases;
 mod reduce;
 mod rubric;
 mod sources;
@@ -115,6 +116,13 @@ fn write_exercise(
     sources::write_exercise(out, course, whole, languages)?;
     for (path, bytes) in reduced.suite.publish(id) {
         out.write_course_file(&path, bytes)?;
+    }
+    for (language, entries) in phrases::select(course, &reduced, !options.public_only) {
+        let path = config::phrases::path(id, language);
+        if course.bytes(&path).is_some() {
+            let text = toml::to_string(&entries).expect("phrases are strings");
+            out.write_course_file(&path, text)?;
+        }
     }
     crates.add_starter(course, whole, languages)?;
     kit::write(out, &reduced, &context.kit, options)?;

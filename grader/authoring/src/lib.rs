@@ -12,6 +12,7 @@ pub mod leaks;
 mod names;
 pub mod repository;
 pub mod samples;
+mod source_texts;
 pub mod statement;
 mod test_merge;
 mod unknown_items;

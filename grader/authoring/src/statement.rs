@@ -50,6 +50,7 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         // A handout's statements are rendered already.
         if course.handout().is_none() {
             lines.extend(unplaced_requirements(&source, package));
+            add_extensions_note(&mut lines, package);
 
             let mut notes = Vec::from_iter(unplaced_budgets(&lines, package));
             notes.extend(unplaced_cap(&source, package));
@@ -114,6 +115,29 @@ fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
+/// Adds the sentence that says whether the extensions count, if the exercise has extensions. The
+/// sentence follows the heading `## Extensions`, or else comes last.
+fn add_extensions_note(lines: &mut Vec<String>, package: &Package) {
+    let exercise = &package.exercise;
+    if !exercise.requirements.iter().any(|it| it.extension) {
+        return;
+    }
+
+    let are_counted = package.checks.iter().any(|check| {
+        let is_voided = package.rubric.voided().contains_key(&check.id);
+        !is_voided && exercise.has_extension_among(&check.requirements)
+    });
+    let note = if are_counted {
+        tr!("statement-extensions-counted")
+    } else {
+        tr!("statement-extensions-uncounted")
+    };
+
+    let heading = lines.iter().position(|it| it.trim_end() == "## Extensions");
+    let position = heading.map_or(lines.len(), |index| index + 1);
+    lines.insert(position, format!("\n{note}"));
+}
+
 /// Returns the list of the budgets that are not in `lines`, because the statement words their
 /// requirement by hand.
 fn unplaced_budgets(lines: &[String], package: &Package) -> Option<String> {
@@ -133,11 +157,19 @@ fn unplaced_cap(source: &str, package: &Package) -> Option<String> {
     if has_table || critical.checks.is_empty() {
         return None;
     }
-    Some(tr!("statement-cap", cap = critical.cap))
+
+    let cap = package.scale.points(critical.cap);
+    Some(tr!("statement-cap", cap = cap, scale = package.scale))
 }
 
 /// Returns the limit of `budget` as an item of a Markdown list, or `None` if the budget is left out.
 fn budget_item(budget: &Budget, package: &Package) -> Option<String> {
+    let translator = locale::Translator::new(&package.exercise.phrases, locale::current());
+    let budget = Budget {
+        unit: budget.unit.as_deref().map(|it| translator.translate(it)),
+        ..budget.clone()
+    };
+
     let id = budget.check_id();
     let mut text = budget.describe(package.rubric.limit(&id)?);
     if package.rubric.voided().contains_key(&id) {
@@ -288,6 +320,8 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
 /// If the rubric has critical checks, a last row titled `cap_title` shows the cap: the most points
 /// that the exercise can earn unless they all pass.
 fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
+    let show = |points| tr!("number", value = package.scale.points(points));
+
     let mut rows = Vec::new();
     for criterion in package.rubric.criteria() {
         let mut title = criterion.title.get(locale::current()).to_owned();
@@ -297,11 +331,11 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
 
         // A criterion of lints may lose a fixed number of points for each finding.
         if let Some(each) = criterion.cost_per_finding() {
-            let points = tr!("points", count = each);
+            let points = tr!("points", count = package.scale.points(each));
             title += &format!(" *({})*", tr!("lint-deduction", points = points));
         }
         let sign = if criterion.bonus { "+" } else { "" };
-        let points = format!("{sign}{}", criterion.possible());
+        let points = format!("{sign}{}", show(criterion.possible()));
         let checks: Vec<&CheckId> = criterion.checks.iter().map(|(id, _)| id).collect();
         rows.push(table_row(&title, &points, &checks, package));
     }
@@ -309,7 +343,7 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     let critical = package.rubric.critical();
     if !critical.checks.is_empty() {
         let title = format!("*{cap_title}*");
-        let points = format!("≤ {}", critical.cap);
+        let points = format!("≤ {}", show(critical.cap));
         let checks: Vec<&CheckId> = critical.checks.iter().collect();
         rows.push(table_row(&title, &points, &checks, package));
     }
@@ -339,7 +373,8 @@ fn describe_invariants(package: &Package) -> String {
     let mut paragraphs = Vec::new();
     if !capping.is_empty() {
         let operations = format!("`{}`", package.exercise.core.join("`, `"));
-        paragraphs.push(tr!("cap-invariants", cap = critical.cap));
+        let cap = package.scale.points(critical.cap);
+        paragraphs.push(tr!("cap-invariants", cap = cap, scale = package.scale));
         paragraphs.push(capping.join("\n"));
         paragraphs.push(tr!("cap-core", operations = operations));
         if !package.exercise.side.is_empty() {
@@ -410,11 +445,53 @@ mod tests {
                     assert!(text.contains(&format!(
                         "| {} | {} |",
                         criterion.title.get(language),
-                        criterion.possible()
+                        locale::with(language, || tr!("number", value = criterion.possible()))
                     )));
                 }
             }
         }
+    }
+
+    #[test]
+    fn points_and_the_cap_are_on_the_scale_of_the_course() {
+        let mut course = moulinette_course::testing::built_in_course();
+        let rules = format!(
+            "scale = 20\n{}",
+            course.text("rubrics/course.toml").unwrap()
+        );
+        course.insert("rubrics/course.toml".to_owned(), rules);
+        let id: ExerciseId = "ex00".parse().unwrap();
+        let catalog = Catalog::read(&course, std::slice::from_ref(&id)).unwrap();
+        let package = &catalog.packages[&id];
+
+        let text = render(&course, package, Language::English);
+        assert!(text.contains("| ≤ 14 |"), "{text}");
+        assert!(text.contains("from 20 to 14"), "{text}");
+
+        let cells = text.split(" | ");
+        let total: f64 = cells.filter_map(|cell| cell.parse::<f64>().ok()).sum();
+        assert!((total - 20.0).abs() < 0.05, "{text}");
+    }
+
+    #[test]
+    fn a_statement_says_whether_its_extensions_count() {
+        let course = moulinette_course::testing::built_in_course();
+        let mut catalog =
+            Catalog::read_with_extensions(&course, &["ex21".parse().unwrap()]).unwrap();
+        let (_, mut package) = catalog.packages.pop_first().unwrap();
+
+        let text = render(&course, &package, Language::English);
+        assert!(
+            text.contains("## Extensions\n\nThe extensions count"),
+            "{text}"
+        );
+
+        package.drop_extensions(&course).unwrap();
+        let text = render(&course, &package, Language::English);
+        assert!(
+            text.contains("## Extensions\n\nThe extensions do not count"),
+            "{text}"
+        );
     }
 
     #[test]

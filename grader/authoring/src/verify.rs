@@ -30,6 +30,7 @@ pub(crate) mod lazy;
 mod metamutant;
 pub mod mutants;
 mod never_failed;
+pub mod record;
 mod reference_and_template;
 mod results;
 pub mod samples;
@@ -174,6 +175,8 @@ pub async fn exercise(
             for message in walk::differences(grader, package, rules).await? {
                 problems.push(Problem::new(format!("templates/{id}"), message));
             }
+            problems.extend(walk::check_starter(grader, package, rules).await?);
+            warnings.extend(walk::warn_of_extension_tests(grader, package, rules).await?);
             warnings.extend(walk::warn_of_unknown_items(grader, package).await?);
         }
 
@@ -187,14 +190,22 @@ pub async fn exercise(
         problems.extend(unused_steps);
         warnings.extend(ungenerated_steps);
 
-        // A report may offer students a test that reproduces a failure. Prove that the test for
-        // each mutant fails on that mutant and passes on the reference.
+        // Prove that each mutant's counterexample, and the test that a report offers for it, fail on
+        // that mutant and pass on correct work.
         let subject = |index: usize| Subject {
             case: &plan.cases[index],
             version: outcomes[index].version.clone(),
         };
         let mutants = plan.mutants.clone().map(subject).collect();
-        let proof = written_tests::prove(grader, package, subject(REFERENCE), mutants).await?;
+        let is_correct = |index: &usize| outcomes[*index].passes_everything();
+        let correct = plan
+            .samples
+            .clone()
+            .filter(is_correct)
+            .map(subject)
+            .collect();
+        let proof =
+            written_tests::prove(grader, package, subject(REFERENCE), correct, mutants).await?;
         proven_tests = Some(proof.proven);
         problems.extend(proof.problems);
     }

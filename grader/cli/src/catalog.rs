@@ -307,7 +307,9 @@ fn check_line(package: &Package, check: &CheckInfo) -> String {
         item = tr!("critical", text = item);
     }
     if !check.summary.is_empty() {
-        item = tr!("labelled", label = item, text = check.summary);
+        let translator = locale::Translator::new(&package.exercise.phrases, locale::current());
+        let rule = translator.translate(&check.summary);
+        item = tr!("labelled", label = item, text = rule);
     }
     format!("- {item}\n")
 }

@@ -2,6 +2,7 @@
 //!
 //! The user has not named this file, and the current folder may be a student's. So the file has the
 //! student's view and replaces only an earlier scorecard, and a failure is only a warning.
+//! The earlier scorecard is removed first, so that not even a killed run leaves another's mark.
 
 use std::env;
 use std::fs::{self, File};
@@ -12,6 +13,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::gate::Baseline;
+use super::output::FileId;
 use super::{Common, destination, output};
 use moulinette_course::Course;
 use moulinette_model::locale::tr;
@@ -24,8 +26,62 @@ pub(super) const FILE: &str = "scorecard.json";
 /// A larger file is not taken for a scorecard.
 const MAX_BYTES: u64 = 64 << 20;
 
+/// Removes the scorecard of an earlier grading, if [`save`] would replace that file. Returns whether
+/// an earlier scorecard remains that is not the `baseline`.
+pub(super) fn remove_earlier(baseline: Option<&Baseline>) -> bool {
+    let path = Path::new(FILE);
+    if reason_to_keep(path, baseline).is_none() {
+        let _ = fs::remove_file(path);
+    }
+
+    let is_baseline = baseline.is_some_and(|baseline| baseline.file.is_at(path));
+    !is_baseline && path.is_file() && is_scorecard(path)
+}
+
+/// Says that the scorecard in the current folder is not the result of this run.
+pub(super) fn note_earlier() {
+    output::note(&tr!("card-is-earlier", file = FILE));
+}
+
+/// Like [`remove_earlier`], for a command line that `parser` has refused. The options are unknown,
+/// so any argument that names the scorecard is taken for the baseline.
+pub(super) fn remove_after_usage_error(parser: &clap::Command) {
+    let Ok(card) = fs::metadata(FILE).map(FileId::from) else {
+        return;
+    };
+    let mut words = Vec::new();
+    for argument in env::args_os().skip(1) {
+        let argument = argument.to_string_lossy();
+        words.extend(argument.splitn(2, '=').map(str::to_owned));
+    }
+
+    let command = words.iter().find_map(|word| parser.find_subcommand(word));
+    let is_grade = command.is_some_and(|command| command.get_name() == "grade");
+    let is_named = words.iter().any(|word| card.is_at(word.as_ref()));
+    let chooses_output = words.iter().any(|word| {
+        let options = ["--output", "--format", "-o", "-f"];
+        options.iter().any(|option| word.starts_with(option))
+    });
+    if !is_grade || is_named {
+        return;
+    }
+
+    let has_earlier_card = chooses_output || remove_earlier(None);
+    if has_earlier_card {
+        note_earlier();
+    }
+}
+
 /// Writes the student's view of `card` and says so, or warns that the file was not written.
-pub(super) fn save(card: Scorecard, baseline: Option<&Baseline>, common: &Common) {
+/// `printed` is the audience of the printed report.
+pub(super) fn save(
+    card: Scorecard,
+    printed: Audience,
+    baseline: Option<&Baseline>,
+    common: &Common,
+) {
+    let has_other_view = printed != Audience::Student;
+
     let path = Path::new(FILE);
     let card = card.for_audience(Audience::Student);
     let json = render(&card, Format::Json, &Options::default());
@@ -36,6 +92,7 @@ pub(super) fn save(card: Scorecard, baseline: Option<&Baseline>, common: &Common
         None => destination::replace_file(path, &json).map_err(|error| error.kind().into()),
     };
     match written {
+        Ok(()) if has_other_view => output::note(&tr!("card-has-students-view", file = FILE)),
         Ok(()) if common.quiet => {}
         Ok(()) => output::progress(&tr!("card-written", file = FILE)),
         Err(error) => output::warn(

@@ -8,9 +8,9 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 
 use crate::args::{self, Cli, Command};
 use crate::{
-    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, doctor, explain,
-    grade, handout, history, init, kit, mark, new, output, removed, replay, report, rescore,
-    rubric, sample, schema, similarity, sync, verify, watch,
+    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, default_card,
+    doctor, explain, grade, handout, history, init, kit, mark, new, output, removed, replay,
+    report, rescore, rubric, sample, schema, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -25,6 +25,11 @@ pub fn main(program: Program) -> ExitCode {
     let matches = match parser.try_get_matches_from_mut(std::env::args_os()) {
         Ok(matches) => matches,
         Err(error) => {
+            // clap also returns `--help` as an error.
+            if error.use_stderr() {
+                default_card::remove_after_usage_error(&parser);
+            }
+
             let Some(message) = removed::explain(&error, &mut parser) else {
                 error.exit();
             };
@@ -112,8 +117,9 @@ fn set_up_diagnostics(common: &Common) {
 /// Runs the function that implements `command`. `common` has the global options, such as
 /// `--course`.
 fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
-    // The commands that may work on a class choose their course in `class_course`.
-    if matches!(command, Command::Grade(_) | Command::Watch(_)) {
+    // The commands that may work on a class choose their course in `class_course`. `grade` makes
+    // this check itself, after it has removed the earlier scorecard.
+    if matches!(command, Command::Watch(_)) {
         current_course::refuse_to_guess(common)?;
     }
     let common = if command.only_reads_course() {

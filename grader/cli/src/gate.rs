@@ -7,9 +7,12 @@ use clap::Args;
 use clap::builder::{PathBufValueParser, TypedValueParser};
 
 use super::output::{self, FileId};
-use super::{Common, Exit};
+use super::{CliError, Common, Exit};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::gate::{GateOutcome, GateResult};
+use moulinette_model::percentage::Percentage;
+use moulinette_model::points::Points;
+use moulinette_model::rules::CourseRules;
 use moulinette_score::gates;
 use moulinette_score::scorecard::Scorecard;
 
@@ -17,7 +20,7 @@ use moulinette_score::scorecard::Scorecard;
 /// the arguments of a generated script override its settings.
 #[derive(Debug, Args)]
 pub(super) struct GateArgs {
-    /// Exit with status 1 if the mark is below this percentage, or below the course's `pass-mark`
+    /// Exit with status 1 if the mark is below this threshold: 60%, 12/20 or `pass-mark`
     #[arg(long, value_name = "PCT|pass-mark", value_parser = parse_threshold, overrides_with = "fail_under")]
     fail_under: Option<Threshold>,
     /// Exit with status 1 if a critical check does not pass, whatever the mark
@@ -31,7 +34,7 @@ pub(super) struct GateArgs {
 
 #[derive(Debug, Clone, Copy)]
 enum Threshold {
-    Percentage(f64),
+    Percentage(Percentage),
     PassMark,
 }
 
@@ -48,8 +51,8 @@ fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
         return Ok(Threshold::PassMark);
     }
     match text.parse() {
-        Ok(number) if (0.0..=100.0).contains(&number) => Ok(Threshold::Percentage(number)),
-        _ => Err("give a number from 0 to 100, or `pass-mark`"),
+        Ok(percentage) => Ok(Threshold::Percentage(percentage)),
+        Err(_) => Err("give a percentage such as `60%` or `12/20`, or `pass-mark`"),
     }
 }
 
@@ -73,12 +76,29 @@ fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
 }
 
 impl GateArgs {
+    /// Returns the threshold of `--fail-under` in percent, if the option is given.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the threshold is out of range, or ambiguous on the course's scale.
+    pub(super) fn read_threshold(&self, rules: &CourseRules) -> Result<Option<Points>, CliError> {
+        match self.fail_under {
+            None => Ok(None),
+            Some(Threshold::PassMark) => Ok(Some(rules.pass_mark)),
+            Some(Threshold::Percentage(percentage)) => percentage
+                .to_threshold(rules.scale)
+                .map(Some)
+                .map_err(|error| CliError::Usage(format!("`--fail-under`: {error}"))),
+        }
+    }
+
     /// Returns the result of each gate that the options ask for. A gate is a condition that an
     /// option such as `--fail-under` puts on the scorecard. An incomplete grading has no mark, so
-    /// no gate applies.
+    /// no gate applies. `threshold` comes from [`Self::read_threshold`].
     pub(super) fn apply(
         &self,
         card: &Scorecard,
+        threshold: Option<Points>,
         catalog: &Catalog,
         common: &Common,
     ) -> Vec<GateResult> {
@@ -87,12 +107,8 @@ impl GateArgs {
         }
 
         let mut results = Vec::new();
-        if let Some(threshold) = self.fail_under {
-            let percentage = match threshold {
-                Threshold::Percentage(number) => number,
-                Threshold::PassMark => catalog.rules.pass_mark.number(),
-            };
-            results.push(gates::fail_under(card, percentage));
+        if let Some(threshold) = threshold {
+            results.push(gates::fail_under(card, threshold.number()));
         }
         if self.fail_on_critical {
             // The rubric of each exercise says which of its checks are critical.

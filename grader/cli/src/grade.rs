@@ -12,7 +12,8 @@ use super::destination::Destination;
 use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
 use super::{
-    CliError, Common, Exit, SandboxArg, default_card, last_card, output, selection, session,
+    CliError, Common, Exit, SandboxArg, current_course, default_card, last_card, output, selection,
+    session,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -84,6 +85,21 @@ fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
 
 /// Runs the command `grade`: grades a submission, writes the reports, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
+    let mut has_earlier_card = false;
+    if !args.output.is_chosen() {
+        has_earlier_card = default_card::remove_earlier(args.gate.baseline.as_ref());
+    }
+
+    let result = grade_and_report(args, common);
+    if result.is_err() && has_earlier_card {
+        default_card::note_earlier();
+    }
+    result
+}
+
+fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
+    current_course::refuse_to_guess(common)?;
+
     // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
 
@@ -128,7 +144,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         last_card::save(&redacted, common);
     }
     if wants_default_card {
-        default_card::save(full_card.clone(), baseline, common);
+        default_card::save(full_card.clone(), args.output.audience(), baseline, common);
     }
 
     // `reports` gets the full scorecard, because it does its own redaction for each format.
@@ -249,6 +265,8 @@ fn grade(
     request: &Request,
     common: &Common,
 ) -> Result<Scorecard, CliError> {
+    let threshold = args.gate.read_threshold(&catalog.rules)?;
+
     if args.sandbox == SandboxArg::Off {
         if !args.crates.allow_crate.is_empty() {
             return Err(CliError::usage(
@@ -294,10 +312,10 @@ fn grade(
         }
     }
 
-    card.gates = args.gate.apply(&card, catalog, common);
+    card.gates = args.gate.apply(&card, threshold, catalog, common);
 
     if let Some(before_due) = &mut card.before_due {
-        before_due.gates = args.gate.apply(before_due, catalog, common);
+        before_due.gates = args.gate.apply(before_due, threshold, catalog, common);
     }
     Ok(card)
 }

@@ -8,7 +8,6 @@ use clap::Subcommand;
 use fs_err as fs;
 use futures_util::future::try_join_all;
 use sandbox::SandboxMode;
-use walkdir::WalkDir;
 
 use super::session::{self, Machine};
 use super::{CliError, Common, Exit, output, selection};
@@ -20,7 +19,7 @@ use moulinette_course::catalog::{Catalog, exercise_key};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
-use moulinette_host::cache;
+use moulinette_host::{cache, owned};
 use moulinette_model::ids::ExerciseId;
 
 /// `kit prune` removes the cached results that are older than this.
@@ -108,10 +107,10 @@ fn status(course: &Course, common: &Common) -> Result<String, CliError> {
 /// Removes all kits, and returns the text to print.
 fn clean(common: &Common) -> Result<String, CliError> {
     let kits = Machine::new(common, SandboxMode::Auto)?.cache.join("kit");
-    if kits.exists() {
-        fs::remove_dir_all(&kits).map_err(CliError::failed)?;
+    for kit in owned::Kind::Kit.list(&kits) {
+        fs::remove_dir_all(kit).map_err(CliError::failed)?;
     }
-    Ok(format!("removed `{}`", kits.display()))
+    Ok(format!("removed the kits in `{}`", kits.display()))
 }
 
 /// Builds the kit of each exercise in `catalog`, and checks that each reference passes its public
@@ -210,16 +209,8 @@ fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<St
 
 /// Returns the toolchains that were copied into the cache, except for the toolchain in use.
 fn unused_toolchains(machine: &Machine) -> Vec<PathBuf> {
-    let mirrors = WalkDir::new(machine.cache.join("toolchain"))
-        .min_depth(1)
-        .max_depth(1);
-
-    let mut unused = Vec::new();
-    for entry in mirrors.into_iter().flatten() {
-        let path = entry.into_path();
-        if path.is_dir() && !machine.toolchain.rustc().starts_with(&path) {
-            unused.push(path);
-        }
-    }
+    let mirrors = machine.cache.join("toolchain");
+    let mut unused = owned::Kind::Toolchain.list(&mirrors);
+    unused.retain(|mirror| !machine.toolchain.rustc().starts_with(mirror));
     unused
 }

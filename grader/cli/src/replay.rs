@@ -112,6 +112,11 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     }
     let grader = create_grader(args, course, card.seed.unwrap_or_default(), common)?;
 
+    // A corrected check may accept the very code that its earlier version rejected.
+    let has_same_checks = package.key == exercise.digests.checks;
+    let is_unchanged = has_same_checks && is_as_graded(&loaded, exercise);
+    let must_fail = is_unchanged && stored_check.counterexample.is_some();
+
     let replay_or_reason = match loaded {
         LoadOutcome::Received(sources) => {
             let work = Replay::run(&grader, &package, sources, &check, script);
@@ -130,6 +135,13 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
             return Ok(Exit::Below);
         }
     };
+
+    // Unchanged code still has its bug, even if this run has missed it.
+    let record = &mut replay.outcome.record;
+    if must_fail && record.verdict == Verdict::Passed {
+        record.verdict = Verdict::Inconclusive;
+        record.detail = tr!("replay-did-not-recur");
+    }
 
     let audience = args.audience.map_or(card.audience, Audience::from);
     if check.is_secret && audience == Audience::Student {
@@ -226,16 +238,21 @@ fn load_sources(
         sources::read_exercise(dir, catalog, &exercise.id)?
     };
 
-    if let LoadOutcome::Received(sources) = &loaded {
-        // The scorecard has the first digits of the digest of the graded sources.
-        let graded_digest = &exercise.digests.submission;
-        let is_as_graded =
-            !graded_digest.is_empty() && sources.digest().to_hex().starts_with(graded_digest);
-        if !is_as_graded {
-            output::print(&tr!("replay-other-sources"))?;
-        }
+    if matches!(loaded, LoadOutcome::Received(_)) && !is_as_graded(&loaded, exercise) {
+        output::print(&tr!("replay-other-sources"))?;
     }
     Ok((loaded, folder))
+}
+
+/// Returns whether `loaded` has the very sources on which `exercise` was graded.
+fn is_as_graded(loaded: &LoadOutcome, exercise: &ExerciseScore) -> bool {
+    let LoadOutcome::Received(sources) = loaded else {
+        return false;
+    };
+
+    // The scorecard has the first digits of the digest of the graded sources.
+    let graded_digest = &exercise.digests.submission;
+    !graded_digest.is_empty() && sources.digest().to_hex().starts_with(graded_digest)
 }
 
 /// Creates the grader for the replay. `seed` generates the scripts again if the scorecard has no

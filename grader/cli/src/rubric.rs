@@ -9,11 +9,11 @@ use crate::schema::{self, Kind};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::{Course, config};
 use moulinette_model::advise;
-use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::{self, Language};
 use moulinette_model::rubric::{Criterion, Rule};
 use moulinette_model::rules::CourseRules;
+use moulinette_model::scale::Scale;
 use moulinette_report as report;
 use moulinette_score as score;
 
@@ -75,23 +75,22 @@ fn require_folder_of_rubrics(dir: &Path) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Describes the rubric of each selected exercise, then the pass mark.
+/// Describes the rubric of each selected exercise, then the shares of the points and the pass mark.
 fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
-    let Catalog { packages, rules } = selection::catalog(&course, named, common)?;
+    let catalog = selection::catalog(&course, named, common)?;
+    let Catalog { packages, rules } = &catalog;
 
     let mut tables = Vec::new();
-    for (id, package) in &packages {
+    for (id, package) in packages {
         let name = report::id_and_title(id, package.exercise.title.default_wording());
         let weight = rules.weight(id).number();
         let rubric = describe(package);
         tables.push(format!("{name} (weight {weight})\n{rubric}"));
     }
-    Ok(format!(
-        "{}\n{}",
-        tables.join("\n"),
-        describe_pass_mark(&rules)
-    ))
+    tables.extend(shares::table(&catalog));
+    tables.push(describe_pass_mark(rules));
+    Ok(tables.join("\n"))
 }
 
 fn describe_pass_mark(rules: &CourseRules) -> String {
@@ -150,19 +149,21 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
 }
 
 /// Returns a rubric as text: the points of each criterion and its checks, then the cap, the voided
-/// checks and the penalties.
+/// checks and the penalties. All points are on the course's scale.
 ///
 /// The cap is the most points that an exercise earns if a critical check fails. A voided check is a
 /// check that the instructor has taken out of the marks.
 fn describe(package: &Package) -> String {
     let rubric = &package.rubric;
     let critical = rubric.critical();
+    let scale = package.scale;
     let mut text = String::new();
     for criterion in rubric.criteria() {
-        let points = criterion.possible().number();
+        let points = scale.points(criterion.possible()).number();
 
         let title = criterion.title.default_wording();
-        text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
+        let tags = tags(criterion, scale).join(", ");
+        text += &format!("{points:7.2}  {title} ({tags})\n");
 
         // A check's share is the part of the criterion's points that it is worth.
         for ((id, _), share) in criterion
@@ -172,12 +173,12 @@ fn describe(package: &Package) -> String {
         {
             let is_critical = critical.checks.contains(id);
             let tag = if is_critical { " (critical)" } else { "" };
-            text += &format!("{:14.2}  {id}{tag}\n", share.number());
+            text += &format!("{:14.2}  {id}{tag}\n", scale.points(share).number());
             text.extend(describe_budget(package, id));
         }
 
         for deduction in &criterion.deductions {
-            let points = criterion.factor.times(&deduction.points.into()).round();
+            let points = scale.points(criterion.scale(deduction.points).round());
             let sign = if deduction.bonus { '+' } else { '-' };
             let signed_points = format!("{sign}{:.2}", points.number());
             text += &format!("{signed_points:>14}  {}\n", deduction.id);
@@ -187,7 +188,7 @@ fn describe(package: &Package) -> String {
     if !critical.checks.is_empty() {
         text += &format!(
             "  Marked out of {} if a critical check fails\n",
-            critical.cap
+            scale.points(critical.cap)
         );
     }
     for (id, reason) in rubric.voided() {
@@ -203,7 +204,8 @@ fn describe(package: &Package) -> String {
     ] {
         text += &format!(
             "  Penalty for {name}: {} each, at most {}\n",
-            penalty.each, penalty.cap
+            scale.points(penalty.each),
+            scale.points(penalty.cap)
         );
     }
     if penalties.docs_of_functions_only {
@@ -234,7 +236,7 @@ fn describe_budget(package: &Package, id: &CheckId) -> Option<String> {
 
 /// Returns the labels that `rubric show` prints after the title of a criterion: its ID, and each
 /// setting that differs from the default, such as `bonus`.
-fn tags(criterion: &Criterion) -> Vec<String> {
+fn tags(criterion: &Criterion, scale: Scale) -> Vec<String> {
     let mut tags = vec![criterion.id.to_string()];
     if criterion.bonus {
         tags.push("bonus".to_owned());
@@ -246,11 +248,11 @@ fn tags(criterion: &Criterion) -> Vec<String> {
         tags.push("all or nothing".to_owned());
     }
     if let Some(each) = criterion.cost_per_finding() {
-        tags.push(format!("{each} off per finding"));
+        tags.push(format!("{} off per finding", scale.points(each)));
     }
 
-    // Scaling to 100 makes the points differ from those in the rubric's file.
-    if criterion.factor != Exact::ONE {
+    // Scaling makes the points differ from those in the rubric's file.
+    if scale.mark(&criterion.max_points()) != criterion.points {
         tags.push(format!("scaled from {}", criterion.points));
     }
     tags

@@ -14,13 +14,18 @@ use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
-mod changes;
+mod records;
+
+use records::Records;
 
 /// The arguments of `moulinette verify`.
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
     #[command(flatten)]
     exercises: selection::Named,
+    /// Skip the exercises that are unchanged since they were last found valid
+    #[arg(long, conflicts_with_all = ["mutants", "seeds", "patterns", "no_cache"])]
+    changed: bool,
     /// Also grade generated mutants of the references (needs the cargo-mutants program)
     #[arg(long)]
     mutants: bool,
@@ -57,7 +62,15 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     }
 
     // Also verify the checks of extensions, even if course.toml switches extensions off.
-    let catalog = Catalog::read_with_extensions(&course, &selected)?;
+    let catalog = match Catalog::read_with_extensions(&course, &selected) {
+        Ok(catalog) => catalog,
+        Err(invalid) => {
+            for problem in verify::files::problems_without_rubrics(&course, &selected) {
+                output::print(&problem.to_string())?;
+            }
+            return Err(invalid.into());
+        }
+    };
     let machine = session::Machine::new(common, SandboxMode::Auto)?;
     let grader = machine.into_grader(
         course,
@@ -73,9 +86,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into(), &args.patterns)?,
         None => verify_exercises(&grader, &catalog, args, common)?,
     };
-    // Only the whole course can cover all concepts of the syllabus.
-    if selected == selection::ALL_EXERCISES && args.seeds.is_none() {
-        is_valid &= verify_concepts(&catalog)?;
+    if args.seeds.is_none() {
+        is_valid &= verify_concepts(&catalog, selected == selection::ALL_EXERCISES)?;
     }
 
     if !grader.env.course.has_samples() {
@@ -105,7 +117,8 @@ fn verify_exercises(
         patterns: &args.patterns,
     };
 
-    let mut is_valid = true;
+    let is_full_run = common.assignment.is_none() && args.patterns.is_empty();
+    let mut are_all_valid = true;
 
     // The number of mutants for which a test was tried.
     let mut mutants = 0;
@@ -115,6 +128,12 @@ fn verify_exercises(
     let mut proven_tests = 0;
     for (index, package) in catalog.packages.values().enumerate() {
         let id = &package.exercise.id;
+        let records = Records::read(grader, package);
+        if args.changed && records.as_ref().is_some_and(Records::is_verified) {
+            output::print(&format!("{id} skipped: unchanged since it was found valid"))?;
+            continue;
+        }
+
         let position = format!("{} of {}", index + 1, catalog.packages.len());
         announce(&format!("{id}: verifying exercise {position}"), common);
 
@@ -125,13 +144,13 @@ fn verify_exercises(
         {
             let search = verify::find_leaks(grader, package);
             let leaks = session::run_interruptible(grader, search)??;
-            is_valid &= verify_part(grader, catalog, package, name, leaks)?;
+            are_all_valid &= verify_part(grader, catalog, package, name, leaks)?;
             continue;
         }
 
         let work = verify::exercise(grader, package, &catalog.rules, selection);
         let verification = session::run_interruptible(grader, work)??;
-        is_valid &= verification.problems.is_empty();
+        let mut is_valid = verification.problems.is_empty();
         if let Some(count) = verification.proven_tests {
             mutants += verification.mutants.total;
             proven_tests += count;
@@ -145,12 +164,10 @@ fn verify_exercises(
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;
         }
-        if !verification.problems.is_empty() {
-            if let Some(line) = changes::describe(grader, id) {
-                output::print(&format!("  {line}"))?;
-            }
-        } else if args.patterns.is_empty() {
-            changes::record_valid(grader, id);
+        if (args.changed || !is_valid)
+            && let Some(line) = records.as_ref().and_then(Records::describe_changes)
+        {
+            output::print(&format!("  {line}"))?;
         }
         for line in verification.warnings.lines() {
             output::print(&format!("  {line}"))?;
@@ -159,7 +176,7 @@ fn verify_exercises(
         // Unless `--assignment` or `--case` was given, also verify the parts that count without
         // extensions and in each assignment. No list of leaks is passed, since the verification
         // above covers the whole exercise.
-        if common.assignment.is_none() && args.patterns.is_empty() {
+        if is_full_run {
             let mut required = package.clone();
             required.drop_extensions(&grader.env.course)?;
             if required.checks.len() < package.checks.len() {
@@ -174,10 +191,19 @@ fn verify_exercises(
             }
         }
 
+        are_all_valid &= is_valid;
+
+        // A record is about the course's own rubrics, and a host that can run the exercise.
+        let is_conclusive =
+            is_full_run && common.rubrics.is_none() && grader.unsupported(package).is_none();
+        if is_conclusive && let Some(records) = &records {
+            records.update(is_valid, common)?;
+        }
+
         // The mutants above are written by hand, and `--mutants` adds generated ones. They need a
         // valid exercise, because a check that the reference fails would seem to catch them all.
         if args.mutants && verification.problems.is_empty() {
-            is_valid &= verify_generated_mutants(grader, package)?;
+            are_all_valid &= verify_generated_mutants(grader, package)?;
         } else if args.mutants {
             output::print("  generated mutants are tried once the exercise is valid")?;
         }
@@ -190,7 +216,7 @@ fn verify_exercises(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
         ))?;
     }
-    Ok(is_valid)
+    Ok(are_all_valid)
 }
 
 /// Prints a line of progress, unless `--quiet` is set.
@@ -351,11 +377,15 @@ fn verify_seeds(
     Ok(is_valid)
 }
 
-/// Prints how many of the course's concepts have checks, if the course has concepts. Returns
-/// whether the coverage has no problems.
-fn verify_concepts(catalog: &Catalog) -> Result<bool, CliError> {
-    let coverage = Coverage::of(catalog);
-    if coverage.total > 0 || !coverage.problems.is_empty() {
+/// Prints the problems of the concepts and, for a whole course that has concepts, how many of them
+/// have checks. Returns whether there are no problems.
+fn verify_concepts(catalog: &Catalog, is_whole_course: bool) -> Result<bool, CliError> {
+    let coverage = if is_whole_course {
+        Coverage::of(catalog)
+    } else {
+        Coverage::of_named_concepts(catalog)
+    };
+    if (is_whole_course && coverage.total > 0) || !coverage.problems.is_empty() {
         output::print(&coverage.to_string())?;
     }
     Ok(coverage.problems.is_empty())

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -20,15 +20,16 @@ use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer};
-use moulinette_report::Options;
 use moulinette_report::watch::Log;
 use moulinette_report::watch::Update;
+use moulinette_report::{Options, sanitize};
 use moulinette_score as score;
 use moulinette_score::scorecard::Audience;
 
 mod keyboard;
+mod pager;
 
-use keyboard::Keyboard;
+use keyboard::{Key, Keyboard};
 
 /// The arguments of `moulinette watch`.
 #[derive(Debug, Args)]
@@ -105,14 +106,23 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     let read_keys = || {
         let mut keyboard = Keyboard::default();
         while !stop.is_cancelled() {
+            let mut long_text = None;
             match keyboard.read() {
-                Ok(Some(b'h')) => show_hint(&mut lock_log(), &status),
-                Ok(Some(b's')) => {
-                    show_statement(&lock_log(), &grader.env.course, &published, &status)
+                Ok(Some(Key::Char(b'h'))) => long_text = show_hint(&mut lock_log(), &status),
+                Ok(Some(Key::Char(b's'))) => {
+                    long_text = render_statement(&lock_log(), &grader.env.course, &published)
                 }
-                Ok(Some(b'n')) => next.notify_one(),
-                Ok(Some(b'q')) | Err(_) => stop.cancel(),
+                Ok(Some(Key::Char(b'n'))) => next.notify_one(),
+                Ok(Some(Key::Char(b'q'))) | Err(_) => stop.cancel(),
                 Ok(_) => {}
+            }
+
+            if let Some(text) = long_text {
+                let scroll = || pager::show(&text, &mut keyboard, || stop.is_cancelled());
+                if status.defer_output(scroll).is_err() {
+                    stop.cancel();
+                }
+                status.set(lock_log().status());
             }
         }
     };
@@ -176,7 +186,7 @@ fn show_update(
         Update::Finished(_, card) => {
             super::last_card::save(&card.clone().for_audience(Audience::Student), common)
         }
-        Update::Failed(error) => status.0.suspend(|| output::complain(error)),
+        Update::Failed(error) => status.complain(error),
         _ => {}
     }
 
@@ -185,25 +195,28 @@ fn show_update(
     if text.is_empty() {
         return Ok(());
     }
-    status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
+    status.print(&text)
 }
 
-fn show_hint(log: &mut Log, status: &Status) {
-    let hint = log.request_hint(&report::for_stdout(Options::default()));
-    show_answer(&hint, log, status);
-}
+/// Prints the hint. A hint that does not fit the screen is returned instead, for the pager.
+fn show_hint(log: &mut Log, status: &Status) -> Option<String> {
+    let options = report::for_stdout(Options::default());
+    let hint = log.request_hint(&options);
+    let answer = log.render_answer(&hint, &options);
 
-fn show_statement(log: &Log, course: &Course, catalog: &Catalog, status: &Status) {
-    if let Some(id) = log.current() {
-        let statement = super::catalog::render_statement(course, &catalog.packages[id]);
-        show_answer(&statement, log, status);
+    let (_, rows) = pager::screen_size();
+    if answer.lines().count() >= rows {
+        return Some(hint);
     }
+
+    // If the terminal is gone, the next update reports that.
+    let _ = status.print(&answer);
+    None
 }
 
-/// Prints the `answer` to a key. If the terminal is gone, the next update reports that.
-fn show_answer(answer: &str, log: &Log, status: &Status) {
-    let text = log.render_answer(answer, &report::for_stdout(Options::default()));
-    let _ = status.0.suspend(|| output::print(&text));
+fn render_statement(log: &Log, course: &Course, catalog: &Catalog) -> Option<String> {
+    let package = &catalog.packages[log.current()?];
+    Some(super::catalog::render_statement(course, package))
 }
 
 /// Removes the hidden checks whose results are withheld until the due date. An exercise that has no
@@ -232,7 +245,11 @@ fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Comm
 /// The status line below the results, which says what is running. The line is shown only on a
 /// terminal.
 #[derive(Clone)]
-struct Status(ProgressBar);
+struct Status {
+    spinner: ProgressBar,
+    /// The output that waits while the pager has the screen, or `None` if there is no pager.
+    deferred: Arc<Mutex<Option<String>>>,
+}
 
 impl Status {
     fn new(common: &Common) -> Self {
@@ -240,25 +257,67 @@ impl Status {
         if common.quiet || common.verbose || !io::stdout().is_terminal() {
             spinner.set_draw_target(ProgressDrawTarget::hidden());
         }
-        Self(spinner)
+        Self {
+            spinner,
+            deferred: Arc::default(),
+        }
+    }
+
+    fn lock_deferred(&self) -> MutexGuard<'_, Option<String>> {
+        self.deferred.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Lets `work` use the screen alone. Grading goes on, and its output is printed afterwards.
+    fn defer_output(&self, work: impl FnOnce() -> io::Result<()>) -> io::Result<()> {
+        *self.lock_deferred() = Some(String::new());
+        self.set(None);
+        let result = work();
+
+        let mut deferred = self.lock_deferred();
+        io::stdout().write_all(deferred.take().unwrap_or_default().as_bytes())?;
+        result
+    }
+
+    /// Prints `text` above the status line.
+    fn print(&self, text: &str) -> io::Result<()> {
+        match &mut *self.lock_deferred() {
+            Some(deferred) => deferred.push_str(text),
+            None => self
+                .spinner
+                .suspend(|| io::stdout().write_all(text.as_bytes()))?,
+        }
+        Ok(())
+    }
+
+    /// Prints an error message above the status line.
+    fn complain(&self, error: &str) {
+        match &mut *self.lock_deferred() {
+            Some(deferred) => deferred.push_str(&format!("error: {}\n", sanitize(error))),
+            None => self.spinner.suspend(|| output::complain(error)),
+        }
     }
 
     /// Shows `message` beside a spinner. `None` clears the line.
     fn set(&self, message: Option<String>) {
-        let Some(message) = message else {
-            return self.0.finish_and_clear();
+        let deferred = self.lock_deferred();
+        let Some(message) = message.filter(|_| deferred.is_none()) else {
+            return self.spinner.finish_and_clear();
         };
-        let is_new = self.0.is_finished() || self.0.message().is_empty();
-        self.0.set_message(message);
+        let is_new = self.spinner.is_finished() || self.spinner.message().is_empty();
+        self.spinner.set_message(message);
         if is_new {
-            self.0.reset();
-            self.0.enable_steady_tick(Duration::from_millis(120));
+            self.spinner.reset();
+            self.spinner.enable_steady_tick(Duration::from_millis(120));
         }
     }
 }
 
 impl Observer for Status {
     fn on(&self, event: Event) {
-        self.0.suspend(|| progress::Lines::default().on(event));
+        let deferred = self.lock_deferred();
+        if deferred.is_none() {
+            self.spinner
+                .suspend(|| progress::Lines::default().on(event));
+        }
     }
 }

@@ -2,11 +2,11 @@
 //!
 //! This module writes only below [`SIMILARITY_FOLDER`], so it cannot change a mark.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use fs_err as fs;
-
+use crate::disk::ledger::Writer;
 use crate::{Class, SIMILARITY_FOLDER};
 use moulinette_course::Course;
 use moulinette_course::starters::translation::TranslationError;
@@ -51,6 +51,9 @@ pub enum SimilarityError {
     Host(#[from] io::Error),
 }
 
+/// The HTML pages of a report, by file name.
+type Pages = BTreeMap<String, String>;
+
 /// The sources of one exercise that were compared for similarity, with the results.
 struct Compared {
     corpus: Corpus,
@@ -70,11 +73,11 @@ impl Compared {
         groups
     }
 
-    /// Writes an HTML page into `folder` for each of the most similar pairs of solutions.
-    fn write_pairs(&self, folder: &Path) -> io::Result<()> {
+    /// Adds a page to `report` for each of the most similar pairs of solutions.
+    fn add_pairs(&self, report: &mut Pages) -> io::Result<()> {
         for (rank, pair) in self.comparison.pairs.iter().enumerate() {
             let page = pages::pair(&self.corpus, pair)?;
-            fs::write(folder.join(pages::pair_file(&self.corpus, rank)), page)?;
+            report.insert(pages::pair_file(&self.corpus, rank), page);
         }
         Ok(())
     }
@@ -98,7 +101,6 @@ pub fn write_report(
     exercises: &[ExerciseId],
     progress: impl Fn(&str),
 ) -> Result<(), SimilarityError> {
-    // The report is built next to its final place, so that a failure leaves the earlier one intact.
     let scratch = tempfile::Builder::new()
         .prefix(".similarity-")
         .tempdir_in(&class.dir)?;
@@ -109,24 +111,67 @@ pub fn write_report(
 
     let (corpora, uploads_without_sources) = corpus::collect(class, course, exercises, &sources)?;
 
-    let new_report = scratch.path().join("new");
-    fs::create_dir(&new_report)?;
+    // The pages are written last, so that a failed comparison leaves the earlier report intact.
+    let mut report = Pages::new();
     let mut results = Vec::new();
     for corpus in corpora {
         let comparison = copydetect.compare(&corpus)?;
         let compared = Compared { corpus, comparison };
-        compared.write_pairs(&new_report)?;
+        compared.add_pairs(&mut report)?;
         progress(&compared.summarize());
         results.push(compared);
     }
     let index = pages::index(&results, &uploads_without_sources, &class.state.time_zone());
-    fs::write(new_report.join("index.html"), index)?;
+    report.insert("index.html".to_owned(), index);
 
-    // The earlier report is deleted with the scratch directory.
-    let target = class.dir.join(SIMILARITY_FOLDER);
-    if target.exists() {
-        fs::rename(&target, scratch.path().join("old"))?;
+    let copies = replace_pages(&class.dir.join(SIMILARITY_FOLDER), &report)?;
+    if copies > 0 {
+        progress(&format!(
+            "the earlier pages that you may have edited are now in `{SIMILARITY_FOLDER}/kept`"
+        ));
     }
-    fs::rename(new_report, target)?;
     Ok(())
+}
+
+/// Replaces the pages of the earlier report in `folder`, and leaves other files alone. Returns the
+/// number of pages that were copied first, because the instructor may have edited them.
+fn replace_pages(folder: &Path, report: &Pages) -> io::Result<usize> {
+    let planned = report.keys().cloned().collect();
+    let is_current =
+        |file: &str, old: &[u8]| report.get(file).is_some_and(|it| it.as_bytes() == old);
+    let writer = Writer::begin_except(folder, planned, is_current, |_| false)?;
+
+    for (file, page) in report {
+        writer.write(file, page.as_bytes())?;
+    }
+
+    let copies = writer.backups.len();
+    writer.finish()?;
+    Ok(copies)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_new_report_removes_only_unedited_pages() {
+        let class = tempfile::tempdir().unwrap();
+        let folder = class.path().join(SIMILARITY_FOLDER);
+        let report =
+            |names: &[&str]| Pages::from_iter(names.iter().map(|&it| (it.into(), it.into())));
+        let read = |file| fs::read_to_string(folder.join(file)).unwrap();
+
+        replace_pages(&folder, &report(&["lab.1.html", "lab.2.html"])).unwrap();
+        fs::write(folder.join("notes.txt"), "mine").unwrap();
+        fs::write(folder.join("lab.1.html"), "edited").unwrap();
+        let copies = replace_pages(&folder, &report(&["index.html"])).unwrap();
+
+        assert_eq!(copies, 1);
+        assert_eq!(read("notes.txt"), "mine");
+        assert_eq!(read("kept/1/lab.1.html"), "edited");
+        assert!(!folder.join("lab.2.html").exists());
+    }
 }

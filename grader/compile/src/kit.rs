@@ -293,6 +293,21 @@ impl Kit {
     }
 }
 
+/// Returns a digest of the sources of the crates `runner` and `judge`, without their tests.
+pub fn digest_runtimes(course: &Course) -> blake3::Hash {
+    let mut hasher = blake3::Hasher::new();
+    for (path, bytes) in runtime::files(course) {
+        hash_file(&mut hasher, path, &bytes);
+    }
+    hasher.finalize()
+}
+
+/// Returns a digest of the locked versions and the features of the third-party crates that
+/// `exercise` may use. `folders` has the course's crates that the exercise is built from.
+pub fn digest_crates(course: &Course, exercise: &Exercise, folders: &[String]) -> blake3::Hash {
+    blake3::hash(versions::describe_exercise(course, exercise, folders).as_bytes())
+}
+
 /// Compiles the harness and `child_limits` into `libraries`, the folder of the libraries of `kit`.
 ///
 /// `child_limits` is an object file that is linked into a submission's programs, so that they report

@@ -57,6 +57,8 @@ pub struct Programs {
     pub own_files: Arc<BTreeSet<String>>,
     /// The functions whose whole body is a placeholder. Empty if the exercise has no side functions.
     pub placeholders: Arc<BTreeSet<String>>,
+    /// Each `todo!()` in the student's files, for reports.
+    pub todos: Arc<Vec<placeholders::Todo>>,
     /// The compiler calls that have built the student's code, for the lints.
     pub compilations: Compilations,
 }
@@ -370,6 +372,7 @@ pub(super) fn build_checks(
         findings,
         own_files: own_files(admitted),
         placeholders: find_placeholders(&package.exercise, admitted.sources()),
+        todos: Arc::new(placeholders::locate(&admitted.sources().files)),
         compilations,
     }))
 }

@@ -39,6 +39,14 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
     sources_below(course, package, "templates")
 }
 
+/// Returns the starter as a student meets it: with the solutions of the crates that it builds on.
+pub fn starter_on_solved_labs(course: &Course, package: &Package) -> Sources {
+    Sources {
+        path_crates: earlier(course, &package.exercise, "reference"),
+        ..starter(course, package)
+    }
+}
+
 /// Returns the files of the course's crate in the folder `PART/ID` in the form of a submission.
 /// `part` is `reference` or `templates`, and `ID` is the exercise of `package`. The files in
 /// `tests/` count as data (`assets`) and not as code, so that the crate can still include them.

@@ -213,5 +213,6 @@ fn read_course_file(course: &Course) -> Result<CourseRules, Vec<Diagnostic>> {
 
     let path = "rubrics/course.toml";
     let text = required_text(course, path)?;
-    config::course(&course.label(path), &text, &known)
+    let label = course.label(path);
+    config::parse_course(&label, &text, &known, course.has_recorded_rubrics)
 }

@@ -76,6 +76,8 @@ pub fn path(id: &ExerciseId) -> String {
 pub struct Expansion {
     /// The name and the doc comment of each hidden check.
     pub(crate) checks: Vec<(String, Header)>,
+    /// The names of the steps of all hidden checks.
+    steps: Vec<String>,
     /// The settings of each budget, in the same form as a `[[budget]]` of exercise.toml.
     budgets: Vec<Budget>,
     /// The sentence in the doc comment of each budget, by the budget's name.
@@ -110,6 +112,12 @@ pub fn names(course: &Course, id: &ExerciseId) -> Vec<String> {
         return Vec::new();
     };
     expansion.checks.into_iter().map(|(name, _)| name).collect()
+}
+
+/// Like [`names`], but returns the names of the checks' steps.
+pub fn step_names(course: &Course, id: &ExerciseId) -> Vec<String> {
+    let expansion = read(course, id).ok().flatten();
+    expansion.map(|it| it.steps).unwrap_or_default()
 }
 
 /// Returns whether the exercise's `checks.rs` declares a hidden check or a budget called `name`.
@@ -168,6 +176,7 @@ impl Expansion {
 
         let mut expansion = Self {
             checks: Vec::new(),
+            steps: Vec::new(),
             budgets: Vec::new(),
             budget_summaries: BTreeMap::new(),
             requirements: Vec::new(),
@@ -180,6 +189,9 @@ impl Expansion {
             expansion
                 .checks
                 .push((name.to_string(), check.header.clone()));
+            for step in check.steps() {
+                expansion.steps.push(step.id.clone());
+            }
         }
         for budget in &file.budgets {
             let requirements = [budget.settings.requirement.clone()];

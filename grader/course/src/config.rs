@@ -14,6 +14,8 @@ mod exercise;
 mod keys;
 pub mod lint_tools;
 mod lints;
+mod percentages;
+pub mod phrases;
 mod rubric;
 pub(crate) mod source;
 
@@ -22,11 +24,11 @@ mod tests;
 
 pub use adjustments::{AdjustmentsFile, Member, adjustments};
 pub use concepts::concepts;
-pub(crate) use course::report_in_course;
 pub use course::{CourseFile, check_assignments, course};
+pub(crate) use course::{parse_course, report_in_course};
 pub use exercise::exercise;
 pub(crate) use lints::report_in_lint;
-pub use rubric::{RubricFile, explain_limits, left_to_star, rubric};
+pub use rubric::{RubricFile, explain_limits, left_to_star, list_critical, rubric};
 pub(crate) use rubric::{SKIPPED_REMEDY, rubric_with_skipped, selects};
 pub use source::suggest;
 

@@ -1,7 +1,9 @@
 //! Computes the digest of an exercise's files, which decides when its judge is built again.
 
+use crate::config::phrases;
 use crate::{Course, cases, hash_file};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::language::Language;
 
 /// The number of hexadecimal digits of a digest that are kept as a cache key.
 const KEY_DIGITS: usize = 16;
@@ -11,12 +13,13 @@ const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tes
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
 /// settings, except on `lint` and `side`, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 10] = [
+const PROSE_KEYS: [&str; 11] = [
     "lint",
     "side",
     "completion",
     "title",
     "summary",
+    "notation",
     "requirement",
     "core",
     "invariant",
@@ -33,11 +36,13 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     let mut hasher = blake3::Hasher::new();
 
     let cases_folder = format!("{}/", cases::folder(exercise));
+    let translations = Language::ALL.map(|language| phrases::path(exercise, language));
 
     // Hash the exercise's own folder.
     for (path, bytes) in course.below(&format!("exercises/{exercise}")) {
         let is_unused = UNUSED_FILES.iter().any(|ending| path.ends_with(ending));
-        if !is_unused && !path.starts_with(&cases_folder) {
+        let is_translation = translations.iter().any(|it| it == path);
+        if !is_unused && !is_translation && !path.starts_with(&cases_folder) {
             hash_without_prose(&mut hasher, path, bytes);
         }
     }
@@ -94,6 +99,18 @@ mod tests {
     use crate::files::embedded::{Blob, Embedded};
 
     #[test]
+    fn the_notation_is_not_hashed() {
+        let hash = |settings: &str| {
+            let mut hasher = blake3::Hasher::new();
+            hash_without_prose(&mut hasher, "ex00/exercise.toml", settings.as_bytes());
+            hasher.finalize()
+        };
+
+        assert_eq!(hash("notation.en = '`t2` is term 2.'"), hash(""));
+        assert_ne!(hash("optimised = true"), hash(""));
+    }
+
+    #[test]
     fn prose_and_mutants_do_not_change_the_exercise_key() {
         let mut course = Course::embedded(Embedded {
             runtimes: Blob::default(),
@@ -107,6 +124,7 @@ mod tests {
         let first = key_with("Cargo.lock");
 
         assert_eq!(key_with("exercises/ex00/statement.md"), first);
+        assert_eq!(key_with("exercises/ex00/phrases.fr.toml"), first);
         assert_eq!(key_with("exercises/ex00/mutants.toml"), first);
         assert_eq!(key_with("exercises/ex00/tests.lock"), first);
         assert_eq!(key_with("templates/ex00/src/lib.rs"), first);

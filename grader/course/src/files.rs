@@ -43,6 +43,8 @@ pub struct Course {
     pub moodle_due: Option<(String, Timestamp)>,
     /// Further exercises that `course.toml` may name, because that file is newer than the others.
     pub later_exercises: Vec<String>,
+    /// Whether the rubrics are a class's record, in which no number is refused as ambiguous.
+    pub has_recorded_rubrics: bool,
 }
 
 /// A file of `rubrics/` that was replaced by a file from outside the course, as with `--rubrics`.
@@ -105,6 +107,7 @@ impl Course {
             manifest: Arc::default(),
             moodle_due: None,
             later_exercises: Vec::new(),
+            has_recorded_rubrics: false,
             files,
             origin,
             replaced: BTreeMap::new(),
@@ -323,21 +326,22 @@ fn relative_to<'a>(folder: &str, path: &'a str) -> &'a str {
     &path[folder.trim_end_matches('/').len() + 1..]
 }
 
-/// Reads the files at or below `path`, keyed by their path relative to `root`. Hidden files and
-/// `target` folders are skipped. Fails if a file exceeds the size limit.
+/// Reads the files at or below `path`, keyed by their path relative to `root`. Skips the files
+/// that [`is_ignored`] names. Fails if a file exceeds the size limit.
 pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
     // Unlike a submission, a course is trusted, and is often assembled from links.
     let entries = WalkDir::new(path)
         .follow_links(true)
         .into_iter()
-        .filter_entry(|entry| {
-            let relative = entry.path().strip_prefix(path).unwrap_or(entry.path());
-            !is_ignored(relative)
-        });
+        .filter_entry(|entry| !is_ignored(path, entry.path()));
 
     let mut files = Tree::new();
     for entry in entries {
-        let entry = entry.map_err(io::Error::from)?;
+        let entry = match entry {
+            // Emacs locks a file with a hidden link that points nowhere.
+            Err(error) if error.path().is_some_and(|it| is_ignored(path, it)) => continue,
+            other => other.map_err(io::Error::from)?,
+        };
         if !entry.file_type().is_file() {
             continue;
         }

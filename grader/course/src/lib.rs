@@ -35,6 +35,7 @@ mod exercise_key;
 pub mod file_path;
 pub mod files;
 pub mod loading;
+pub mod lockfile;
 pub mod manifest;
 pub mod rust;
 pub mod starters;

@@ -34,6 +34,7 @@ pub mod self_test;
 pub mod streaming;
 pub mod study;
 pub mod trace;
+mod unwritten;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;

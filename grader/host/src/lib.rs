@@ -3,6 +3,7 @@
 //! - [`scheduler`] runs all jobs, and [`retry`] repeats one that the host may have disturbed.
 //! - [`toolchain`] finds the compiler, and [`isolation`] says what the sandbox can confine.
 //! - [`cache`] and [`workdir`] provide the directories that last and those that do not.
+//! - [`owned`] says which of their entries may be removed.
 //! - [`advice`] turns a fault of the host into a remedy.
 
 pub mod advice;
@@ -11,6 +12,7 @@ pub mod confined_cargo;
 mod exclusion;
 pub mod glibc;
 pub mod isolation;
+pub mod owned;
 pub mod permissions;
 pub mod retry;
 pub mod scheduler;

@@ -9,12 +9,12 @@ use judge::disk::remove_tree;
 use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 
-use super::permissions;
+use super::{owned, permissions};
 
 /// The prefix of working directory names.
-const PREFIX: &str = "moulinette-";
+pub(crate) const PREFIX: &str = "moulinette-";
 /// A file that marks a working directory, and stays locked while the directory is in use.
-const LOCK: &str = ".workdir-lock";
+pub(crate) const LOCK: &str = ".workdir-lock";
 
 /// A directory that is removed on drop, whatever jobs left in it.
 ///
@@ -166,28 +166,16 @@ pub fn make_relative(text: &str, parent: &Path) -> String {
 
 /// Removes abandoned working directories, ignoring errors.
 fn remove_stale(parent: &Path) {
-    let Ok(entries) = fs::read_dir(parent) else {
-        return;
-    };
-
-    for entry in entries.flatten() {
-        if !entry.file_name().to_string_lossy().starts_with(PREFIX) {
-            continue;
-        }
-        let Ok(metadata) = entry.metadata() else {
-            continue;
-        };
-
-        let is_ours = metadata.is_dir() && metadata.uid() == geteuid().as_raw();
-        if is_ours && is_abandoned(&entry.path()) {
-            let _ = remove_tree(&entry.path());
+    for directory in owned::Kind::Workdir.list(parent) {
+        let metadata = directory.symlink_metadata();
+        let is_of_this_user = metadata.is_ok_and(|it| it.uid() == geteuid().as_raw());
+        if is_of_this_user && is_abandoned(&directory) {
+            let _ = remove_tree(&directory);
         }
     }
 }
 
-/// Returns whether `directory` is a working directory that no grader uses any more.
-///
-/// The name is no evidence, since users have folders such as `moulinette-handout`.
+/// Returns whether no grader uses the working directory `directory` any more.
 fn is_abandoned(directory: &Path) -> bool {
     File::open(directory.join(LOCK)).is_ok_and(|lock| lock.try_lock().is_ok())
 }

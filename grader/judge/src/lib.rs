@@ -47,9 +47,9 @@
 //!   step. So does a property that panics on the submission's responses but not on the reference's.
 //! - [`PropertyRunner::burst`] and [`PropertyRunner::tolerating_panics`] keep limits and harmless
 //!   panics from failing a critical check.
-//! - Shrinking removes steps and simplifies arguments, so the driver and the property must accept
-//!   every subsequence of a script. Arguments stay within the generated domain. A shrunk script on
-//!   which the reference violates the property is discarded.
+//! - Shrinking removes steps, so the driver and the property must accept every subsequence of a
+//!   script. Only a script's own strategy simplifies its arguments. A shrunk script on which the
+//!   reference violates the property is discarded.
 //! - [`generators`] has boundary values, related names, long cases and swarm testing.
 //!   [`Verdict::and_then`] combines generated and explicit scripts in one check.
 //! - [`history`] checks linearizability, [`replicas`] replicated data types and [`randomness`]

@@ -199,6 +199,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     fn random(&self) -> TestRunner {
         let config = Config {
             failure_persistence: None,
+            // Otherwise `prop_flat_map` would spend the runs of shrinking on new random scripts.
+            max_flat_map_regens: 0,
             ..Config::default()
         };
         TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &self.seed))

@@ -23,7 +23,6 @@ impl StoredScript {
     /// Encodes a script for storage. `part` is the index of the script's property within its check.
     /// Returns `None` if the script is too large or JSON cannot represent it.
     pub(crate) fn encode<L: Protocol>(part: u32, script: &[L::Step]) -> Option<Self> {
-        // The shrinker goes through `Value` too, so this adds little code to a judge.
         let mut steps = Vec::new();
         for step in script {
             steps.push(serde_json::to_value(step).ok()?);
@@ -87,7 +86,7 @@ pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
             Some((next_step, _)) => next_step.saturating_sub(1),
             None => calls.len().saturating_sub(1),
         };
-        append_output(calls, step, &format!("(earlier output omitted)\n{leading}"));
+        append_output(calls, step, &format!("[...]\n{leading}"));
     }
 
     for (step, text) in delimited {
@@ -122,6 +121,6 @@ mod tests {
     #[test]
     fn output_belongs_to_the_steps_of_the_last_run() {
         assert_eq!(outputs("@0\nold@0\na\n@1\nb@2\nc"), ["a\n", "bc"]);
-        assert_eq!(outputs("a@1\nb"), ["(earlier output omitted)\na", "b"]);
+        assert_eq!(outputs("a@1\nb"), ["[...]\na", "b"]);
     }
 }

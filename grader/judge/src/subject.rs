@@ -35,6 +35,9 @@ pub trait Subject<L: Protocol> {
         Vec::new()
     }
 
+    /// Makes the next script run in a new process, without the statics of earlier scripts.
+    fn restart(&mut self) {}
+
     /// Gives the subject a new allowance of time, by resetting the limit on the total time of its
     /// scripts. Called before each check and before shrinking.
     fn reset_total_time(&mut self) {}

@@ -19,7 +19,7 @@ const MAX_VALUE_CHARS: usize = 160;
 pub struct Violation {
     /// The zero-based index of the offending step.
     pub step: usize,
-    rule: Option<String>,
+    pub(crate) rule: Option<String>,
     expected: String,
     actual: String,
     kind: Kind,
@@ -83,7 +83,7 @@ impl Violation {
 
     /// Names the violated rule, for a property that checks several rules. If `rule` starts with one
     /// of the check's requirements, as in `R2: keys are sorted.`, reports list the failure under
-    /// that requirement.
+    /// that requirement. Shrinking keeps the rule, so its text must not quote the script.
     #[must_use]
     pub fn rule(mut self, rule: impl Into<String>) -> Self {
         self.rule = Some(rule.into());

@@ -9,7 +9,7 @@ use judge::{Hang, Launcher, StoredScript, Timeouts};
 #[path = "support/client.rs"]
 mod client;
 
-use client::{TIMEOUTS, ask, launcher, request, run_judge};
+use client::{TIMEOUTS, ask, assert_passes_within_default_limits, launcher, request, run_judge};
 
 /// Returns the status, message and counterexample lines of one check.
 fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
@@ -217,7 +217,7 @@ fn a_property_that_panics_on_wrong_answers_fails() {
     let (verdict, detail, _) = check("a_property_that_panics", "");
     assert_eq!(verdict, Status::Failed);
     assert!(
-        detail.contains("actual:   the returned values are inconsistent: "),
+        detail.ends_with("actual:   the returned values are inconsistent"),
         "{detail}"
     );
 }
@@ -482,7 +482,7 @@ fn junk_in_the_channel_is_a_crash() {
 
 #[test]
 fn debug_prints_and_leaked_threads_do_not_fail_a_check() {
-    expect("makes_noise", "", Status::Passed, "", &[]);
+    assert_passes_within_default_limits("makes_noise");
 }
 
 #[test]

@@ -60,7 +60,7 @@ impl Budget {
     pub fn explain_limit(&self) -> String {
         match self.kind {
             BudgetUnit::Growth => {
-                "highest exponent by which the time may grow with the input: 1 is linear, 2 is quadratic".to_owned()
+                "highest exponent by which the time may grow: 1.5 passes linear code, and fails quadratic".to_owned()
             }
             BudgetUnit::Time => "most CPU time, as a multiple of the reference's time".to_owned(),
             BudgetUnit::Allocations | BudgetUnit::Count => {

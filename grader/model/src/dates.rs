@@ -1,4 +1,4 @@
-//! The release and due dates that apply to an exercise, and the keys that they come from.
+//! The release and due dates that apply to an exercise.
 
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
@@ -10,36 +10,9 @@ use super::rules::{Assignment, CourseRules, HiddenResults};
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Dates {
     /// The time from which the exercise is graded by default.
-    pub release: Option<Dated>,
+    pub release: Option<Timestamp>,
     /// The due date.
-    pub due: Option<Dated>,
-}
-
-/// A release or due date, and the setting of `course.toml` that it comes from.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Dated {
-    /// The time.
-    pub time: Timestamp,
-    /// The place in `course.toml`.
-    pub origin: Origin,
-}
-
-impl Dated {
-    /// Pairs `time` with the setting that it comes from. Returns `None` if there is no time.
-    fn new(time: Option<Timestamp>, origin: Origin) -> Option<Self> {
-        time.map(|time| Self { time, origin })
-    }
-}
-
-/// A place in `course.toml` that sets a date.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-pub enum Origin {
-    /// The assignment with this name.
-    #[display("assignment `{_0}`")]
-    Assignment(String),
-    /// `late.due`.
-    #[display("`late.due`")]
-    Course,
+    pub due: Option<Timestamp>,
 }
 
 /// The error that no assignment is selected, while the assignments of an exercise disagree on its
@@ -67,7 +40,7 @@ impl CourseRules {
 
         // `None` sorts first, so an assignment without a release is the first to be released.
         let first_released = self.assignments_of(exercise).min_by_key(|it| it.release);
-        let due_in = |assignment| time(&self.dates_in(Some(assignment)).due);
+        let due_in = |assignment| self.dates_in(Some(assignment)).due;
         let last_due = self.dated(exercise).max_by_key(|it| due_in(it));
 
         Dates {
@@ -94,13 +67,14 @@ impl CourseRules {
         }
 
         let dates = self.dates(self.selected_assignment.as_deref(), exercise);
-        time(&dates.due)
+        dates.due
     }
 
     /// Returns whether `exercise` is released at `now`. An exercise is released unless it belongs
     /// only to assignments that are not [released](Assignment::is_released).
     pub fn is_released(&self, exercise: &ExerciseId, now: Timestamp) -> bool {
-        time(&self.dates(None, exercise).release).is_none_or(|release| release <= now)
+        let release = self.dates(None, exercise).release;
+        release.is_none_or(|release| release <= now)
     }
 
     /// Returns the time until which students may not see the results of the hidden checks of
@@ -128,7 +102,7 @@ impl CourseRules {
         // Compare each assignment that has dates with the due date that would be used.
         let due = self.due(exercise);
         for assignment in self.dated(exercise) {
-            let has_same_due = time(&self.dates_in(Some(assignment)).due) == due;
+            let has_same_due = self.dates_in(Some(assignment)).due == due;
             if !has_same_due {
                 return Err(AmbiguousDueDate {
                     exercise: exercise.clone(),
@@ -143,16 +117,8 @@ impl CourseRules {
     }
 
     fn dates_in(&self, assignment: Option<&Assignment>) -> Dates {
-        let mut release = None;
-        let mut assignment_due = None;
-        if let Some(assignment) = assignment {
-            let origin = Origin::Assignment(assignment.name.clone());
-            release = Dated::new(assignment.release, origin.clone());
-            assignment_due = Dated::new(assignment.due, origin);
-        }
-
-        let course_due = Dated::new(self.late.due, Origin::Course);
-        let due = assignment_due.or(course_due);
+        let release = assignment.and_then(|it| it.release);
+        let due = assignment.and_then(|it| it.due).or(self.late.due);
         Dates { release, due }
     }
 
@@ -202,8 +168,4 @@ pub fn show_exactly(time: Timestamp, zone: &TimeZone) -> String {
         return time.to_string();
     }
     time.display_with_offset(offset).to_string()
-}
-
-fn time(date: &Option<Dated>) -> Option<Timestamp> {
-    date.as_ref().map(|date| date.time)
 }

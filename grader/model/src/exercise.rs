@@ -27,6 +27,9 @@ pub struct Exercise {
     pub title: Text,
     /// A one-line description.
     pub summary: Text,
+    /// The key to the short notation in the labels and states of diagrams, shown with each diagram.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notation: Option<Text>,
     /// The root file of the submitted library, such as `src/lib.rs`. Without a library, the root
     /// file of the first program.
     pub entry: String,
@@ -115,6 +118,9 @@ pub struct Exercise {
     /// The checks of the code's style. The lints of course.toml are added to this list.
     #[serde(default, rename = "lint", skip_serializing_if = "Vec::is_empty")]
     pub lints: Vec<Lint>,
+    /// The contents of each `phrases.LANG.toml`.
+    #[serde(skip)]
+    pub phrases: super::locale::Phrases,
     /// The contents of shims.rs, if the exercise has one.
     #[serde(skip)]
     pub shims: Vec<super::shim::Shim>,
@@ -479,22 +485,9 @@ impl Requirement {
         unwrap_lines(self.text.get(language))
     }
 
-    /// Returns a short form of the requirement for reports: the title, and as many whole sentences
-    /// as fit in about two lines, but at least one sentence. `[…]` marks a cut.
-    ///
-    /// A translation is never cut, because reports show it in place of the sentences of the checks.
+    /// Returns the title and the whole text of the requirement as one paragraph, for reports.
     pub fn summary(&self, language: Language) -> String {
-        const MAX_BYTES: usize = 200;
-
-        let mut text = self.paragraph(language);
-        let is_translation = text != self.paragraph(Language::English);
-        if text.len() > MAX_BYTES
-            && !is_translation
-            && let Some(end) = end_of_sentences(&text, MAX_BYTES)
-        {
-            text.replace_range(end.., " […]");
-        }
-
+        let text = self.paragraph(language);
         match &self.title {
             Some(title) => format!("{}. {text}", title.get(language)),
             None => text,
@@ -571,19 +564,4 @@ pub enum BudgetUnit {
     Allocations,
     /// A number that the workload returns, such as messages or rounds.
     Count,
-}
-
-/// Returns the byte offset at which to cut `text`: the end of the last sentence that ends within
-/// `max_bytes`, or else the end of the first sentence. The last sentence of `text` is never chosen,
-/// so the result is `None` if `text` has only one.
-fn end_of_sentences(text: &str, max_bytes: usize) -> Option<usize> {
-    let mut best = None;
-    for (full_stop, _) in text.match_indices(". ") {
-        let end = full_stop + 1;
-        let is_outside_code = text[..end].matches('`').count().is_multiple_of(2);
-        if is_outside_code && (best.is_none() || end <= max_bytes) {
-            best = Some(end);
-        }
-    }
-    best
 }

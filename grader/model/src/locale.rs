@@ -11,11 +11,13 @@ use fluent_bundle::types::FluentNumber;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 pub use crate::language::Language;
-pub use phrases::translate_phrase;
+pub use failure::{TextKind, TextVisitor};
+pub use phrases::{Phrases, Translator, translate_phrase};
 pub use stored::create_message;
 pub use stored::translate_stored;
 
-mod phrases;
+mod failure;
+pub mod phrases;
 mod stored;
 #[cfg(test)]
 mod tests;

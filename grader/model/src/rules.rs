@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use super::attempts::AttemptRule;
 use super::concepts::Concepts;
@@ -112,18 +112,17 @@ pub struct Assignment {
     pub moodle: Option<String>,
 }
 
-/// A letter scale in descending order. The last letter starts at 0, so every mark has one.
+/// A letter scale in descending order, whose last letter starts at 0. Empty if the course gives no
+/// letters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letters(Vec<Letter>);
 
 /// A letter and the mark from which it is given.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(deny_unknown_fields)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letter {
     /// The letter, such as `A`.
     pub letter: String,
     /// The lowest percentage that gets this letter, whatever the course's scale.
-    #[schemars(extend("maximum" = 100))]
     pub from: Points,
 }
 
@@ -170,11 +169,11 @@ pub struct LatePolicy {
 }
 
 impl CourseRules {
-    /// Returns the letter of a mark on the course's scale.
-    pub fn letter(&self, mark: Points) -> &str {
+    /// Returns the letter of a mark on the course's scale, or `None` if the course has no letters.
+    pub fn letter(&self, mark: Points) -> Option<&str> {
         let mut letters = self.letters.0.iter();
-        let letter = letters.find(|letter| mark >= self.scale.threshold(letter.from));
-        &letter.expect("the last letter is given from zero").letter
+        let letter = letters.find(|letter| mark >= self.scale.threshold(letter.from))?;
+        Some(&letter.letter)
     }
 
     /// Returns the assignment that has this name.
@@ -277,8 +276,8 @@ impl Letters {
             }
         }
 
-        // Every mark needs a letter, so the last one must start at zero.
-        if letters.last().is_none_or(|last| last.from > Points::ZERO) {
+        // If some marks have a letter then all do, so the last letter must start at zero.
+        if letters.last().is_some_and(|last| last.from > Points::ZERO) {
             errors.push(LettersError::NoLast);
         }
 

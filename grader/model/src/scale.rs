@@ -28,6 +28,11 @@ impl Scale {
             .round()
     }
 
+    /// Converts `points` out of 100, such as a cap or a penalty, to this scale for display.
+    pub fn points(self, points: Points) -> Points {
+        self.mark(&points.into())
+    }
+
     /// Converts a mark to a percentage.
     pub fn percent(self, mark: Points) -> Exact {
         Exact::from(mark)

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::fetch;
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::class::synced;
 use moulinette_cohort::{Class, Stamp, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
+use moulinette_host::owned;
 
 mod class_grades;
 mod fetching;
@@ -158,7 +158,7 @@ impl<'a> Exchange<'a> {
                 owners
             }
             _ => {
-                fetch::remove_leftovers(&self.dir)?;
+                owned::remove_scratch(&self.dir)?;
                 self.read_everything(&mut round)?;
                 self.snapshot.members.keys().cloned().collect()
             }

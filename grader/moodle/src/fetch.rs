@@ -17,6 +17,7 @@ use crate::snapshot::{ClosedAttempts, Snapshot};
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::{Class, Stamp, Upload};
 use moulinette_course::catalog::Catalog;
+use moulinette_host::owned;
 use moulinette_model::locale::msg;
 
 /// Downloads uploads from one assignment into one class.
@@ -94,9 +95,7 @@ impl Fetcher<'_> {
         }
 
         // No submission that runs meanwhile can enter the class directory.
-        let scratch = tempfile::Builder::new()
-            .prefix(SCRATCH)
-            .tempdir_in(&self.class.dir)?;
+        let scratch = owned::create_scratch(&self.class.dir)?;
         let folder = scratch.path().join("upload");
 
         let mut times: BTreeMap<String, u64> = BTreeMap::new();
@@ -127,20 +126,6 @@ impl Fetcher<'_> {
             result => Ok(result?),
         }
     }
-}
-
-/// The start of the names of the folders into which files are downloaded.
-const SCRATCH: &str = ".download-";
-
-/// Removes the downloads that a killed run has left in the class directory `dir`.
-pub(crate) fn remove_leftovers(dir: &Path) -> std::io::Result<()> {
-    for entry in fs_err::read_dir(dir)? {
-        let entry = entry?;
-        if entry.file_name().to_string_lossy().starts_with(SCRATCH) {
-            fs_err::remove_dir_all(entry.path())?;
-        }
-    }
-    Ok(())
 }
 
 /// Returns the first name in `path`, or `None` if `path` is empty or could lead out of its folder.

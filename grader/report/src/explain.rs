@@ -3,20 +3,16 @@
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
-use moulinette_model::run_results::CounterexampleStep;
 use moulinette_model::verdict::{FindingKind, Verdict};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{
-    Options, completion, excerpts, gates, hand_marks, lints, overall, reason, replay, view,
-};
+use super::terminal::{Diagnostic, unwritten};
+use super::{Options, completion, gates, hand_marks, overall, replay, view};
 
-/// The most lines that are shown of each counterexample when a whole exercise is explained.
-const MAX_STEP_LINES: usize = 20;
-/// The number of lines that are kept from the start of a shortened counterexample.
-const SETUP_LINES: usize = 5;
+/// The most rows of calls in each failure of an exercise but the first.
+const MAX_CALL_ROWS: usize = 8;
 /// The number of undocumented items that are listed.
 const MAX_UNDOCUMENTED: usize = 3;
 /// The similarity, from 0 to 1, from which a check is suggested for a mistyped name.
@@ -56,7 +52,7 @@ pub fn explain(
     check: Option<&str>,
     options: &Options,
 ) -> Result<String, ExplainError> {
-    let card = &*card.in_language(locale::current());
+    let card = &*card.for_display(locale::current());
     let exercises = match exercise {
         Some(id) => match card.exercise(id) {
             Some(exercise) => vec![exercise],
@@ -146,7 +142,7 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
 
     match closest.first().or(containing) {
         Some(id) => format!("did you mean `{id}`?"),
-        None => "leave out the name to list the failed checks".to_owned(),
+        None => "leave out the name to see the failures".to_owned(),
     }
 }
 
@@ -161,13 +157,23 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     write_errors(page, exercise);
 
-    // A section must not repeat the hint of a requirement that has its own section.
-    let sections = failures::sections(exercise);
-    let with_own_section: Vec<&RequirementScore> =
-        sections.iter().filter_map(|it| it.requirement).collect();
-    for section in &sections {
-        write_section(page, card, exercise, section, &with_own_section, options);
+    let functions = unwritten::list(&failures::by_priority(exercise));
+    if !functions.is_empty() {
+        page.blank();
+        page.text(
+            0,
+            BOLD,
+            &tr!(
+                "labelled",
+                label = exercise.id,
+                text = tr!("unwritten-heading")
+            ),
+        );
+        unwritten::write(page, &functions, usize::MAX);
     }
+
+    let sections = failures::sections(exercise);
+    write_sections(page, card, exercise, &sections, options);
 
     page.blank();
     for line in view::lost_points(exercise) {
@@ -185,85 +191,99 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
 }
 
-/// Writes a *section*, which is a group of failures about the same requirement or invariant: its
-/// heading, its failures with their counterexamples, and its hints. `with_own_section` lists the
-/// requirements that have a section of their own, so that no other section repeats their hints.
-///
-/// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
-/// other checks are only named.
-fn write_section(
+/// Writes one failure for each broken requirement, with the whole requirement and its hint, and
+/// counts the other failures.
+fn write_sections(
     page: &mut Page,
     card: &Scorecard,
     exercise: &ExerciseScore,
-    section: &Section<'_>,
-    with_own_section: &[&RequirementScore],
+    sections: &[Section<'_>],
     options: &Options,
 ) {
-    page.blank();
-    let heading = view::section_heading(exercise, section);
-    for line in &heading {
-        page.text(0, BOLD, line);
-    }
+    let mut covered: Vec<&RequirementScore> =
+        sections.iter().filter_map(|it| it.requirement).collect();
+    let mut omitted = 0;
 
-    for failure in &section.failures {
-        // State the invariant that the failure breaks, unless the heading already does.
-        let invariant = view::invariant(exercise, failure).filter(|it| !heading.contains(it));
-        write_failure(page, card, exercise, failure, invariant);
-        write_steps(page, failure.first());
+    for (index, section) in sections.iter().enumerate() {
+        let first = &section.failures[0];
+        let likely = failures::likely_requirements(exercise, first.first());
+        let mut uncovered = likely.clone();
+        uncovered.retain(|requirement| !covered.contains(requirement));
 
-        let others = &failure.checks[1..];
-        if !others.is_empty() {
-            let names = view::first_checks(others.iter().map(|check| &check.id));
-            page.text(4, DIM, &tr!("same-cause", names = names));
+        // The summary sends its reader here for all steps of the very first failure.
+        let is_in_summary = index == 0;
+        let max_call_rows = if is_in_summary {
+            usize::MAX
+        } else {
+            MAX_CALL_ROWS
+        };
+
+        // Failures that name no requirement may be unrelated, so none stands for the others.
+        let adds_requirement = section.requirement.is_some() || !uncovered.is_empty();
+        let shown = if likely.is_empty() {
+            section.failures.len()
+        } else if is_in_summary || adds_requirement {
+            1
+        } else {
+            0
+        };
+        omitted += section.failures.len() - shown;
+        if shown == 0 {
+            continue;
         }
+
+        for failure in &section.failures[..shown] {
+            write_failure(page, card, exercise, failure, max_call_rows);
+        }
+        for requirement in &uncovered {
+            page.text(2, PLAIN, &view::requirement(requirement));
+        }
+
+        let hints = match section.requirement {
+            Some(requirement) => view::hint(card, exercise, requirement, options.has_course),
+            None => view::likely_hints(exercise, first, &covered),
+        };
+        for line in hints {
+            page.text(2, WARNING, &line);
+        }
+        covered.extend(uncovered);
     }
 
-    // If the section is not about one known requirement, show the hints of the requirements that
-    // are likely to be broken.
-    let hints = match section.requirement {
-        Some(requirement) => view::hint(card, exercise, requirement, options.has_course),
-        None => view::likely_hints(exercise, &section.failures[0], with_own_section),
-    };
-    for line in hints {
-        page.text(2, WARNING, &line);
+    if omitted > 0 {
+        page.blank();
+        page.text(
+            0,
+            DIM,
+            &tr!("also", text = tr!("other-failures", count = omitted)),
+        );
     }
 }
 
-/// Writes the steps of the counterexample of `check`, if it has one.
-///
-/// If the steps take too many lines, the comparisons with expected values are left out. If the
-/// steps are still too long, a note replaces the lines in the middle.
-fn write_steps(page: &mut Page, check: &CheckScore) {
-    let Some(example) = &check.counterexample else {
-        return;
-    };
-    // The note about omitted lines takes a line itself.
-    let max_lines = MAX_STEP_LINES + 1;
+/// Writes `failure` with its last calls, and with the requirement or invariant that it is about.
+fn write_failure(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+    max_call_rows: usize,
+) {
+    page.blank();
+    write_title(page, failure);
 
-    let mut lines: Vec<String> = view::steps(example).collect();
-    if lines.len() > max_lines {
-        // Keep the calls and drop the comparisons. The failure message already shows the values of
-        // the failing call.
-        lines.clear();
-        for step in &example.steps {
-            let without_diff = CounterexampleStep {
-                expected: None,
-                ..step.clone()
-            };
-            lines.extend(view::step(&without_diff));
-        }
+    // A check that could not run has no values to compare.
+    let check = failure.first();
+    let functions = unwritten::list(std::slice::from_ref(failure));
+    if check.verdict == Verdict::Unwritten
+        && let Some(function) = functions.first()
+    {
+        page.text(4, PLAIN, function);
+    } else {
+        let rows = view::rows(card, exercise, check);
+        Diagnostic::of_score(check, &rows).write(page, 4, max_call_rows);
     }
 
-    if lines.len() > max_lines {
-        let kept_at_start = SETUP_LINES;
-        let kept_at_end = MAX_STEP_LINES - kept_at_start;
-        let omitted = kept_at_start..lines.len() - kept_at_end;
-        let note = format!("// {}", tr!("lines-omitted", count = omitted.len()));
-        lines.splice(omitted, [note]);
-    }
-
-    for line in &lines {
-        page.text(6, PLAIN, line);
+    for line in view::subject(exercise, failure) {
+        page.text(2, PLAIN, &line);
     }
 }
 
@@ -279,16 +299,10 @@ fn write_check(
     page.text(0, BOLD, &view::name(exercise));
 
     let failure = Failure::from_check(check);
-    let invariant = view::invariant(exercise, &failure);
-    write_failure(page, card, exercise, &failure, invariant);
-    let sentence = view::sentence(check);
-    if view::is_translated(exercise, check) && !sentence.is_empty() {
-        page.text(4, DIM, &tr!("original-rule", text = sentence));
-    }
-    if let Some(example) = &check.counterexample {
-        for line in view::steps(example) {
-            page.code(6, PLAIN, &line);
-        }
+    write_title(page, &failure);
+    Diagnostic::of_score(check, &view::rows(card, exercise, check)).write_all(page, 4);
+    if let Some(invariant) = view::invariant(exercise, &failure) {
+        page.text(4, PLAIN, &invariant);
     }
 
     // If the exercise was not graded, the check did not run. The compiler errors and the findings
@@ -366,16 +380,9 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     page.blank();
 }
 
-/// Writes the verdict of `failure`, the points that its checks are worth, the failure message and
-/// any measurement. A failure is a group of checks with the same cause, or a single check that may
-/// even have passed. `invariant` is a line that states the broken invariant, if there is one.
-fn write_failure(
-    page: &mut Page,
-    card: &Scorecard,
-    exercise: &ExerciseScore,
-    failure: &Failure<'_>,
-    invariant: Option<String>,
-) {
+/// Writes the verdict of `failure`, and the points that its checks are worth. A failure is a group
+/// of checks with the same cause, or a single check that may even have passed.
+fn write_title(page: &mut Page, failure: &Failure<'_>) {
     let check = failure.first();
     let (symbol, style) = match check.verdict {
         Verdict::Passed => ('✓', PASSED),
@@ -393,12 +400,5 @@ fn write_failure(
     if let Some(points) = worth {
         title += &format!(" ({})", view::points(points));
     }
-    page.text(2, style, &title);
-
-    reason::write(page, 4, style, &view::rows(card, exercise, check));
-    if let Some(invariant) = invariant {
-        page.text(4, PLAIN, &invariant);
-    }
-    lints::write(page, 4, &check.findings, usize::MAX);
-    excerpts::write(page, 4, &failure.excerpts());
+    page.text(0, style.bold(), &title);
 }

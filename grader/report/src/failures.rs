@@ -20,7 +20,7 @@ pub(crate) use requirements::{likely_requirements, possible_requirements};
 
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
-    /// The checks; never empty. The checks that can be about only one requirement come first.
+    /// The checks; never empty. The most informative check comes first.
     pub(crate) checks: Vec<&'c CheckScore>,
 }
 
@@ -46,20 +46,13 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
         }
     }
 
-    // The first check represents its group in reports. Prefer a check that can be about only one
-    // requirement, which then tells the student what is broken, and then a check without threads.
+    // The first check represents its group in reports.
     for failure in &mut failures {
-        failure.checks.sort_by_cached_key(|check| {
-            let has_several_requirements = possible_requirements(exercise, check).len() > 1;
-            (has_several_requirements, has_threads(check))
-        });
+        failure
+            .checks
+            .sort_by_cached_key(|check| order::rank(exercise, check));
     }
     failures
-}
-
-/// Returns whether the counterexample of `check` runs calls on two threads.
-fn has_threads(check: &CheckScore) -> bool {
-    check.reason.as_ref().is_some_and(|it| !it.turns.is_empty())
 }
 
 /// Returns whether two checks seem to fail because of the same mistake, so that a report can show
@@ -71,11 +64,7 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     if left.findings != right.findings {
         return false;
     }
-    // All checks that reach a `todo!()` count as one cause. Other panics are compared by their
-    // source location if both have one, and otherwise by their message.
-    if is_todo(left) && is_todo(right) {
-        return true;
-    }
+    // Panics are compared by their source location if both have one, and otherwise by their message.
     if let (Some(first), Some(second)) = (location(left), location(right)) {
         return first == second;
     }
@@ -110,7 +99,11 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
 }
 
 fn is_todo(check: &CheckScore) -> bool {
-    message(check).contains("not yet implemented")
+    let names_function = check
+        .reason
+        .as_ref()
+        .is_some_and(|it| it.unwritten.is_some());
+    names_function || message(check).contains("not yet implemented")
 }
 
 /// Returns the line of the student's code at which `check` panicked, if that is known.
@@ -169,9 +162,9 @@ impl<'c> Failure<'c> {
         is_todo(self.first())
     }
 
-    /// Returns whether one of the checks caps the points.
-    fn is_critical(&self) -> bool {
-        self.checks.iter().any(|check| check.triggers_cap())
+    /// Returns the place of the `todo!()` that has kept the checks from passing, if there is one.
+    pub(crate) fn unwritten_at(&self) -> Option<&'c Location> {
+        self.location().filter(|_| self.is_todo())
     }
 
     /// Returns whether the checks were inconclusive.

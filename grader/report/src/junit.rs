@@ -22,12 +22,14 @@ const FAILED: Option<NonSuccessKind> = Some(NonSuccessKind::Failure);
 const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
 
 /// Renders the scorecard as JUnit XML. `directory` is the submission's path in the repository.
-pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
+///
+/// `card` is prepared for display. Numeric properties come from `stored`, and keep its units.
+pub(crate) fn render(card: &Scorecard, stored: &Scorecard, directory: &str) -> String {
     let mut report = Report::new("moulinette");
     report.set_time(duration(card.timing.wall_ms));
 
     for exercise in &card.exercises {
-        report.add_test_suite(suite(card, exercise, directory));
+        report.add_test_suite(suite(card, stored, exercise, directory));
     }
     report.add_test_suite(overall_suite(card));
 
@@ -56,7 +58,12 @@ fn overall_suite(card: &Scorecard) -> TestSuite {
 
 /// Returns the JUnit test suite of an exercise, with the exercise's percentage, cap and lateness as
 /// properties. `directory` is the submission's path in the repository.
-fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSuite {
+fn suite(
+    card: &Scorecard,
+    stored: &Scorecard,
+    exercise: &ExerciseScore,
+    directory: &str,
+) -> TestSuite {
     let mut suite = TestSuite::new(exercise.id.as_str());
     if exercise.state != State::Unfinished {
         suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
@@ -66,7 +73,7 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
         suite.add_property(("percentage_at_most", at_most.to_string().as_str()));
     }
     // The points are capped if a critical check did not pass.
-    if let Some(cap) = &exercise.cap {
+    if let Some(cap) = stored.exercise(&exercise.id).and_then(|it| it.cap.as_ref()) {
         suite.add_property(("uncapped", cap.uncapped.to_string().as_str()));
     }
     if let Some(late) = &exercise.late {

@@ -122,7 +122,7 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             colors: false,
-            width: 100,
+            width: 80,
             directory: String::new(),
             max_score: None,
             submission: classroom50::Submission::new(|_| None),
@@ -154,10 +154,10 @@ pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
     command_line::for_other_machine(|| render_format(card, format, &options))
 }
 
-fn render_format(card: &Scorecard, format: Format, options: &Options) -> String {
+fn render_format(stored: &Scorecard, format: Format, options: &Options) -> String {
     let card = match format {
-        Format::Json => card,
-        _ => &*card.in_language(locale::current()),
+        Format::Json => stored,
+        _ => &*stored.for_display(locale::current()),
     };
     let max_score = options.max_score.unwrap_or(card.scale.maximum());
 
@@ -166,7 +166,7 @@ fn render_format(card: &Scorecard, format: Format, options: &Options) -> String 
         Format::Json => json::render(card),
         Format::Markdown => escape::disarm(&markdown::render(card)),
         Format::Html => escape::disarm(&html::render(card, options)),
-        Format::Junit => escape::disarm(&junit::render(card, &options.directory)),
+        Format::Junit => escape::disarm(&junit::render(card, stored, &options.directory)),
         Format::Github => github::render(card, &options.directory),
         Format::Gradescope => gradescope::render(card, max_score),
         Format::Classroom50 => classroom50::render(card, max_score, &options.submission),

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use moulinette_model::command_line;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
-use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{ExerciseScore, Score, Scorecard, State, VoidedCheck};
 
 use super::{completion, crates, escape, gates, hand_marks, view};
@@ -21,6 +20,11 @@ const MAX_NOTE_CHARS: usize = 400;
 /// A gate is a condition such as `--fail-under`. If one is not met, the headline names it instead
 /// of saying whether the mark passes.
 pub(crate) fn headline(card: &Scorecard) -> String {
+    headline_with(card, None)
+}
+
+/// Returns the [`headline`], with `remark` in brackets after the mark.
+pub(crate) fn headline_with(card: &Scorecard, remark: Option<&str>) -> String {
     let Some(mark) = card.mark else {
         // A complete scorecard without a mark is a preview from the command `watch`.
         return if card.incomplete {
@@ -40,6 +44,9 @@ pub(crate) fn headline(card: &Scorecard) -> String {
     // Inconclusive checks give the mark an upper bound, and it is then shown as a range.
     let range = view::range((mark, card.mark_at_most));
     let mut parts = vec![tr!(label, mark = range, scale = card.scale)];
+    if let Some(remark) = remark {
+        parts[0] += &format!(" ({remark})");
+    }
     if let Some(letter) = &card.letter {
         parts.push(tr!("mark-letter", letter = letter));
     }
@@ -201,15 +208,15 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     if let Some(time) = &card.withheld_until {
         lines.push(tr!("withheld", time = time));
     }
-    // The details of an exercise count points out of 100. That needs an explanation only if marks
-    // use another scale, and if some exercise has details to show.
-    if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
-        lines.push(tr!("scale-notice", scale = card.scale));
-    }
     for exercise in card.exercises.iter().filter(|it| it.awaits_completion()) {
         lines.push(tr!("completion-notice", exercise = exercise.id));
     }
-    if card.has_inconclusive_check() {
+
+    let low_limits = card.list_low_limits();
+    for message in &low_limits {
+        lines.push(tr!("provisional-cause", text = translate_stored(message)));
+    }
+    if card.has_inconclusive_check() && low_limits.is_empty() {
         lines.push(tr!("provisional-notice"));
     }
     lines

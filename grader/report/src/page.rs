@@ -1,6 +1,7 @@
 //! Lays out terminal text: indentation, wrapping and optional colours.
 
 use anstyle::{AnsiColor, Style};
+use textwrap::core::display_width;
 
 use super::{Options, escape};
 
@@ -30,6 +31,49 @@ impl Page {
             text: String::new(),
             colors: options.colors,
             width: options.width.max(MIN_WIDTH),
+        }
+    }
+
+    /// Creates an empty page with the same settings, on which a part can be measured before it is
+    /// [appended](Self::append).
+    pub(crate) fn draft(&self) -> Self {
+        Self {
+            text: String::new(),
+            ..*self
+        }
+    }
+
+    /// Adds all lines of `part`.
+    pub(crate) fn append(&mut self, part: &Self) {
+        self.text += &part.text;
+    }
+
+    /// Returns the number of rows that the page takes in a terminal, which wraps overlong lines.
+    pub(crate) fn height(&self) -> usize {
+        self.text.lines().map(|line| self.rows_of(line)).sum()
+    }
+
+    fn rows_of(&self, line: &str) -> usize {
+        display_width(line).div_ceil(self.width).max(1)
+    }
+
+    /// Adds the first lines of `part` in at most `max_rows` rows. An ellipsis stands for the rest.
+    pub(crate) fn append_start(&mut self, part: &Self, max_rows: usize) {
+        if part.height() <= max_rows {
+            return self.append(part);
+        }
+
+        let mut rows = 0;
+        for line in part.text.lines() {
+            rows += self.rows_of(line);
+            if rows >= max_rows {
+                break;
+            }
+            self.text += line;
+            self.text.push('\n');
+        }
+        if max_rows > 0 {
+            self.code(2, DIM, "...");
         }
     }
 
@@ -79,19 +123,12 @@ impl Page {
 
     /// Adds wrapped text like [`Page::text`], but cuts the text off after `max_lines`.
     pub(crate) fn excerpt(&mut self, indent: usize, style: Style, text: &str, max_lines: usize) {
-        let text = escape::line(text);
-        let options = textwrap::Options::new(self.width - indent)
-            .subsequent_indent("  ")
-            .word_splitter(textwrap::WordSplitter::NoHyphenation);
-        let lines = textwrap::wrap(&text, options);
+        let columns = self.width - indent;
+        let mut lines = wrap(text, columns, "  ");
+        keep_start(&mut lines, max_lines, columns);
 
-        let is_cut_off = lines.len() > max_lines;
-        for (index, line) in lines.iter().enumerate().take(max_lines) {
-            if is_cut_off && index + 1 == max_lines {
-                self.clipped(indent, style, &format!("{line} ..."));
-            } else if !line.is_empty() {
-                self.code(indent, style, line);
-            }
+        for line in lines.iter().filter(|line| !line.is_empty()) {
+            self.code(indent, style, line);
         }
     }
 
@@ -109,11 +146,40 @@ fn find_command(text: &str) -> Option<usize> {
     text.find("`moulinette ").or(after_colon)
 }
 
-/// Shortens `text` to `width` characters, including the ellipsis.
-pub(crate) fn clip(text: &str, width: usize) -> String {
-    if text.chars().count() <= width {
-        text.to_owned()
-    } else {
-        escape::truncate(text, width.saturating_sub(3))
+/// Escapes `text`, and wraps it at `width` columns. Each line but the first starts with `indent`.
+pub(crate) fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
+    let text = escape::disarm(&escape::line(text));
+    let options = textwrap::Options::new(width)
+        .subsequent_indent(indent)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+
+    // A line that starts with `::` grows when it is disarmed.
+    let lines = textwrap::wrap(&text, options);
+    lines.iter().map(|line| clip(line, width)).collect()
+}
+
+/// Keeps the first `count` of `lines`. An ellipsis within `width` columns marks a cut.
+pub(crate) fn keep_start(lines: &mut Vec<String>, count: usize, width: usize) {
+    if lines.len() <= count {
+        return;
     }
+
+    lines.truncate(count);
+    if let Some(last) = lines.last_mut() {
+        *last = clip(&format!("{last} ..."), width);
+    }
+}
+
+/// Shortens `text` to `width` columns, including the ellipsis.
+pub(crate) fn clip(text: &str, width: usize) -> String {
+    let text = escape::disarm(text);
+    if display_width(&text) <= width {
+        return text;
+    }
+
+    let mut start: String = text.chars().take(width).collect();
+    while display_width(&start) > width.saturating_sub("...".len()) {
+        start.pop();
+    }
+    start + "..."
 }

@@ -8,8 +8,6 @@
 //! rule:     any list is handled.
 //! ```
 
-use anstyle::Style;
-
 use moulinette_model::locale::{tr, translate_phrase, translate_stored};
 use moulinette_model::message::Message;
 use moulinette_model::reason::{Compared, Reason};
@@ -18,7 +16,6 @@ use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::CheckScore;
 
 use super::escape;
-use super::page::{PLAIN, Page};
 
 mod budget;
 
@@ -95,14 +92,6 @@ impl Row {
             label => format!("{:9} {}", label.text(), self.text),
         }
     }
-
-    /// Returns the style of the row in a terminal. `outcome` is the style of the verdict.
-    pub(crate) fn style(&self, outcome: Style) -> Style {
-        match self.label {
-            Label::Rule | Label::Call | Label::Measured | Label::Test => PLAIN,
-            _ => outcome,
-        }
-    }
 }
 
 impl<'c> Facts<'c> {
@@ -157,7 +146,7 @@ impl<'c> Facts<'c> {
 
         // A lint's rule would repeat the row `expected`, so it is left out.
         if self.findings == 0 {
-            add(&mut rows, Label::Rule, &translate_phrase(self.rule));
+            add(&mut rows, Label::Rule, self.rule);
         }
         if let Some(reason) = self.reason {
             add_race(&mut rows, reason);
@@ -185,13 +174,6 @@ pub(crate) fn lines(rows: &[Row]) -> Vec<String> {
     rows.iter().map(Row::line).collect()
 }
 
-/// Writes `rows` in full to a terminal page. `outcome` is the style of the verdict.
-pub(crate) fn write(page: &mut Page, indent: usize, outcome: Style, rows: &[Row]) {
-    for row in rows {
-        page.excerpt(indent, row.style(outcome), &row.line(), usize::MAX);
-    }
-}
-
 /// Adds a row for each line of `text`, of which only the first shows `label`. Empty text adds
 /// nothing.
 pub(crate) fn add(rows: &mut Vec<Row>, mut label: Label, text: &str) {
@@ -206,14 +188,14 @@ pub(crate) fn add(rows: &mut Vec<Row>, mut label: Label, text: &str) {
 /// Returns an expected or an actual outcome in the current language.
 fn translate_outcome(outcome: &Message) -> String {
     match outcome.id.as_deref() {
-        // The phrases include the common panics of the standard library.
-        None | Some("actual-panic") => translate_phrase(&outcome.text),
+        // These texts were translated with the scorecard; see `Reason::visit_texts`.
+        None | Some("actual-panic") => outcome.text.clone(),
         Some(_) => translate_stored(outcome),
     }
 }
 
 fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
-    add(rows, Label::Call, &translate_phrase(&reason.call));
+    add(rows, Label::Call, &reason.call);
     if let Some(expected) = &reason.expected {
         add(rows, Label::Expected, &translate_outcome(expected));
     }
@@ -235,7 +217,7 @@ fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
 
 fn add_race(rows: &mut Vec<Row>, reason: &Reason) {
     for turn in &reason.turns {
-        add(rows, Label::Turn, &translate_phrase(turn));
+        add(rows, Label::Turn, turn);
     }
     if reason.is_race {
         add(rows, Label::Remark, &tr!("hint-race"));

@@ -4,11 +4,12 @@ use std::path::Path;
 
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::{self, Facts};
-use super::{Options, escape, excerpts, view};
+use super::terminal::{Diagnostic, Trace};
+use super::{Options, escape, view};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::CheckKind;
-use moulinette_model::locale::{self, Language, tr, translate_phrase};
+use moulinette_model::locale::{self, TextKind, Translator, tr};
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
 use moulinette_model::verdict::Verdict;
 use moulinette_model::{advise, command_line};
@@ -89,51 +90,74 @@ pub fn render(
     replayed: &Replayed,
     options: &Options,
 ) -> String {
-    let Replayed { record, calls } = replayed;
+    let translator = Translator::new(&exercise.phrases, locale::current());
+    let Replayed { record, calls } = &translate(replayed, &translator);
+
     let mut page = Page::new(options);
     page.text(0, BOLD, &format!("{} {}", exercise.id, check.id));
     page.blank();
 
     let ran_whole_check = calls.is_empty() && !before.has_script;
-    // There are no recorded calls to list, so show any new counterexample instead.
     if ran_whole_check {
         page.text(0, DIM, &tr!("replay-whole-check"));
-        if let Some(example) = &record.counterexample {
-            for line in view::steps(example) {
-                page.code(5, PLAIN, &line);
-            }
-        }
     }
 
     for (number, call) in (1..).zip(calls) {
         page.row(&[(DIM, &format!("{number:3}  ")), (PLAIN, &call.call)]);
         write_output(&mut page, &call.output);
         if !call.result.is_empty() {
-            page.text(5, DIM, &format!("-> {}", translate_phrase(&call.result)));
+            page.text(5, DIM, &format!("=> {}", call.result));
         }
     }
+
+    let summary = translator.translate(&check.summary);
+    let rule = reason::sentence(record.reason.as_deref(), &summary);
+    let rows = Facts::of_record(record, rule).rows();
+    let mut diagnostic = Diagnostic::of_record(record, &rows);
+    if !calls.is_empty() {
+        // The calls are listed above, so only a failing call that is not the last call is named.
+        let reason = record.reason.as_ref();
+        let fails_at_end = calls
+            .last()
+            .zip(reason)
+            .is_some_and(|(last, it)| it.call.ends_with(&last.call));
+        diagnostic.trace = if fails_at_end {
+            Trace::default()
+        } else {
+            Trace::new(None, None, &rows)
+        };
+    }
+    diagnostic.write_all(&mut page, 5);
     page.blank();
 
-    write_verdict(&mut page, before, record, &rule(exercise, check, record));
+    write_verdict(&mut page, before, record);
     page.finish()
 }
 
-/// Returns the translated requirements of `check`, one on each line, or else its author's sentence.
-fn rule(exercise: &Exercise, check: &CheckInfo, record: &CheckRecord) -> String {
-    let mut translations = Vec::new();
-    for requirement in &exercise.requirements {
-        let id = &requirement.id;
-        let is_tested = check.requirements.contains(id) && !check.api_requirements.contains(id);
-        let text = requirement.summary(locale::current());
-        if is_tested && text != requirement.summary(Language::English) {
-            translations.push(tr!("labelled", label = id, text = text));
-        }
+fn translate(replayed: &Replayed, translator: &Translator<'_>) -> Replayed {
+    let mut calls = replayed.calls.clone();
+    for call in &mut calls {
+        call.call = translator.translate_code(&call.call);
+        call.result = translator.translate(&call.result);
     }
 
-    if translations.is_empty() {
-        return reason::sentence(record.reason.as_deref(), &check.summary).to_owned();
+    let record = translate_record(&replayed.record, translator);
+    Replayed { record, calls }
+}
+
+/// Translates the result of a check that is in no scorecard yet.
+pub fn translate_record(record: &CheckRecord, translator: &Translator<'_>) -> CheckRecord {
+    let mut translate_text =
+        |text: &mut String, kind: TextKind| *text = kind.translate(text, translator);
+
+    let mut record = record.clone();
+    if let Some(reason) = &mut record.reason {
+        reason.visit_texts(record.id.kind(), &mut translate_text);
     }
-    translations.join("\n")
+    if let Some(example) = &mut record.counterexample {
+        example.visit_texts(&mut translate_text);
+    }
+    record
 }
 
 /// Writes the last lines that a call printed.
@@ -151,8 +175,8 @@ fn write_output(page: &mut Page, output: &str) {
 }
 
 /// Writes the outcome of a replay: how the new verdict in `record` compares with the verdict
-/// `before`, in the earlier grading, and the failure message if there is one.
-fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord, rule: &str) {
+/// `before`, in the earlier grading.
+fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord) {
     let (style, verdict) = match record.verdict {
         // Only the stored counterexample was run, so other scripts of the check may still fail.
         Verdict::Passed if before.has_script => (
@@ -165,11 +189,6 @@ fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord, rule: &s
         _ => (FAILED, tr!("replay-still-fails")),
     };
     page.text(0, style, &verdict);
-
-    reason::write(page, 2, style, &Facts::of_record(record, rule).rows());
-
-    // The output is already shown above, below its call.
-    excerpts::write(page, 2, &excerpts::of(record.transcript.as_deref(), ""));
 }
 
 /// Renders the reason why a replay could not run the submission: its compiler errors, or the

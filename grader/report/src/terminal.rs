@@ -1,4 +1,5 @@
-//! The default report: a table of exercises, the first thing to fix in each, and the mark.
+//! The default report: a table of exercises, the first thing to fix in each, and the mark. The
+//! report on a single exercise fits a screen of 80 by 24.
 
 use anstyle::Style;
 use moulinette_model::gate::GateOutcome;
@@ -6,14 +7,23 @@ use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
-use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, crates, gates, hand_marks, overall, view};
 
+mod diagnostic;
 mod first_fix;
+mod trace;
+pub(crate) mod unwritten;
 
-pub(super) use first_fix::{heading, write_first_fix};
+pub(crate) use diagnostic::Diagnostic;
+use first_fix::{write_first_fix, write_heading};
+pub(crate) use trace::Trace;
 
+/// The rows of the report on one exercise. A screen of 24 rows also has the cursor, and two rows of
+/// progress in `grade` or of keys and progress in `watch`.
+const REPORT_ROWS: usize = 21;
+/// The rows that the first thing to fix keeps, however long the notices above it are.
+const MIN_FIX_ROWS: usize = 16;
 /// The width of the bar that shows an exercise's mark, in characters.
 const BAR_CELLS: usize = 20;
 /// Columns that the table needs for a bar and the gap before it.
@@ -25,110 +35,151 @@ const STATE_COLUMNS: usize = 19;
 /// The most exercises whose first problem is shown in detail. With more exercises to fix, each gets
 /// only a heading.
 const MAX_DETAILED: usize = 6;
-/// The most lines that are shown of an invariant's wording.
-const MAX_INVARIANT_LINES: usize = 3;
 
 /// Renders the default report for a terminal: the table of submitted exercises, the first thing to
 /// fix in each, the notices and the overall result.
 pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
-    let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
-
     crates::write_lacking(&mut page, &card.exercises);
-    write_table(&mut page, card, &submitted);
+
+    let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
+    match submitted.as_slice() {
+        [only] if view::has_details(only) => write_one_exercise(&mut page, card, only, options),
+        _ => write_overview(&mut page, card, submitted, options),
+    }
+    page.finish()
+}
+
+/// Writes the report on the only submitted exercise. Notices have no limit on their length, so they
+/// come first, where they cannot push the failure off the screen.
+fn write_one_exercise(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    options: &Options,
+) {
+    if let Some(missing) = overall::missing(card) {
+        page.text(0, FAILED, &missing);
+    }
+    write_notices(page, card);
+
+    let mut footer = page.draft();
+    let command = view::explain_command(exercise, options);
+    let mut advice = tr!("details-and-hints", command = command);
+    if exercise.state == State::Graded {
+        advice = format!("{}. {advice}", view::summary(exercise));
+    }
+    footer.text(0, DIM, &advice);
+
+    // If the overall mark is the exercise's mark, one line has both the mark and the cap.
+    let is_whole_mark = card.exercises.len() == 1 && card.mark.is_some();
+    let cap_remark = view::cap_remark(exercise).filter(|_| is_whole_mark);
+    if cap_remark.is_none()
+        && let Some(cap) = view::cap(exercise)
+    {
+        footer.text(0, WARNING, &cap);
+    }
+    write_result(&mut footer, card, cap_remark.as_deref());
+
+    write_screen(page, card, exercise, &footer);
+}
+
+/// Fills the rest of a screen with the first thing to fix in `exercise`, and then `footer`.
+pub(crate) fn write_screen(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    footer: &Page,
+) {
+    let above_footer = REPORT_ROWS.saturating_sub(footer.height());
+    let below_notices = above_footer.saturating_sub(page.height());
+    let rows = below_notices.max(MIN_FIX_ROWS).min(above_footer);
+    write_first_fix(page, card, exercise, rows);
+
+    if page.height() < above_footer {
+        page.blank();
+    }
+    page.append(footer);
+}
+
+/// Writes the report that starts with a table of the `submitted` exercises.
+fn write_overview(
+    page: &mut Page,
+    card: &Scorecard,
+    submitted: Vec<&ExerciseScore>,
+    options: &Options,
+) {
+    write_table(page, card, &submitted);
     if let Some(missing) = overall::missing(card) {
         page.text(0, FAILED, &missing);
     }
     page.blank();
 
-    // An exercise has details if it has a check that did not pass, a finding or a late deduction.
-    let mut to_fix: Vec<_> = submitted
-        .into_iter()
-        .filter(|exercise| view::has_details(exercise))
-        .collect();
+    let mut to_fix = submitted;
+    to_fix.retain(|exercise| view::has_details(exercise));
     to_fix.sort_by_key(|exercise| exercise.missing_completion.is_none());
-    write_fixes(&mut page, card, &to_fix);
+    write_fixes(page, card, &to_fix);
     page.blank();
 
-    for exercise in &card.exercises {
-        hand_marks::write(&mut page, exercise);
-    }
-    for notice in overall::closing_notices(card) {
-        page.text(0, WARNING, &notice);
-    }
-    // For instructors, add a line with two totals: the points decided inside the submission's
-    // process, where malicious code could forge them, and the points decided outside.
-    if let Some(line) = overall::forgeable_points_line(card) {
-        page.text(0, DIM, &line);
-    }
+    write_notices(page, card);
     // An exercise that is only late has no hints.
     let with_failure = to_fix.iter().find(|it| it.passed() < it.checks.len());
     if let Some(exercise) = with_failure.or(to_fix.first()) {
         let command = view::explain_command(exercise, options);
         page.text(0, DIM, &tr!("details-and-hints", command = command));
     }
+    write_result(page, card, None);
+}
 
-    if let Some(mean) = overall::submitted_mean(card) {
-        page.text(0, BOLD, &mean);
+/// Writes the hand marks and the messages about the grading as a whole.
+fn write_notices(page: &mut Page, card: &Scorecard) {
+    let mut notices = overall::closing_notices(card);
+    for exercise in &card.exercises {
+        hand_marks::write(page, exercise);
+
+        // A check that does not count needs a note only if it could be taken for a loss of points.
+        let has_failure = exercise.state == State::Graded && !view::is_solved(exercise);
+        for voided in &exercise.voided {
+            if !has_failure || voided.check.verdict.is_pass() {
+                let needless = overall::voided_notice(exercise, voided);
+                notices.retain(|notice| *notice != needless);
+            }
+        }
     }
-    write_result(&mut page, card);
-    page.finish()
+
+    for notice in &notices {
+        page.text(0, WARNING, notice);
+    }
+    if let Some(line) = overall::forgeable_points_line(card) {
+        page.text(0, DIM, &line);
+    }
 }
 
 /// Names the first thing to fix in each exercise, with details if there are few exercises.
 fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) {
-    let capped_count = exercises.iter().filter(|it| it.cap.is_some()).count();
-
     for exercise in exercises {
-        let failures = failures::by_priority(exercise);
-        let problem = heading(exercise, &failures);
-        let title = tr!("labelled", label = exercise.id, text = problem);
-        page.excerpt(0, BOLD, &title, 2);
-        if exercise.missing_completion.is_some() {
-            write_first_fix(page, card, exercise, &failures);
-            page.blank();
-            continue;
-        }
-
-        let is_detailed = exercises.len() <= MAX_DETAILED;
+        let lacks_completion = exercise.missing_completion.is_some();
+        let is_detailed = exercises.len() <= MAX_DETAILED || lacks_completion;
         if is_detailed {
-            write_first_fix(page, card, exercise, &failures);
+            write_first_fix(page, card, exercise, REPORT_ROWS);
+        } else {
+            write_heading(page, exercise);
         }
 
-        // Most unfinished work is capped, so several lists of critical checks would fill the screen.
-        let names_checks = capped_count == 1 || exercise.is_cap_undecided();
-        let cap = if names_checks {
-            view::cap(exercise)
-        } else {
-            view::cap_effect(exercise)
-        };
-        if let Some(cap) = cap {
+        if !lacks_completion && let Some(cap) = view::cap(exercise) {
             page.text(2, WARNING, &cap);
         }
         if is_detailed {
-            write_broken_invariant(page, exercise, &failures);
             page.blank();
         }
-    }
-}
-
-/// If the exercise is capped, explains the cap by writing the invariant of the first failure that
-/// breaks an invariant.
-fn write_broken_invariant(page: &mut Page, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
-    if exercise.cap.is_none() {
-        return;
-    }
-
-    let invariant = failures
-        .iter()
-        .find_map(|failure| view::invariant(exercise, failure));
-    if let Some(invariant) = invariant {
-        page.excerpt(2, WARNING, &invariant, MAX_INVARIANT_LINES);
     }
 }
 
 /// Writes the gates and the overall mark, each coloured by its outcome.
-fn write_result(page: &mut Page, card: &Scorecard) {
+fn write_result(page: &mut Page, card: &Scorecard, cap_remark: Option<&str>) {
+    if let Some(mean) = overall::submitted_mean(card) {
+        page.text(0, BOLD, &mean);
+    }
     for (outcome, line) in gates::lines(card) {
         let style = match outcome {
             GateOutcome::Met => DIM,
@@ -147,10 +198,11 @@ fn write_result(page: &mut Page, card: &Scorecard) {
         None if card.exercises.iter().any(ExerciseScore::failed_critical) => WARNING,
         None => PASSED,
     };
+    let headline = overall::headline_with(card, cap_remark);
     match card.unmet_gates() {
         // Not wrapped, so that the last line of a log names the gates.
-        Some(_) => page.code(0, style.bold(), &overall::headline(card)),
-        None => page.text(0, style.bold(), &overall::headline(card)),
+        Some(_) => page.code(0, style.bold(), &headline),
+        None => page.text(0, style.bold(), &headline),
     }
 }
 

@@ -8,6 +8,7 @@ mod platforms;
 mod reasons;
 mod requirements;
 mod sample;
+mod screen;
 mod settings;
 mod summary;
 

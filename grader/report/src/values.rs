@@ -4,8 +4,6 @@
 use moulinette_model::locale::tr;
 use moulinette_model::text::contrast;
 
-use super::reason::{Label, Row};
-
 /// Shortens each pair of `lines` that has an expected and an actual value to `width` characters,
 /// keeping the place where the values differ. Other lines are left as they are.
 pub(crate) fn fit(lines: &mut [String], width: usize) {
@@ -24,21 +22,6 @@ pub(crate) fn fit(lines: &mut [String], width: usize) {
             [lines[first], lines[second]] = contrast([&lines[first], &lines[second]], width);
         }
     }
-}
-
-/// Does the same as [`fit`] for the `lines` that show `rows`. Returns the indices of the values.
-pub(crate) fn fit_rows(rows: &[Row], lines: &mut [String], width: usize) -> Vec<usize> {
-    let mut fitted = Vec::new();
-    for (first, pair) in rows.windows(2).enumerate() {
-        let second = first + 1;
-        if let [Label::Expected, Label::Actual] | [Label::Left, Label::Right] =
-            [pair[0].label, pair[1].label]
-        {
-            [lines[first], lines[second]] = contrast([&lines[first], &lines[second]], width);
-            fitted.extend([first, second]);
-        }
-    }
-    fitted
 }
 
 /// Returns whether `line` starts with `label`, perhaps in a comment.

@@ -16,12 +16,13 @@ mod check;
 mod deductions;
 
 pub use check::{
-    failure, hint, invariant, likely_hints, requirement, section_heading, step, steps, subject,
+    failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
+    subject,
 };
-pub(crate) use check::{is_translated, measurement, rows, rule, sentence};
+pub(crate) use check::{measurement, rows, rule};
 pub use deductions::{
-    cap, cap_effect, compile_error, costs_points, deductions, finding, findings, lateness,
-    lost_points, penalty_cause,
+    cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
+    penalty_cause,
 };
 
 /// Maximum number of checks that are named in a sentence.
@@ -115,6 +116,16 @@ pub(crate) fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> S
         ),
     };
     tr!("labelled", label = name(exercise), text = text)
+}
+
+/// Returns a few words that tell the cap beside the mark of `exercise`, if the cap is certain.
+pub(crate) fn cap_remark(exercise: &ExerciseScore) -> Option<String> {
+    let cap = exercise.cap.as_ref()?;
+    if exercise.provisional {
+        return None;
+    }
+
+    Some(tr!("before-cap", mark = decimal(cap.uncapped.number())))
 }
 
 /// Returns whether there is more to report about an exercise than its [`summary`].

@@ -1,4 +1,5 @@
 //! The output of watch mode. It only appends lines, so it reads the same in a terminal and a log.
+//! The summary of a grading and the prompt below the summary fit a screen of 80 by 24.
 
 use std::time::Duration;
 
@@ -6,11 +7,12 @@ use anstyle::Style;
 
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
-use super::{Options, failures, lints, terminal, view};
+use super::terminal::{self, Diagnostic};
+use super::{Options, view};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
-use moulinette_model::run_results::{CheckRecord, CompileError};
-use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_model::run_results::CheckRecord;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 mod prompt;
 mod update;
@@ -21,8 +23,8 @@ pub use update::{Change, Overview, Update};
 /// phases of a run. The first phase runs the public checks and the stored counterexamples, and the
 /// second runs the rest.
 const MAX_LISTED: usize = 4;
-const MAX_REASON_LINES: usize = 6;
-const MAX_ERRORS: usize = 3;
+/// The most rows of a failure that is shown while other checks are still running.
+const MAX_PREVIEW_ROWS: usize = 10;
 
 /// Renders the events of the command `watch` as lines of output, and tracks the current grading of
 /// an exercise.
@@ -30,8 +32,8 @@ const MAX_ERRORS: usize = 3;
 pub struct Log {
     /// The number of checks in the current grading, or `None` if no grading is in progress.
     total: Option<usize>,
-    /// The ID of each check that has a result, and how that result has changed.
-    checked: Vec<(String, Change)>,
+    /// For each check that has a result, how that result has changed.
+    checked: Vec<Change>,
     /// The index in `checked` at which the current phase of the grading starts. [`MAX_LISTED`]
     /// applies to each phase.
     phase_start: usize,
@@ -102,7 +104,6 @@ impl Log {
                 };
                 write_title(&mut page, &tr!("watch-started", exercise = id));
             }
-            Update::Errors(errors) => write_errors(&mut page, errors),
             Update::Checked(record, change) => self.write_check(&mut page, record, change),
             Update::FirstResults {
                 public,
@@ -119,7 +120,7 @@ impl Log {
                 page.text(0, WARNING, &tr!("watch-stopped", count = count))
             }
             Update::Finished(id, card) => {
-                let card = card.in_language(locale::current());
+                let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id) {
                     self.write_summary(&mut page, &card, exercise, options);
                     self.hint = prompt::hint(&card, exercise);
@@ -147,10 +148,7 @@ impl Log {
         let text = page.finish();
         // A finished page always ends with a line break, even if nothing was written.
         let is_empty = text == "\n";
-        let starts_paragraph = matches!(
-            update,
-            Update::Started(..) | Update::Finished(..) | Update::Waiting(_)
-        );
+        let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
         if is_empty {
             String::new()
         } else if starts_paragraph {
@@ -173,9 +171,9 @@ impl Log {
         // A grading has two phases: the public checks and stored counterexamples, and then the
         // other checks. Count the results of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];
-        let earlier_with_same_change = phase.iter().filter(|(_, other)| *other == change).count();
-        let has_failure = self.checked.iter().any(|(_, it)| *it == Change::Failing);
-        self.checked.push((record.id.to_string(), change));
+        let earlier_with_same_change = phase.iter().filter(|other| **other == change).count();
+        let has_failure = self.checked.contains(&Change::Failing);
+        self.checked.push(change);
 
         let (style, label) = match change {
             Change::Fixed => (PASSED, tr!("watch-fixed")),
@@ -194,19 +192,13 @@ impl Log {
         // Only the first check that broke, and the first that still fails, show their reason.
         let is_first_failure = change != Change::Fixed && earlier_with_same_change == 0;
         if is_first_failure {
-            for row in Facts::of_record(record, "")
-                .rows()
-                .iter()
-                .take(MAX_REASON_LINES)
-            {
-                page.excerpt(4, DIM, &row.line(), 2);
-            }
-            lints::write(page, 4, &record.findings, 1);
+            let rows = Facts::of_record(record, "").rows();
+            Diagnostic::of_record(record, &rows).write_within(page, 4, MAX_PREVIEW_ROWS);
         }
     }
 
-    /// Writes the summary at the end of a grading in watch mode: the first thing to fix, the checks
-    /// that were fixed or broke, and the mark.
+    /// Writes the summary at the end of a grading in watch mode: the first thing to fix, the number
+    /// of checks that were fixed or broke, and the mark.
     fn write_summary(
         &self,
         page: &mut Page,
@@ -216,61 +208,50 @@ impl Log {
     ) {
         crate::crates::write_lacking(page, [exercise]);
 
-        // If the build failed, the compiler errors were already printed for `Update::Errors`.
-        if view::has_details(exercise) && exercise.state != State::BuildFailed {
-            let failures = failures::by_priority(exercise);
-            page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
-            terminal::write_first_fix(page, card, exercise, &failures);
-
-            let command = view::explain_command(exercise, options);
-            page.text(2, DIM, &tr!("details-and-hints", command = command));
-            page.blank();
-        }
-
-        self.write_changed(page, Change::Fixed, PASSED, "watch-all-fixed");
-        self.write_changed(page, Change::Broke, FAILED, "watch-all-broke");
-        // The points are capped if a critical check did not pass.
-        if let Some(cap_warning) = view::cap(exercise) {
-            page.text(0, WARNING, &cap_warning);
-        }
-
-        let all_pass =
-            exercise.state == State::Graded && exercise.passed() == exercise.checks.len();
-        let headline = view::exercise_headline(card, exercise);
-        page.text(0, style(all_pass).bold(), &headline);
-    }
-
-    /// Writes a line that names the checks with the `wanted` change, if there are any. `message` is
-    /// the ID of the line's translated text.
-    fn write_changed(&self, page: &mut Page, wanted: Change, style: Style, message: &'static str) {
-        let mut ids = Vec::new();
-        for (id, change) in &self.checked {
-            if *change == wanted {
-                ids.push(id.as_str());
+        let mut sentences = Vec::new();
+        for (change, message) in [
+            (Change::Fixed, "watch-all-fixed"),
+            (Change::Broke, "watch-all-broke"),
+        ] {
+            let count = self.checked.iter().filter(|it| **it == change).count();
+            if count > 0 {
+                sentences.push(tr!(message, count = count));
             }
         }
+        if view::has_details(exercise) {
+            let command = view::explain_command(exercise, options);
+            sentences.push(tr!("details-and-hints", command = command));
+        }
 
-        if !ids.is_empty() {
-            let text = tr!(message, count = ids.len(), checks = ids.join(", "));
-            page.excerpt(0, style, &text, 2);
+        let mut footer = page.draft();
+        footer.text(0, DIM, &sentences.join(" "));
+        write_mark(&mut footer, card, exercise);
+
+        if view::has_details(exercise) {
+            terminal::write_screen(page, card, exercise, &footer);
+        } else {
+            page.append(&footer);
         }
     }
 }
 
-fn write_errors(page: &mut Page, errors: &[CompileError]) {
-    for error in errors.iter().take(MAX_ERRORS) {
-        for (index, line) in view::compile_error(error).iter().enumerate() {
-            page.code(0, if index == 0 { FAILED.bold() } else { PLAIN }, line);
-        }
-        page.blank();
-    }
-    if errors.len() > MAX_ERRORS {
-        page.text(
-            0,
-            DIM,
-            &tr!("watch-more-errors", count = errors.len() - MAX_ERRORS),
+/// Writes the mark of `exercise`, with its cap and the number of passed checks.
+fn write_mark(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    if let Some(remark) = view::cap_remark(exercise) {
+        let mark = tr!(
+            "mark",
+            mark = view::mark(card, exercise),
+            scale = card.scale
         );
+        let line = format!("{mark} ({remark}), {}", view::summary(exercise));
+        return page.text(0, FAILED.bold(), &line);
     }
+
+    if let Some(cap) = view::cap(exercise) {
+        page.text(0, WARNING, &cap);
+    }
+    let headline = view::exercise_headline(card, exercise);
+    page.text(0, style(view::is_solved(exercise)).bold(), &headline);
 }
 
 fn style(passed: bool) -> Style {

@@ -243,7 +243,7 @@ pub(crate) fn enter_fallback() -> tokio::runtime::EnterGuard<'static> {
 pub type Operation<T> = Box<dyn FnOnce() -> BoxedSend<T> + Send>;
 
 /// An operation recorded by [`Runtime::together`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Call<T> {
     /// The index of the sequence of operations to which the call belongs.
     pub program: usize,
@@ -253,6 +253,17 @@ pub struct Call<T> {
     pub called: u64,
     /// When the operation returned.
     pub returned: u64,
+}
+
+// Reports show this text, and students do not know the type.
+impl<T: fmt::Debug> fmt::Debug for Call<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{:?} /* client {}, from time {} to {} */",
+            self.value, self.program, self.called, self.returned
+        )
+    }
 }
 
 /// Runs a future to completion on a new single-threaded runtime.

@@ -120,10 +120,9 @@ fn score_in_course(
     let days_late = score.late.as_ref().map_or(0, |late| late.days);
     let kept_fraction = late::fraction_after_penalty(&rules.late, days_late);
     let lower = percent.times(&kept_fraction);
-    let upper = score
-        .exact_at_most
-        .as_ref()
-        .map(|at_most| limit_bonus(at_most, rules).times(&kept_fraction));
+    let apply_rules = |bound: &Exact| limit_bonus(bound, rules).times(&kept_fraction);
+    let upper = score.exact_at_most.as_ref().map(apply_rules);
+    score.gate_bound = score.gate_bound.as_ref().map(apply_rules);
     score.set_percentage(lower, upper);
     score
 }

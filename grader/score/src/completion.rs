@@ -136,6 +136,22 @@ mod tests {
     }
 
     #[test]
+    fn only_inconclusive_checks_can_save_a_gate() {
+        let subject = with_completion();
+        let verdicts = [
+            ("spec/right", Verdict::Passed),
+            ("spec/wrong", Verdict::Inconclusive),
+        ];
+        let result = subject.graded(Verdict::NotCompiled, &verdicts, Vec::new());
+        let card = score(&[result], &CourseRules::default(), &session());
+        assert_eq!(card.mark_at_most, Some(points(100.0)));
+
+        let outcome = |threshold| gates::fail_under(&card, threshold).outcome;
+        assert_eq!(outcome(30.0), GateOutcome::Undecided);
+        assert_eq!(outcome(30.01), GateOutcome::Failed);
+    }
+
+    #[test]
     fn other_missing_items_give_a_final_mark() {
         let rules = CourseRules::default();
         let card = grade(Verdict::Passed, Verdict::NotCompiled, &rules);

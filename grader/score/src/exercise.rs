@@ -10,6 +10,7 @@ use crate::{checks, completion, count, penalties, requirements, stand_in, trust}
 use moulinette_model::crates::{CrateRequest, RequestKind, take_extra_crates};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
+use moulinette_model::language::Text;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rubric::{Criterion, Critical, Rubric};
@@ -37,6 +38,8 @@ pub(crate) fn score(
     // A compile error in code that no test runs costs one test, the *stand-in*. Move that failure
     // to the test that costs the fewest points.
     stand_in::move_to_cheapest(result, hand, &mut checks);
+    CheckScore::store_translations(&mut checks, result.exercise);
+
     // The rubric can void a check, which then does not count at all.
     let mut voided = checks::remove_voided(&mut checks, rubric.voided());
     voided.retain(|voided| !result.exercise.is_completion_check(&voided.check.id));
@@ -83,18 +86,27 @@ pub(crate) fn score(
     let awaits_crate = requests
         .iter()
         .any(|it| it.kind() != RequestKind::LaterRelease);
-    for check in checks.iter().filter(|it| !it.verdict.is_pass()) {
-        if awaits_crate || check.verdict == Verdict::Inconclusive {
+    let mut inconclusive = BTreeSet::new();
+    for check in &checks {
+        if check.verdict == Verdict::Inconclusive {
+            inconclusive.insert(check.id.clone());
+        } else if awaits_crate && !check.verdict.is_pass() {
             undecided.insert(check.id.clone());
         }
     }
+    undecided.extend(inconclusive.iter().cloned());
 
     // The upper bound of a provisional percentage, in which every undecided check passes.
+    let score_if_passed = |passed: &BTreeSet<CheckId>| {
+        best_case(rubric, hand, verdict_of, passed, &finding_counts).saturating_sub(&lost)
+    };
     let provisional = checks.iter().any(|check| undecided.contains(&check.id));
-    let exact_at_most = if provisional {
-        Some(best_case(rubric, hand, verdict_of, &undecided, &finding_counts).saturating_sub(&lost))
-    } else {
-        None
+    let exact_at_most = provisional.then(|| score_if_passed(&undecided));
+    let gate_bound = (undecided != inconclusive).then(|| score_if_passed(&inconclusive));
+
+    let notation = match &result.exercise.notation {
+        Some(notation) if state == State::Graded => notation.with_joined_lines(),
+        _ => Text::default(),
     };
 
     // The caller fills in the exercise's weight and lateness, which depend on the course's rules.
@@ -102,6 +114,8 @@ pub(crate) fn score(
         id: result.exercise.id.clone(),
         title: result.exercise.title.default_wording().to_owned(),
         title_translations: result.exercise.title.translations(),
+        notation: notation.default_wording().to_owned(),
+        notation_translations: notation.translations(),
         folder: result.folder.clone(),
         entry: result.exercise.entry.clone(),
         state,
@@ -116,6 +130,7 @@ pub(crate) fn score(
         percentage_at_most: exact_at_most.as_ref().map(Exact::round),
         exact,
         exact_at_most,
+        gate_bound,
         cap,
         weight: Weight::ONE,
         provisional,

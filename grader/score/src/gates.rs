@@ -3,10 +3,11 @@
 //! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
 //! it would be met however they turn out. Otherwise it is undecided.
 //!
-//! A missing completion or crate alone leaves no gate undecided, so that deleting a stub or naming
-//! an invented crate gains nothing.
+//! Checks that wait for a missing completion or crate count as failed, so that deleting a stub or
+//! naming an invented crate gains nothing.
 
 use crate::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_model::exact::Exact;
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;
@@ -22,7 +23,7 @@ struct Part<'a> {
 
 /// Requires the mark to reach `threshold`, a percentage.
 pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
-    let at_most = card.mark_at_most.filter(|_| card.has_inconclusive_check());
+    let at_most = card.has_inconclusive_check().then(|| best_mark(card));
     let outcome = match card.mark {
         Some(mark) => reaches(mark, at_most, card.scale.gate_threshold(threshold)),
         None => GateOutcome::Undecided,
@@ -69,6 +70,18 @@ pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
         }
     }
     combine(Gate::Baseline, parts)
+}
+
+/// Returns the mark if every inconclusive check passed. A limit on the overall bonus is ignored,
+/// since no threshold exceeds full marks.
+fn best_mark(card: &Scorecard) -> Points {
+    let mut bounds = Vec::new();
+    for exercise in &card.exercises {
+        let at_most = exercise.exact_at_most.as_ref().unwrap_or(&exercise.exact);
+        let bound = exercise.gate_bound.as_ref().unwrap_or(at_most);
+        bounds.push((bound.clone(), exercise.weight));
+    }
+    card.scale.mark(&Exact::mean(bounds))
 }
 
 /// Compares a mark with `threshold`. `at_most` is the upper bound of a provisional mark.

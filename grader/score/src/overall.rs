@@ -38,8 +38,8 @@ fn limit_bonus(mean: Exact, rules: &CourseRules) -> Exact {
 
 /// Returns the letter that all marks from `low` to `high` share, if they share one.
 pub(crate) fn letter(rules: &CourseRules, low: Points, high: Points) -> Option<String> {
-    let letter = rules.letter(low);
-    if letter != rules.letter(high) {
+    let letter = rules.letter(low)?;
+    if letter != rules.letter(high)? {
         return None;
     }
     Some(letter.to_owned())

@@ -17,6 +17,7 @@ use moulinette_model::gate::{GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, CriterionId, ExerciseId};
 use moulinette_model::language::Translations;
 use moulinette_model::lint::{LintFinding, Tool};
+use moulinette_model::locale::Phrases;
 use moulinette_model::message::Message;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::reason::Reason;
@@ -27,6 +28,7 @@ use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod critical;
+mod display;
 mod mean;
 mod provisional;
 mod redaction;
@@ -65,7 +67,7 @@ pub struct Scorecard {
     /// The upper bound of a provisional mark: it counts inconclusive checks as passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mark_at_most: Option<Points>,
-    /// The letter. Absent if there is no mark, or if its bounds have different letters.
+    /// The letter. Absent without letters or a mark, or if the mark's bounds have different letters.
     pub letter: Option<String>,
     /// The mark from which a submission passes.
     pub pass_mark: Points,
@@ -158,6 +160,12 @@ pub struct ExerciseScore {
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub title_translations: Translations,
+    /// The key to the notation of the exercise's diagrams, if the exercise has a key.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub notation: String,
+    /// The `notation` in other languages, where it differs.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) notation_translations: Translations,
     /// The exercise's folder in the submission. Empty if the exercise is missing, or is at the
     /// submission's root.
     pub folder: String,
@@ -180,6 +188,10 @@ pub struct ExerciseScore {
     /// `percentage_at_most` before rounding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) exact_at_most: Option<Exact>,
+    /// The upper bound for gates, if lower than `exact_at_most`: a missing completion or crate
+    /// earns nothing. Gates apply only to new scorecards, so the bound is not stored.
+    #[serde(skip)]
+    pub(crate) gate_bound: Option<Exact>,
     /// How much the exercise counts in the mean.
     pub weight: Weight,
     /// Whether some check could not be decided.
@@ -355,6 +367,9 @@ pub struct CheckScore {
     pub requirements: Vec<String>,
     /// A one-sentence description; may be empty.
     pub summary: String,
+    /// The course's translations of this check's texts, by language and then by original text.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub translations: Phrases,
     /// Whether the exercise is capped unless this check passes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub critical: bool,
@@ -414,7 +429,7 @@ pub struct VoidedCheck {
 pub struct RequirementScore {
     /// The requirement ID, such as `R1`.
     pub id: String,
-    /// The requirement's title and first sentences. The statement has the full wording.
+    /// The requirement's title and wording.
     pub text: String,
     /// The title and the full wording in other languages, where they differ.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -501,6 +516,7 @@ impl CheckScore {
             id,
             requirements: Vec::new(),
             summary: String::new(),
+            translations: Phrases::new(),
             critical: false,
             secret: false,
             trust: Trust::default(),

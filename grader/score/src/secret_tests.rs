@@ -4,7 +4,9 @@ use jiff::Timestamp;
 
 use super::testing::{Subject, criterion, session, subject};
 use super::{score, withhold};
-use crate::scorecard::Audience;
+use crate::scorecard::{Audience, Scorecard};
+use moulinette_model::language::Language;
+use moulinette_model::reason::Reason;
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -70,4 +72,36 @@ fn a_blocked_budget_does_not_reveal_a_withheld_result() {
     let due = Some(Timestamp::UNIX_EPOCH);
     let early = withhold::before_due(&blocked, &rules, &session(), |_| due).unwrap();
     assert_eq!(early.exercises[0].open().count(), 0);
+}
+
+#[test]
+fn a_saved_scorecard_translates_only_the_texts_that_it_has() {
+    let mut subject = with_secret_test();
+    subject.checks[0].summary = "keys stay.".to_owned();
+    let entries = [
+        ("keys stay.", "les clés restent."),
+        ("{} is lost", "{} est perdue"),
+        ("never shown", "jamais montré"),
+    ];
+    let entries = entries.map(|(english, french)| (english.to_owned(), french.to_owned()));
+    subject.exercise.phrases = [(Language::French, entries.into())].into();
+
+    let result = results(&subject, |records| {
+        records[0].reason = Some(Box::new(Reason::from_assertion("k7 is lost")));
+    });
+    let card = score(&[result], &CourseRules::default(), &session());
+    let json = serde_json::to_string(&card).unwrap();
+    assert!(!json.contains("jamais"));
+
+    let saved: Scorecard = serde_json::from_str(&json).unwrap();
+    let french = saved.in_language(Language::French);
+    let check = &french.exercises[0].checks[0];
+    assert_eq!(check.summary, "les clés restent.");
+    assert_eq!(
+        check.reason.as_deref(),
+        Some(&Reason::from_assertion("k7 est perdue"))
+    );
+
+    let json = serde_json::to_string(&card.for_audience(Audience::Student)).unwrap();
+    assert!(json.contains("les clés restent.") && !json.contains("k7"));
 }

@@ -410,7 +410,7 @@ fn letters_start_at_their_mark() {
         ..CourseRules::default()
     };
     let given: Vec<&str> = [108.0, 90.0, 89.99, 50.0, 49.99, 0.0]
-        .map(|mark| rules.letter(points(mark)))
+        .map(|mark| rules.letter(points(mark)).unwrap())
         .into();
     assert_eq!(given, ["A", "A", "B", "B", "F", "F"]);
 }

@@ -12,6 +12,7 @@ use flate2::bufread::MultiGzDecoder;
 use fs_err::{self as fs, File};
 
 use super::is_host_fault;
+use moulinette_model::clutter;
 
 /// The maximum number of components in the path of an archive entry.
 const MAX_PATH_DEPTH: usize = 32;
@@ -250,7 +251,7 @@ impl<'a> Extractor<'a> {
         is_file: bool,
         content: &mut impl Read,
     ) -> Result<(), ArchiveError> {
-        if is_generated(name) {
+        if is_generated(self.destination, name) {
             return Ok(());
         }
 
@@ -314,12 +315,27 @@ impl<R: Read> Read for Limited<'_, R> {
     }
 }
 
-/// Returns whether the archive entry `name` lies in a folder that a tool creates, such as `target`
-/// or `.git`. Folders below `src/` do not count, since `target` may be a module there.
-fn is_generated(name: &Path) -> bool {
-    name.iter()
-        .take_while(|part| *part != "src")
-        .any(|part| part == "target" || part == ".git" || part == "__MACOSX")
+/// Returns whether a tool has made the archive entry `name`, or a folder around the entry. The
+/// archive is being extracted into `root`.
+fn is_generated(root: &Path, name: &Path) -> bool {
+    // The file that makes `target/` a module may not be extracted yet. Cargo writes no Rust file
+    // directly into its own `target/`, so only the folders above decide for such a file.
+    let folder = name.parent().unwrap_or(name);
+    let is_rust_file = name.extension().is_some_and(|extension| extension == "rs");
+    let judged = match folder.parent() {
+        Some(above) if is_rust_file && folder.ends_with("target") => above,
+        _ => name,
+    };
+    let parts = judged.components().take(MAX_PATH_DEPTH);
+
+    let mut path = root.to_owned();
+    for part in parts.filter(|part| matches!(part, Component::Normal(_))) {
+        path.push(part);
+        if clutter::is_generated(root, &path) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Returns `name` as a relative path, unless it is empty, too deep or has a `..` component.
@@ -375,4 +391,22 @@ pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
 
     let reason = error.to_string().chars().take(MAX_REASON_CHARS).collect();
     ArchiveError::Damaged(reason)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_module_named_target_is_extracted_outside_src() {
+        let root = tempfile::tempdir().unwrap();
+        let is_skipped = |name: &str| is_generated(root.path(), Path::new(name));
+
+        assert!(!is_skipped("target/mod.rs"));
+        assert!(!is_skipped("./lab/target/arm.rs"));
+
+        assert!(is_skipped("target/CACHEDIR.TAG"));
+        assert!(is_skipped("target/debug/build/out/target/mod.rs"));
+        assert!(is_skipped("__MACOSX/target/._mod.rs"));
+    }
 }

@@ -264,7 +264,7 @@ fn report_invalid(text: &str, error: &toml::de::Error) -> CompileError {
         file: FILE.to_owned(),
         line: line_of(text, error.span()),
         code: String::new(),
-        message: format!("{FILE} is invalid: {reason}"),
+        message: format!("Cargo.toml is invalid: {reason}"),
         rendered: String::new(),
         incompatible_crate: None,
     }

@@ -102,8 +102,7 @@ impl<T: Clone> TimestampedEvent<T> {
 
     /// Returns whether this event happened before `other` (R6).
     pub fn caused(&self, other: &TimestampedEvent<T>) -> bool {
-        let _ = other;
-        todo!()
+        todo!("caused {:?}", other.clock)
     }
 }
 

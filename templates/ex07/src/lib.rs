@@ -493,7 +493,7 @@ impl Tracer {
     }
 }
 
-// Optional extensions. You may leave them unwritten, or delete them.
+// Extensions. The statement says whether they count.
 
 /// Combines several propagators (R15).
 pub struct CompositePropagator {

@@ -115,12 +115,12 @@ pub trait Interceptor: Send + Sync {
     /// Returns the name used in logs.
     fn name(&self) -> &str;
 
-    /// Optional extension: inspects the metadata of a successful response.
+    /// Extension: inspects the metadata of a successful response.
     fn intercept_metadata(&self, _metadata: &mut MetadataMap) -> Result<(), Status> {
         Ok(())
     }
 
-    /// Optional extension: called at the end of a call whose request this interceptor accepted.
+    /// Extension: called at the end of a call whose request this interceptor accepted.
     fn completed(&self, _method: &str, _status: Code, _duration: Duration) {}
 }
 
@@ -379,7 +379,7 @@ pub enum ClientError {
     GrpcError(#[from] Status),
 }
 
-// Optional extensions: you may leave or delete everything below.
+// Extensions. The statement says whether they count.
 
 impl<T> GrpcClient<T> {
     /// Extension: returns a connection to the server that the strategy chooses.

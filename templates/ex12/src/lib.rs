@@ -7,9 +7,9 @@
 /// A proposal number, compared by round and then by proposer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProposalNumber {
-    /// The round.
+    /// The round, which grows with each proposal of a proposer.
     pub round: u64,
-    /// The proposer.
+    /// The proposer's ID, which orders the numbers of one round.
     pub proposer_id: u64,
 }
 
@@ -69,20 +69,17 @@ pub struct Acceptor {}
 impl Acceptor {
     /// Creates an acceptor that is bound by nothing.
     pub fn new(id: u64) -> Self {
-        let _ = id;
-        todo!()
+        todo!("new {id}")
     }
 
     /// Phase 1b: promises or refuses.
     pub fn receive_prepare(&mut self, proposal: ProposalNumber) -> Phase1Message {
-        let _ = proposal;
-        todo!()
+        todo!("receive_prepare {proposal:?}")
     }
 
     /// Phase 2b: accepts or rejects.
     pub fn receive_accept(&mut self, proposal: ProposalNumber, value: Value) -> Phase2Message {
-        let _ = (proposal, value);
-        todo!()
+        todo!("receive_accept {proposal:?} {value:?}")
     }
 }
 
@@ -92,8 +89,7 @@ pub struct Proposer {}
 impl Proposer {
     /// Creates a proposer that has proposed nothing.
     pub fn new(id: u64) -> Self {
-        let _ = id;
-        todo!()
+        todo!("new {id}")
     }
 
     /// Phase 1a: starts a new proposal.
@@ -101,16 +97,14 @@ impl Proposer {
         todo!()
     }
 
-    /// Handles an acceptor's response.
+    /// Handles the `Promise` or the `Nack` of the acceptor `from`.
     pub fn receive_promise(&mut self, from: u64, msg: Phase1Message) {
-        let _ = (from, msg);
-        todo!()
+        todo!("receive_promise {from} {msg:?}")
     }
 
     /// Returns whether more than half of the acceptors have promised the current proposal.
     pub fn has_promise_quorum(&self, total: usize) -> bool {
-        let _ = total;
-        todo!()
+        todo!("has_promise_quorum {total}")
     }
 }
 
@@ -120,20 +114,17 @@ pub struct Learner {}
 impl Learner {
     /// Creates a learner that has learned nothing.
     pub fn new(id: u64) -> Self {
-        let _ = id;
-        todo!()
+        todo!("new {id}")
     }
 
     /// Records that an acceptor has accepted a value.
     pub fn learn(&mut self, proposal: ProposalNumber, value: Value, from: u64) {
-        let _ = (proposal, value, from);
-        todo!()
+        todo!("learn {proposal:?} {value:?} {from}")
     }
 
     /// Returns the chosen value, if the learner knows enough.
     pub fn learned_value(&self, total: usize) -> Option<Value> {
-        let _ = total;
-        todo!()
+        todo!("learned_value {total}")
     }
 }
 
@@ -156,29 +147,26 @@ pub struct PaxosInstance {
 impl PaxosInstance {
     /// Creates an undecided instance.
     pub fn new(proposer_id: u64, num_acceptors: usize, num_learners: usize) -> Self {
-        let _ = (proposer_id, num_acceptors, num_learners);
-        todo!()
+        todo!("new {proposer_id} {num_acceptors} {num_learners}")
     }
 
     /// Runs both phases with the acceptors that are up.
     pub async fn propose(&mut self, value: Value) -> ConsensusResult {
-        let _ = value;
-        todo!()
+        todo!("propose {value:?}")
     }
 
     /// Stops an acceptor.
     pub fn fail_acceptor(&mut self, id: u64) {
-        let _ = id;
-        todo!()
+        todo!("fail_acceptor {id}")
     }
 }
 
-// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+// Extensions. The statement says whether they count.
+
 impl Proposer {
     /// Phase 2a: returns the message for the acceptors, once a majority has promised.
     pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
-        let _ = (own, total);
-        todo!()
+        todo!("accept {own:?} {total}")
     }
 }
 
@@ -188,14 +176,12 @@ pub struct MultiPaxos {}
 impl MultiPaxos {
     /// Creates an empty log.
     pub fn new(num_acceptors: usize) -> Self {
-        let _ = num_acceptors;
-        todo!()
+        todo!("new {num_acceptors}")
     }
 
     /// Gets a value chosen at the end of the log, through the proposer `leader`.
     pub async fn append(&mut self, leader: u64, value: Value) -> ConsensusResult {
-        let _ = (leader, value);
-        todo!()
+        todo!("append {leader} {value:?}")
     }
 
     /// Returns the chosen values, in order.
@@ -210,13 +196,11 @@ impl MultiPaxos {
 
     /// Stops an acceptor.
     pub fn fail_acceptor(&mut self, id: u64) {
-        let _ = id;
-        todo!()
+        todo!("fail_acceptor {id}")
     }
 
     /// Restarts a stopped acceptor, which keeps what it promised and accepted.
     pub fn recover_acceptor(&mut self, id: u64) {
-        let _ = id;
-        todo!()
+        todo!("recover_acceptor {id}")
     }
 }

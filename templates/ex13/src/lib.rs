@@ -81,7 +81,7 @@ pub struct LogId {
     pub index: u64,
 }
 
-/// A log entry, as the course defines it.
+/// A log entry, as `append_to_log` takes it.
 pub struct Entry<C: RaftTypeConfig> {
     /// The entry's position.
     pub log_id: LogId,
@@ -112,6 +112,7 @@ impl MemStorage {
 }
 
 impl RaftLogReader<TypeConfig> for MemStorage {
+    /// Returns the entries whose indices are in `range`, in order (R4).
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
@@ -123,22 +124,27 @@ impl RaftLogReader<TypeConfig> for MemStorage {
 impl RaftLogStorage<TypeConfig> for MemStorage {
     type LogReader = Self;
 
+    /// Returns the IDs of the last purged entry and of the last entry (R4).
     async fn get_log_state(&mut self) -> Result<openraft::LogState<TypeConfig>, StorageError> {
         todo!()
     }
 
+    /// Returns a reader of the same log, for replication.
     async fn get_log_reader(&mut self) -> Self {
         todo!()
     }
 
+    /// Stores the node's vote (R5).
     async fn save_vote(&mut self, vote: &Vote<u64>) -> Result<(), StorageError> {
         todo!()
     }
 
+    /// Returns the last saved vote (R5).
     async fn read_vote(&mut self) -> Result<Option<Vote<u64>>, StorageError> {
         todo!()
     }
 
+    /// Extends the log, and tells `callback` once the entries are stored (R4).
     async fn append<I>(&mut self, entries: I, callback: LogFlushed<TypeConfig>) -> Result<(), StorageError>
     where
         I: IntoIterator<Item = openraft::Entry<TypeConfig>> + OptionalSend,
@@ -147,10 +153,12 @@ impl RaftLogStorage<TypeConfig> for MemStorage {
         todo!()
     }
 
+    /// Deletes this entry and all later entries (R4).
     async fn truncate(&mut self, log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
         todo!()
     }
 
+    /// Deletes the entries up to and including `log_id` (R4).
     async fn purge(&mut self, log_id: openraft::LogId<u64>) -> Result<(), StorageError> {
         todo!()
     }
@@ -175,6 +183,7 @@ impl KvStateMachine {
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for KvStateMachine {
+    /// Builds a snapshot of the applied entries, which becomes the current snapshot (R7).
     async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, StorageError> {
         todo!()
     }
@@ -183,12 +192,14 @@ impl RaftSnapshotBuilder<TypeConfig> for KvStateMachine {
 impl RaftStateMachine<TypeConfig> for KvStateMachine {
     type SnapshotBuilder = Self;
 
+    /// Returns the last applied entry and the latest membership (R6).
     async fn applied_state(
         &mut self,
     ) -> Result<(Option<openraft::LogId<u64>>, StoredMembership<u64, NodeInfo>), StorageError> {
         todo!()
     }
 
+    /// Applies the entries in order, and returns one response for each (R6).
     async fn apply<I>(&mut self, entries: I) -> Result<Vec<Response>, StorageError>
     where
         I: IntoIterator<Item = openraft::Entry<TypeConfig>> + OptionalSend,
@@ -197,14 +208,17 @@ impl RaftStateMachine<TypeConfig> for KvStateMachine {
         todo!()
     }
 
+    /// Returns the builder of the next snapshot (R7).
     async fn get_snapshot_builder(&mut self) -> Self {
         todo!()
     }
 
+    /// Returns an empty buffer for a snapshot from the leader (R7).
     async fn begin_receiving_snapshot(&mut self) -> Result<Box<Cursor<Vec<u8>>>, StorageError> {
         todo!()
     }
 
+    /// Replaces the whole state with a snapshot (R7).
     async fn install_snapshot(
         &mut self,
         meta: &SnapshotMeta<u64, NodeInfo>,
@@ -213,6 +227,7 @@ impl RaftStateMachine<TypeConfig> for KvStateMachine {
         todo!()
     }
 
+    /// Returns the last snapshot that was built or installed (R7).
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<TypeConfig>>, StorageError> {
         todo!()
     }
@@ -257,12 +272,14 @@ type CallError<E = openraft::error::Infallible> = RPCError<u64, NodeInfo, openra
 impl RaftNetworkFactory<TypeConfig> for NetworkImpl {
     type Network = Connection;
 
+    /// Creates a connection to the node `target` (R8).
     async fn new_client(&mut self, target: u64, node: &NodeInfo) -> Connection {
         todo!()
     }
 }
 
 impl RaftNetwork<TypeConfig> for Connection {
+    /// Sends entries or a heartbeat to the peer (R8).
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
@@ -271,6 +288,7 @@ impl RaftNetwork<TypeConfig> for Connection {
         todo!()
     }
 
+    /// Sends a chunk of a snapshot to the peer (R7).
     async fn install_snapshot(
         &mut self,
         rpc: InstallSnapshotRequest<TypeConfig>,
@@ -279,6 +297,7 @@ impl RaftNetwork<TypeConfig> for Connection {
         todo!()
     }
 
+    /// Asks the peer for its vote (R8).
     async fn vote(&mut self, rpc: VoteRequest<u64>, option: RPCOption) -> Result<VoteResponse<u64>, CallError> {
         todo!()
     }
@@ -380,7 +399,7 @@ pub enum RaftError {
     Network(String),
 }
 
-// Optional extension: you may leave this `todo!()` or delete the method.
+// Extensions. The statement says whether they count.
 
 impl RaftNode {
     /// Stops the node (R12).

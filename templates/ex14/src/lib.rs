@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::Arc;
 
-/// A 256-bit node ID.
+/// A 256-bit node ID, with the most significant byte first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct NodeId(pub [u8; 32]);
 impl NodeId {
@@ -62,7 +62,7 @@ pub struct NodeAddr {
 #[derive(Debug)]
 pub struct KBucket {}
 impl KBucket {
-    /// Creates an empty bucket.
+    /// Creates an empty bucket for at most `k` contacts.
     pub fn new(k: usize) -> Self {
         todo!()
     }
@@ -83,7 +83,7 @@ impl KBucket {
 /// A node's contacts, by prefix length.
 pub struct RoutingTable {}
 impl RoutingTable {
-    /// Creates an empty table.
+    /// Creates the empty table of the node `local_id`, with buckets of size `k`.
     pub fn new(local_id: NodeId, k: usize) -> Self {
         todo!()
     }
@@ -114,19 +114,19 @@ pub enum KademliaMessage {
     Pong,
     /// Asks for the contacts closest to a target.
     FindNode {
-        /// The target.
+        /// The ID from which distances are measured.
         target: NodeId,
     },
     /// The closest contacts that the sender knows.
     NodesFound {
-        /// The contacts.
+        /// At most 20 contacts, in any order.
         nodes: Vec<NodeAddr>,
     },
     /// Asks the recipient to store a value.
     Store {
         /// The key.
         key: Key,
-        /// The value.
+        /// The bytes of the value, which may be empty.
         value: Vec<u8>,
     },
     /// The value has been stored.
@@ -138,12 +138,12 @@ pub enum KademliaMessage {
     },
     /// The sender has the value.
     ValueFound {
-        /// The value.
+        /// The bytes of the value, which may be empty.
         value: Vec<u8>,
     },
     /// The sender does not have the value.
     ValueNotFound {
-        /// Closer contacts.
+        /// The sender's contacts that are closest to the key.
         closer_nodes: Vec<NodeAddr>,
     },
 }
@@ -166,7 +166,7 @@ impl KademliaNode {
     pub fn new(id: NodeId) -> Self {
         todo!()
     }
-    /// Creates a node that is connected to others (completion).
+    /// Creates a node that sends its requests through `transport`.
     pub fn with_transport(local: NodeAddr, transport: Arc<dyn Transport>) -> Self {
         todo!()
     }
@@ -186,7 +186,7 @@ impl KademliaNode {
     pub async fn get(&self, key: &Key) -> Result<Option<Vec<u8>>, DhtError> {
         todo!()
     }
-    /// Answers a message.
+    /// Returns the response to a request, or `None` if `msg` is itself a response.
     pub fn handle_message(&mut self, from: NodeAddr, msg: KademliaMessage) -> Option<KademliaMessage> {
         todo!()
     }
@@ -199,7 +199,7 @@ impl Dht {
     pub async fn new(listen_addr: &str) -> Result<Self, DhtError> {
         todo!()
     }
-    /// Stores data.
+    /// Stores data under its SHA-256, and returns that key.
     pub async fn store(&mut self, data: &[u8]) -> Result<Key, DhtError> {
         todo!()
     }

@@ -56,7 +56,7 @@ pub struct PhiAccrualDetector {
 }
 
 impl PhiAccrualDetector {
-    /// Creates a detector that has received no heartbeat.
+    /// Creates a detector that keeps the last `max_samples` intervals between heartbeats.
     pub fn new(threshold: f64, max_samples: usize) -> Self {
         todo!("R1: {threshold}, {max_samples}")
     }
@@ -66,7 +66,7 @@ impl PhiAccrualDetector {
         todo!("R1")
     }
 
-    /// Completion: records a heartbeat at a given instant.
+    /// Records a heartbeat at the instant `at`.
     pub fn heartbeat_at(&mut self, at: Instant) {
         todo!("R1: {at:?}")
     }
@@ -76,7 +76,7 @@ impl PhiAccrualDetector {
         todo!("R1, R2: {now:?}, {last_heartbeat:?}")
     }
 
-    /// Returns whether this silence is suspicious.
+    /// Returns whether φ exceeds the threshold after this silence.
     pub fn is_suspected(&self, now: Instant, last_heartbeat: Instant) -> bool {
         todo!("R1: {now:?}, {last_heartbeat:?}")
     }
@@ -134,17 +134,17 @@ impl LeaderElection {
         todo!("R3, R4, R5: {local_id:?}, {algorithm:?}")
     }
 
-    /// Completion: replaces the list of the cluster's other nodes.
+    /// Replaces the list of the cluster's other nodes, which come in any order.
     pub fn set_peers(&mut self, peers: &[NodeId]) {
         todo!("R3: {peers:?}")
     }
 
-    /// Starts an election and returns the messages to send.
+    /// Starts an election. Returns the messages to send, each with its recipient.
     pub fn start_election(&mut self) -> Vec<(NodeId, ElectionMessage)> {
         todo!("R3, R4, R5")
     }
 
-    /// Handles a message and returns the messages to send.
+    /// Handles a message. Returns the messages to send, each with its recipient.
     pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Vec<(NodeId, ElectionMessage)>> {
         todo!("R3, R4, R5: {from:?}, {msg:?}")
     }
@@ -177,7 +177,7 @@ pub struct ShardManager {
 }
 
 impl ShardManager {
-    /// Creates shards without owners.
+    /// Creates `num_shards` shards without owners, numbered from 0.
     pub fn new(num_shards: u32) -> Self {
         todo!("R9: {num_shards}")
     }
@@ -197,7 +197,7 @@ impl ShardManager {
         todo!("R9: {shard:?}")
     }
 
-    /// Sets the coordinator.
+    /// Records the node that is in charge of assigning shards.
     pub fn set_coordinator(&mut self, coordinator: NodeId) {
         todo!("R9: {coordinator:?}")
     }
@@ -255,6 +255,7 @@ pub struct ClusterConfig {
 }
 
 impl Default for ClusterConfig {
+    /// Returns an interval of 1 s, a threshold of 8.0, `Bully` and 64 shards.
     fn default() -> Self {
         todo!("R7")
     }
@@ -288,7 +289,7 @@ impl ClusterManager {
         todo!("R7: {local_id:?}, {config:?}")
     }
 
-    /// Joins the cluster.
+    /// Joins the cluster through `seed`, the address `host:port` of a known node.
     pub async fn join(&self, seed: &str) -> Result<(), ClusterError> {
         todo!("R7: {seed}")
     }
@@ -303,17 +304,17 @@ impl ClusterManager {
         todo!("R7: {from:?}")
     }
 
-    /// Completion: records a heartbeat at a given instant.
+    /// Records a heartbeat at the instant `at`.
     pub fn on_heartbeat_at(&self, from: NodeId, at: Instant) {
         todo!("R7: {from:?}, {at:?}")
     }
 
-    /// Checks the members now.
+    /// Judges each member's silence by φ, and updates the member's state.
     pub async fn check_members(&self) -> Vec<NodeId> {
         todo!("R6")
     }
 
-    /// Completion: checks the members at a given instant.
+    /// Like `check_members`, with `now` as the current time.
     pub fn check_members_at(&self, now: Instant) -> Vec<NodeId> {
         todo!("R6: {now:?}")
     }
@@ -328,7 +329,7 @@ impl ClusterManager {
         todo!("R7")
     }
 
-    /// Starts an election.
+    /// Holds an election among the members.
     pub async fn trigger_election(&mut self) {
         todo!("R8")
     }
@@ -344,7 +345,7 @@ impl ClusterManager {
     }
 }
 
-// Optional extension: you may leave this method unwritten, or delete it.
+// Extensions. The statement says whether they count.
 
 impl LeaderElection {
     /// Extension: handles the response timeout and returns the messages to send.

@@ -9,23 +9,23 @@ use std::future::Future;
 /// A request to look up a user.
 #[derive(Clone, Debug)]
 pub struct GetUserRequest {
-    /// The ID.
+    /// The ID that `create_user` has given to the user.
     pub user_id: String,
 }
 
 /// The response to a lookup.
 #[derive(Clone, Debug)]
 pub struct GetUserResponse {
-    /// The user.
+    /// The user that was found. An unknown ID gives an error, not `None`.
     pub user: Option<User>,
 }
 
 /// A user.
 #[derive(Clone, Debug)]
 pub struct User {
-    /// The ID, assigned by the server.
+    /// The ID, which is unique within a service.
     pub id: String,
-    /// The name.
+    /// The name, which must not be empty.
     pub name: String,
     /// The e-mail.
     pub email: String,
@@ -34,7 +34,7 @@ pub struct User {
 /// A request to create a user.
 #[derive(Clone, Debug)]
 pub struct CreateUserRequest {
-    /// The name.
+    /// The name, which must not be empty.
     pub name: String,
     /// The e-mail.
     pub email: String,
@@ -207,13 +207,13 @@ impl Status {
 
 /// The service: one method for each `rpc` (R4 to R6).
 pub trait UserService: Send + Sync + 'static {
-    /// Looks up a user.
+    /// Returns the user with this ID, or `NotFound`.
     fn get_user(
         &self,
         req: Request<GetUserRequest>,
     ) -> impl Future<Output = Result<Response<GetUserResponse>, Status>> + Send;
 
-    /// Creates a user.
+    /// Stores and returns a user with a new ID. An empty name gives `InvalidArgument`.
     fn create_user(
         &self,
         req: Request<CreateUserRequest>,
@@ -290,13 +290,13 @@ impl UserServiceClient {
     }
 }
 
-// Optional extensions: you may leave or delete everything below.
+// Extensions. The statement says whether they count.
 
 /// The work of a `build.rs`: reading service definitions.
 pub mod build {
     use std::io;
 
-    /// Reads a file (extension).
+    /// Reads a `.proto` file, and fails if the file does not exist (extension).
     pub fn compile_protos(path: &str) -> Result<(), io::Error> {
         todo!("compile_protos {path}")
     }

@@ -4,6 +4,7 @@
 //! this interface must not change; the requirements are in the statement. You may split the code
 //! into several modules, provided that you re-export everything here.
 
+/// Documents that hold named values (R15, R16).
 pub mod automerge;
 
 use std::hash::Hash;
@@ -381,23 +382,28 @@ pub trait CustomCrdt {
 pub struct MaxRegister;
 
 impl CustomCrdt for MaxRegister {
+    /// The greatest number so far.
     type State = i64;
+    /// A written number.
     type Op = i64;
 
+    /// Returns `i64::MIN` (R14).
     fn initial() -> i64 {
         todo!()
     }
 
+    /// Keeps the greater of `state` and `op` (R14).
     fn apply_op(state: &mut i64, op: i64) {
         todo!("apply_op {state} {op}")
     }
 
+    /// Returns the greater state (R14).
     fn merge_states(a: &i64, b: &i64) -> i64 {
         todo!("merge_states {a} {b}")
     }
 }
 
-// Optional extensions. You may leave everything below as it is, or delete it.
+// Extensions. The statement says whether they count.
 
 impl<T: Clone> StateCrdt for CrdtList<T> {
     /// Merges the other list's insertions and deletions (R19).

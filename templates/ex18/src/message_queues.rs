@@ -70,8 +70,8 @@ impl KafkaConfig {
     }
 }
 
-/// A handle to a producer's topics; its clones refer to the same topics. The course's type,
-/// `Arc<RwLock<HashMap<String, VecDeque<Message>>>>`, is accepted too.
+/// A handle to a producer's topics; its clones refer to the same topics. The type
+/// `Arc<RwLock<HashMap<String, VecDeque<Message>>>>` is accepted too.
 #[derive(Clone)]
 pub struct Topics {
     // Your choice.
@@ -119,7 +119,7 @@ impl StreamConsumer {
     }
 }
 
-/// A Kafka error.
+/// A Kafka error, with its description.
 #[derive(Debug)]
 pub struct KafkaError(pub String);
 
@@ -157,7 +157,7 @@ impl NatsSubscription {
     }
 }
 
-/// A NATS error.
+/// A NATS error, with its description.
 #[derive(Debug)]
 pub struct NatsError(pub String);
 
@@ -178,7 +178,7 @@ impl RabbitConnection {
     }
 }
 
-/// A channel.
+/// A channel, through which a client uses the queues of its connection.
 pub struct RabbitChannel {
     // Your choice.
 }
@@ -212,7 +212,7 @@ impl RabbitConsumer {
     }
 }
 
-/// A RabbitMQ error.
+/// A RabbitMQ error, with its description.
 #[derive(Debug)]
 pub struct RabbitError(pub String);
 
@@ -287,11 +287,11 @@ impl RedisStreams {
     }
 }
 
-/// A Redis error.
+/// A Redis error, with its description.
 #[derive(Debug)]
 pub struct RedisError(pub String);
 
-// Optional extensions. You may leave them unwritten, or delete them.
+// Extensions. The statement says whether they count.
 impl FutureProducer {
     /// Creates a topic with `partitions` partitions (R16, extension).
     pub async fn create_topic(&self, topic: &str, partitions: u32) -> Result<(), KafkaError> {

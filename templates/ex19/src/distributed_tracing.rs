@@ -34,17 +34,17 @@ impl SpanId {
 pub struct Span {
     /// The span's trace.
     pub trace_id: TraceId,
-    /// The ID.
+    /// The ID of this span, which its children name as their parent.
     pub span_id: SpanId,
-    /// The span that caused this one.
+    /// The span that caused this span, or `None` for a root.
     pub parent_id: Option<SpanId>,
-    /// The name.
+    /// The name of the operation.
     pub name: String,
     /// The start time.
     pub start_time: Instant,
     /// The end time, if the span has ended.
     pub end_time: Option<Instant>,
-    /// The attributes.
+    /// Details by key, such as `http.method`.
     pub attributes: HashMap<String, String>,
     /// The events, in order.
     pub events: Vec<SpanEvent>,
@@ -59,7 +59,7 @@ pub struct SpanEvent {
     pub name: String,
     /// The time of the event.
     pub timestamp: Instant,
-    /// The attributes.
+    /// Details by key, such as `http.method`.
     pub attributes: HashMap<String, String>,
 }
 
@@ -81,7 +81,7 @@ impl Span {
         todo!("{name} {trace_id:?} {parent_id:?}")
     }
 
-    /// Enters this span (R3).
+    /// Makes this span current on this thread, until the guard is dropped (R3, R12).
     pub fn enter(&self) -> SpanGuard {
         todo!()
     }
@@ -117,7 +117,7 @@ pub struct SpanGuard {
     // Your choice.
 }
 
-/// Creates a root span, or a child of a given parent (R3).
+/// Creates a child of the given parent, or else of the current span, or else a root (R3, R12).
 #[macro_export]
 macro_rules! info_span {
     ($name:expr) => {
@@ -131,9 +131,9 @@ macro_rules! info_span {
 /// The spans of one request.
 #[derive(Clone, Debug)]
 pub struct Trace {
-    /// The ID.
+    /// The ID that all spans of the trace share.
     pub trace_id: TraceId,
-    /// The spans.
+    /// The spans, in any order.
     pub spans: Vec<Span>,
 }
 
@@ -195,16 +195,18 @@ impl OpenTelemetryLayer {
 }
 
 impl Layer for OpenTelemetryLayer {
+    /// Reports the start of a span, in a form of your choice.
     fn on_new_span(&self, span: &Span) {
         todo!("{span:?}")
     }
 
+    /// Reports the end of a span, in a form of your choice.
     fn on_close(&self, span: &Span) {
         todo!("{span:?}")
     }
 }
 
-/// Creates tracers (R5).
+/// Creates tracers, and gives their ended spans to the exporters (R5, R14).
 pub struct TracerProvider {
     // Your choice.
 }
@@ -281,6 +283,7 @@ impl OtlpExporter {
 }
 
 impl SpanExporter for OtlpExporter {
+    /// Writes the spans out, in a form of your choice.
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         todo!("{spans:?}")
     }
@@ -299,6 +302,7 @@ impl JaegerExporter {
 }
 
 impl SpanExporter for JaegerExporter {
+    /// Writes the spans out, in a form of your choice.
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         todo!("{spans:?}")
     }
@@ -312,9 +316,9 @@ pub fn setup_tracing(service_name: &str, otlp_endpoint: &str) -> TracerProvider 
 /// The context that travels between services (R6).
 #[derive(Clone, Debug)]
 pub struct SpanContext {
-    /// The trace.
+    /// The trace that the next service continues.
     pub trace_id: TraceId,
-    /// The span.
+    /// The calling span, which becomes the parent in the next service.
     pub span_id: SpanId,
     /// The flags; the least significant bit means that the trace is sampled.
     pub trace_flags: u8,
@@ -377,7 +381,7 @@ impl Meter {
     }
 }
 
-/// A sum (R9).
+/// A handle to a sum, which all handles of the same name share (R9).
 #[derive(Clone)]
 pub struct Counter {
     // Your choice.
@@ -418,7 +422,7 @@ impl Histogram {
     }
 }
 
-// Optional extensions. You may leave them unwritten, or delete them.
+// Extensions. The statement says whether they count.
 
 impl TracerProvider {
     /// Returns once the exporters have received all spans that had ended (R17).

@@ -240,7 +240,7 @@ impl PartialFailureHandler {
     }
 }
 
-// Optional extensions: you may leave these `todo!()`s or delete the methods.
+// Extensions. The statement says whether they count.
 
 impl NetworkSimulator {
     /// Sends a message and waits at most `limit` for it (R10).

@@ -11,16 +11,16 @@ use std::marker::PhantomData;
 /// Whole rows of a table.
 #[derive(Debug, Clone)]
 pub struct HorizontalPartition<T> {
-    /// Its number.
+    /// The ID of the partition.
     pub partition_id: u32,
-    /// Its rows.
+    /// The rows that this partition holds.
     pub data: Vec<T>,
 }
 
 /// Some columns of a table, for all rows.
 #[derive(Debug, Clone)]
 pub struct VerticalPartition {
-    /// Its number.
+    /// The ID of the partition.
     pub partition_id: u32,
     /// The names of its columns.
     pub columns: Vec<String>,
@@ -37,7 +37,7 @@ pub trait PartitionKey {
 /// A way to distribute keys.
 #[derive(Debug, Clone)]
 pub enum PartitionStrategy {
-    /// By range.
+    /// By range: the eight bytes of a key are a big-endian `i64` (R2).
     Range {
         /// The first key of each partition except the first.
         boundaries: Vec<i64>,
@@ -58,7 +58,7 @@ pub enum PartitionStrategy {
 pub struct Partitioner {}
 
 impl Partitioner {
-    /// Creates a partitioner.
+    /// Creates a partitioner over the partitions `0..num_partitions`.
     #[must_use]
     pub fn new(strategy: PartitionStrategy, num_partitions: u32) -> Self {
         let _ = (strategy, num_partitions);
@@ -76,7 +76,8 @@ impl Partitioner {
 pub struct HotSpotDetector {}
 
 impl HotSpotDetector {
-    /// Creates a detector that learns of each partition at its first access.
+    /// Creates a detector without accesses. A hot partition exceeds `threshold_ratio` times the
+    /// mean (R5).
     #[must_use]
     pub fn new(threshold_ratio: f64) -> Self {
         let _ = threshold_ratio;
@@ -113,7 +114,7 @@ impl FixedPartitionScheme {
         todo!()
     }
 
-    /// Returns the node of a partition.
+    /// Returns the node of a partition, or `None` if the partition has no node (R6).
     #[must_use]
     pub fn get_node(&self, partition: u32) -> Option<&String> {
         let _ = partition;
@@ -124,15 +125,15 @@ impl FixedPartitionScheme {
 /// A range of keys.
 #[derive(Debug, Clone)]
 pub struct DynamicPartition {
-    /// Its number.
+    /// The ID, unique among the partitions.
     pub id: u32,
-    /// Its first key.
+    /// The first key of the range.
     pub range_start: i64,
-    /// Its end.
+    /// The last key of the range or the next key, as you choose.
     pub range_end: i64,
-    /// Its size.
+    /// The amount of data, in the unit of the thresholds.
     pub size: usize,
-    /// Its node.
+    /// The name of the node that holds the partition.
     pub node: String,
 }
 
@@ -150,7 +151,7 @@ impl DynamicPartitionScheme {
         todo!()
     }
 
-    /// Splits a partition that is too large and returns the number of the new one.
+    /// Splits a partition whose size reaches `split_threshold`, and returns the new ID (R7).
     pub fn maybe_split(&mut self, partition_id: u32) -> Option<u32> {
         let _ = partition_id;
         todo!()
@@ -311,14 +312,14 @@ impl<T> ScatterGather<T> {
         todo!()
     }
 
-    /// Returns the responses.
+    /// Returns the responses of all calls to `scatter` (R12).
     #[must_use]
     pub fn gather(self) -> Vec<T> {
         todo!()
     }
 }
 
-// Optional extension: you may leave what follows as it is, or delete it.
+// Extensions. The statement says whether they count.
 
 impl PartitionRebalancer {
     /// Creates a rebalancer that aims for shares proportional to these capacities.

@@ -86,7 +86,7 @@ impl PbftReplica {
         todo!()
     }
 
-    /// First phase: returns this replica's `Prepare`.
+    /// First phase: returns this replica's `Prepare`, or `None` to refuse the proposal (R4).
     pub fn on_pre_prepare(&mut self, msg: &PbftMessage) -> Option<PbftMessage> {
         let _ = msg;
         todo!()
@@ -185,7 +185,7 @@ pub mod rust_bft {
     }
 }
 
-// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+// Extensions. The statement says whether they count.
 impl PbftReplica {
     /// Returns the current view.
     #[must_use]

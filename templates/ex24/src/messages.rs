@@ -11,9 +11,9 @@ pub fn digest(request: &[u8]) -> [u8; 32] {
 /// A request that a replica has prepared, as claimed in a view change.
 #[derive(Debug, Clone)]
 pub struct Checkpoint {
-    /// Its number.
+    /// The sequence number of the request.
     pub seq: u64,
-    /// Its digest.
+    /// The digest of the request.
     pub digest: [u8; 32],
 }
 
@@ -22,7 +22,7 @@ pub struct Checkpoint {
 pub enum PbftMessage {
     /// A client's request.
     Request {
-        /// The client.
+        /// The ID of the client that made the request.
         client_id: u64,
         /// The requested operation.
         operation: Vec<u8>,
@@ -31,9 +31,9 @@ pub enum PbftMessage {
     },
     /// First phase: the primary assigns a sequence number to a request.
     PrePrepare {
-        /// The view.
+        /// The number of the view, which determines the leading replica.
         view: u64,
-        /// The sequence number.
+        /// The sequence number: the request's place in the order of execution.
         seq: u64,
         /// The digest of the request.
         digest: [u8; 32],
@@ -42,51 +42,51 @@ pub enum PbftMessage {
     },
     /// Second phase: a replica has received the assignment.
     Prepare {
-        /// The view.
+        /// The number of the view, which determines the leading replica.
         view: u64,
-        /// The sequence number.
+        /// The sequence number: the request's place in the order of execution.
         seq: u64,
         /// The digest of the request.
         digest: [u8; 32],
-        /// The replica.
+        /// The ID of the replica that signs this message.
         replica_id: u64,
     },
     /// Third phase: a replica knows that a quorum has received the assignment.
     Commit {
-        /// The view.
+        /// The number of the view, which determines the leading replica.
         view: u64,
-        /// The sequence number.
+        /// The sequence number: the request's place in the order of execution.
         seq: u64,
         /// The digest of the request.
         digest: [u8; 32],
-        /// The replica.
+        /// The ID of the replica that signs this message.
         replica_id: u64,
     },
     /// The result, for the client.
     Reply {
-        /// The view.
+        /// The number of the view, which determines the leading replica.
         view: u64,
         /// The timestamp of the request.
         timestamp: u64,
-        /// The client.
+        /// The ID of the client that made the request.
         client_id: u64,
-        /// The replica.
+        /// The ID of the replica that signs this message.
         replica_id: u64,
-        /// The result.
+        /// The result of the executed operation.
         result: Vec<u8>,
     },
     /// A replica requests a new view.
     ViewChange {
         /// The requested view.
         new_view: u64,
-        /// The replica.
+        /// The ID of the replica that signs this message.
         replica_id: u64,
         /// The requests that the replica has prepared.
         checkpoints: Vec<Checkpoint>,
     },
     /// The primary of a new view starts that view.
     NewView {
-        /// The view.
+        /// The number of the view, which determines the leading replica.
         view: u64,
         /// The dossiers of a quorum, concatenated.
         view_changes: Vec<PbftMessage>,

@@ -16,11 +16,11 @@ pub enum HotStuffPhase {
 /// The votes of a quorum in one phase.
 #[derive(Debug, Clone)]
 pub struct QuorumCertificate {
-    /// The phase.
+    /// The phase of the certified votes.
     pub phase: HotStuffPhase,
-    /// The view.
+    /// The number of the view, which determines the leading replica.
     pub view: u64,
-    /// The node.
+    /// The hash of the proposed block of requests.
     pub node: [u8; 32],
     /// The signers with their signatures, which are already verified.
     pub signatures: Vec<(u64, Vec<u8>)>,
@@ -31,9 +31,9 @@ pub struct QuorumCertificate {
 pub struct HotStuffMessage {
     /// The phase that the message opens, or that the vote asks to open.
     pub phase: HotStuffPhase,
-    /// The view.
+    /// The number of the view, which determines the leading replica.
     pub view: u64,
-    /// The node.
+    /// The hash of the proposed block of requests.
     pub node: [u8; 32],
     /// The certificate that justifies the message.
     pub justify: Option<QuorumCertificate>,
@@ -87,13 +87,13 @@ impl TendermintReplica {
         todo!()
     }
 
-    /// Returns the height.
+    /// Returns the height: the number of decided values (R11).
     #[must_use]
     pub fn height(&self) -> u64 {
         todo!()
     }
 
-    /// Returns the round.
+    /// Returns the round within the current height, from 0 (R11).
     #[must_use]
     pub fn round(&self) -> u32 {
         todo!()
@@ -111,7 +111,7 @@ impl TendermintReplica {
     }
 }
 
-// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+// Extensions. The statement says whether they count.
 impl HotStuffReplica {
     /// Creates a replica of the group `0..total_nodes`.
     #[must_use]

@@ -117,9 +117,9 @@ impl LamportClock {
 /// The time and node of an event.
 #[derive(Debug, Clone, Copy)]
 pub struct LamportTimestamp {
-    /// The time.
+    /// The Lamport time of the event.
     pub time: u64,
-    /// The node.
+    /// The node on which the event happened.
     pub node_id: u32,
 }
 
@@ -179,8 +179,29 @@ pub enum VectorComparison {
     Equal,
 }
 
-// Optional extensions: you may leave the rest of this file as it is, or delete it. Another
-// extension is `Ord` for `LamportTimestamp`.
+// Extensions. The statement says whether they count.
+
+impl PartialEq for LamportTimestamp {
+    /// Returns whether the times and the nodes are equal (R12).
+    fn eq(&self, other: &Self) -> bool {
+        todo!("eq {other:?}")
+    }
+}
+
+impl Eq for LamportTimestamp {}
+
+impl PartialOrd for LamportTimestamp {
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for LamportTimestamp {
+    /// Orders timestamps by time, then by node (R12).
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        todo!("cmp {other:?}")
+    }
+}
 
 /// An exchange with a server: two readings of each clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

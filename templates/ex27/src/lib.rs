@@ -262,7 +262,7 @@ impl RaftVsPaxos {
     }
 }
 
-// Optional extensions. Unless your instructor enables them, you may leave or delete what follows.
+// Extensions. The statement says whether they count.
 
 impl RaftElection {
     /// Records that the log now ends with this entry.

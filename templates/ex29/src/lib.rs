@@ -110,13 +110,13 @@ pub struct ConsulServiceConfig {
     pub name: String,
     /// The ID of the instance.
     pub id: String,
-    /// Its node.
+    /// The host of the instance, without the port.
     pub address: String,
-    /// Its port.
+    /// The port of the instance.
     pub port: u16,
-    /// Its tags.
+    /// Free labels of the instance, such as a version.
     pub tags: Vec<String>,
-    /// Its health check, if any.
+    /// The health check. An instance without a check is healthy.
     pub check: Option<HealthCheck>,
 }
 
@@ -140,9 +140,9 @@ pub struct ConsulService {
     pub id: String,
     /// The name of the service.
     pub name: String,
-    /// Its node.
+    /// The host of the instance, without the port.
     pub address: String,
-    /// Its port.
+    /// The port of the instance.
     pub port: u16,
 }
 
@@ -162,7 +162,7 @@ impl ConsulClient {
         todo!()
     }
 
-    /// Returns the instances of a service that pass their check.
+    /// Returns the healthy instances of a service.
     pub async fn healthy_services(&self, service_name: &str) -> Result<Vec<ConsulService>, ConsulError> {
         let _ = service_name;
         todo!()
@@ -186,7 +186,7 @@ impl ConsulClient {
 pub struct SrvRecord {
     /// The lowest priority comes first.
     pub priority: u16,
-    /// At equal priority, the highest weight comes first.
+    /// The relative share of traffic among hosts of equal priority.
     pub weight: u16,
     /// The port.
     pub port: u16,
@@ -203,7 +203,7 @@ pub struct ServiceEndpoint {
     pub port: u16,
     /// The lowest priority comes first.
     pub priority: u16,
-    /// At equal priority, the highest weight comes first.
+    /// The relative share of traffic among hosts of equal priority.
     pub weight: u16,
 }
 
@@ -240,7 +240,7 @@ impl DnsServiceDiscovery {
 pub struct UnifiedDiscovery {}
 
 impl UnifiedDiscovery {
-    /// Creates an instance with no backends.
+    /// Creates a client with no backends.
     pub fn new() -> Self {
         todo!()
     }
@@ -270,7 +270,7 @@ impl UnifiedDiscovery {
     }
 }
 
-// Optional extensions. You may leave everything below as it is, or delete it.
+// Extensions. The statement says whether they count.
 
 /// The result of a health check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,11 +8,23 @@ fn new_writes_a_course_that_verify_accepts_until_its_reference_breaks() {
     site.run("new course course").expect(0);
     let valid = site.run("verify --course course").expect(0);
     assert_contains(&valid.stdout, "example valid");
+    assert!(!valid.stdout.contains("warning"), "{}", valid.stdout);
+
+    let path = "course/rubrics/example.toml";
+    site.write(path, site.read(path).replace("= 100", "= 40"));
+    let gate = "verify --changed --course course";
+    assert_contains(&site.run(gate).expect(0).stdout, "example skipped");
 
     let path = "course/reference/example/src/lib.rs";
     site.write(path, site.read(path).replace("seen.insert", "!seen.insert"));
-    let invalid = site.run("verify --course course").expect(1);
-    assert_contains(&invalid.stdout, "reference/example");
+
+    // Neither a partial run nor a failed run is recorded.
+    site.run("verify --case template --course course").expect(0);
+    for _ in 0..2 {
+        let invalid = site.run(gate).expect(1);
+        assert_contains(&invalid.stdout, "the reference must pass everything");
+        assert_contains(&invalid.stdout, "changed since example was last valid");
+    }
 }
 
 #[test]

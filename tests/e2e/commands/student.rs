@@ -44,9 +44,9 @@ fn grade_prints_the_report_of_the_readme() {
         .stdout;
 
     // The lines with numbers of points depend on the rubric, which instructors edit.
-    let counterexample = report.lines().skip_while(|line| !line.contains("call:"));
+    let counterexample = report.lines().skip_while(|line| !line.starts_with("  | "));
     let lines: Vec<_> = counterexample
-        .take_while(|line| !line.contains("Also:"))
+        .take_while(|line| line.starts_with("  "))
         .collect();
     assert!(lines.len() > 4, "{report}");
     assert_contains(&printed, &lines.join("\n"));
@@ -84,7 +84,7 @@ fn watch_reports_the_check_that_a_save_fixes() {
     let site = graded_student();
     let watcher = Watcher::piped(site.command("watch"));
     // Two public tests fail concurrently, and only the first failure is shown.
-    watcher.expect(&["fails   spec/", FAILED_CHECK, "Waiting"]);
+    watcher.expect(&["fails   spec/", "ex00: hidden/", "Waiting"]);
 
     fix_bug(&site);
     watcher.expect(&["fixed", "spec/test_merge"]);

@@ -4,4 +4,5 @@
 mod support;
 
 mod course;
+mod teaching;
 mod tidy;

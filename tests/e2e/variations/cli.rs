@@ -15,6 +15,7 @@ mod current_folder;
 mod gates;
 mod init;
 mod languages;
+mod own_files;
 mod reference;
 mod removed;
 mod rubrics;

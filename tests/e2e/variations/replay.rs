@@ -158,11 +158,40 @@ fn a_replay_takes_its_texts_from_the_course() {
         .run(&format!("replay card.json --check {CHECK}"))
         .expect(1);
     assert!(
-        shown.stdout.contains("takes the larger counters"),
+        shown.stdout.contains("keeps the larger counter"),
         "{}",
         shown.stdout
     );
     assert!(!shown.stdout.contains("edited"), "{}", shown.stdout);
+}
+
+#[test]
+fn a_counterexample_passes_only_once_the_code_or_the_check_has_changed() {
+    let student = Student::new();
+    let path = student.0.path().join("card.json");
+    let mut card: serde_json::Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+
+    // An empty script stands for a failure that does not recur.
+    for check in card["exercises"][0]["checks"].as_array_mut().unwrap() {
+        if check["id"] == format!("hidden/{CHECK}") {
+            check["counterexample"]["script"]["steps"] = "[]".into();
+        }
+    }
+    fs::write(&path, card.to_string()).unwrap();
+
+    let replay = format!("replay card.json --check {CHECK}");
+    let shown = student.run(&replay).expect(1).stdout;
+    assert!(shown.contains("did not recur"), "{shown}");
+
+    // Another version of the checks may accept the same code.
+    card["exercises"][0]["digests"]["checks"] = "0".repeat(16).into();
+    fs::write(path.with_file_name("old.json"), card.to_string()).unwrap();
+    student
+        .run(&format!("replay old.json --check {CHECK}"))
+        .expect(0);
+
+    student.replace_bug("self.tick(local_node);");
+    student.run(&replay).expect(0);
 }
 
 /// One step of ex16 returns whether a file is a valid definition, which an empty file is. If only
@@ -208,6 +237,6 @@ fn the_reference_sees_no_more_files_than_the_submission() {
         .run(&format!("{replay} --sandbox off"))
         .expect(0)
         .stdout;
-    assert!(unconfined.contains("-> true"), "{unconfined}");
+    assert!(unconfined.contains("=> true"), "{unconfined}");
     student.run(replay).expect(0);
 }

@@ -166,7 +166,8 @@ fn exported_rubrics_have_a_schema_and_edits_are_validated_and_kept() {
             shown.contains("spec/test_merge: Unfair"),
             arguments.contains("edited")
         );
-        let lines = shown.lines().filter(|line| !line.contains('/'));
+        let lines = shown.lines().take_while(|line| !line.starts_with("Shares"));
+        let lines = lines.filter(|line| !line.contains('/'));
         lines.map(str::to_owned).collect::<Vec<_>>()
     };
     assert_eq!(

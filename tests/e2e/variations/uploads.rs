@@ -105,7 +105,7 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
     );
     let summary = run(root.path(), "grade . -o card.json").expect(0).stdout;
     assert!(
-        summary.lines().count() <= 15 && summary.contains("reached a todo!()"),
+        summary.lines().count() <= 15 && summary.contains("VectorClock::new (src/lib.rs:"),
         "{summary}"
     );
     let details = run(

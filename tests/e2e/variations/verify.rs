@@ -1,4 +1,4 @@
-//! `verify` reuses the results of unchanged cases, and tests the cap.
+//! `verify` reuses the results of unchanged cases, tries starters, and tests the cap.
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, RandomState};
 use moulinette_authoring::verify::files::check_layout;
 use moulinette_course::catalog::Catalog;
 
-use crate::support::{assert_contains, checkout, moulinette, short_course};
+use crate::support::{Site, assert_contains, checkout, moulinette, short_course};
 
 /// Returns a mutant whose merge adds the counters. `note` makes its source unique.
 fn mutant(note: &str) -> String {
@@ -33,6 +33,62 @@ fn misnamed_file_gets_the_closest_known_name() {
     let package = catalog.packages.values().next().expect("ex00 exists");
     let problems = format!("{:?}", check_layout(&course, package));
     assert_contains(&problems, "is not used; did you mean `checks.rs`?");
+}
+
+/// Returns a folder with a new course, after adding a text to the end of each of the `files`.
+fn extend_new_course(files: &[(&str, &str)]) -> Site {
+    let site = Site::new();
+    site.run("new course course").expect(0);
+    for (path, text) in files {
+        let path = format!("course/{path}");
+        site.write(&path, site.read(&path) + text);
+    }
+    site
+}
+
+#[test]
+fn a_new_exercise_gets_all_its_errors_in_one_run() {
+    let requirement = "[[requirement]]\nid = 'R2'\ntext = 'More.'\nconcepts = ['5.4.f/g']\n";
+    let site = extend_new_course(&[
+        ("exercises/example/exercise.toml", requirement),
+        ("exercises/example/spec.rs", "#[test]\nfn more() {}\n"),
+        (
+            "templates/example/Cargo.toml",
+            "[build-dependencies]\nbase64 = '0.22'\n",
+        ),
+    ]);
+    let verify = "verify example --case nothing --course course";
+
+    let report = site.run(verify).expect(1).stdout;
+    for error in ["`5.4.f/g`", "`/// R2:`", "`base64` differs"] {
+        assert_contains(&report, error);
+    }
+
+    site.write("course/rubrics/example.toml", "pints = 3");
+    let outcome = site.run(verify).expect(3);
+    assert_contains(&outcome.stderr, "example.toml");
+    assert_contains(&outcome.stdout, "`/// R2:`");
+}
+
+#[test]
+#[ignore = "verifies two versions of a course"]
+fn only_tests_that_count_must_compile_with_the_starter() {
+    let requirement = "[[requirement]]\nid = 'R2'\ntext = 'More.'\nextension = true\n";
+    let test = "/// R2: there is more.\n#[test]\nfn more() { let _ = example::More; }\n";
+    let site = extend_new_course(&[
+        ("exercises/example/exercise.toml", requirement),
+        ("exercises/example/spec.rs", test),
+        (
+            "reference/example/src/lib.rs",
+            "/// More.\npub struct More;\n",
+        ),
+    ]);
+    site.run("verify --course course").expect(0);
+
+    let path = "course/exercises/example/exercise.toml";
+    site.write(path, site.read(path).replace("extension = true", ""));
+    let report = site.run("verify --course course").expect(1).stdout;
+    assert_contains(&report, "does not compile after `init`");
 }
 
 #[test]

@@ -154,9 +154,12 @@ fn keys_lead_through_the_unfinished_exercises() {
 
     let mut watcher = Watcher::start(watch, keyboard.try_clone().unwrap());
     watcher.expect(&["finished: 1 of 3", "lab2/src/lib.rs", "Waiting"]);
+
+    // Open the statement, press Page Down, go to the end, and leave.
+    keyboard.write_all(b"s\x1b[6~Gq").unwrap();
+    watcher.expect(&["Exemptions"]);
     for (key, answer) in [
         (b"h", "no hint"),
-        (b"s", "Exemptions"),
         (b"n", "Checking lab3"),
         (b"n", "Checking lab2"),
     ] {

@@ -30,8 +30,8 @@ impl Model {
             let allowed = model.candidates.as_deref().unwrap_or_default();
             let expected = describe_candidates(peer, allowed, describe_state);
             let actual = match listed {
-                Some(member) => format!("it is {:?} {}", member.state, member.incarnation),
-                None => "it is missing".to_owned(),
+                Some(member) => format!("{member:?}"),
+                None => format!("{} absent", name(peer)),
             };
             let rule = broken_rule(listed, allowed, self.has_aged);
             return Err(Violation::new(at, expected, actual).rule(rule));
@@ -62,7 +62,7 @@ impl Model {
         let expected = describe_candidates(peer, allowed, describe_fully);
         let actual = match record {
             Some(record) => format!("{record:?}"),
-            None => "it is missing".to_owned(),
+            None => format!("{} absent", name(peer)),
         };
         let rule = broken_rule(record.map(|record| record.update), allowed, has_aged);
         Err(Violation::new(at, expected, actual).rule(rule))
@@ -100,7 +100,7 @@ fn has_state_and_incarnation(candidate: &Candidate, listed: Option<Update>) -> b
 /// Returns the requirement that is broken if a member shows the record `listed`, although only the
 /// candidates in `allowed` are safe. `has_aged` tells whether any time has passed.
 fn broken_rule(listed: Option<Update>, allowed: &[Candidate], has_aged: bool) -> &'static str {
-    const PRECEDENCE: &str = "R4: an update replaces a record only if it wins, and is then not lost.";
+    const PRECEDENCE: &str = "R4: only a higher incarnation, or a worse state at an equal one, wins, and is then kept.";
 
     let is_only_content_wrong = allowed
         .iter()
@@ -117,39 +117,39 @@ fn broken_rule(listed: Option<Update>, allowed: &[Candidate], has_aged: bool) ->
 
     match listed.map(|member| left_as_dead(member.state)) {
         None => "R12: a member is forgotten only after it has been dead for `dead_retention`.",
-        Some(Dead) => "R9: no member is declared dead before its suspicion has lasted.",
+        Some(Dead) => "R9: a member is declared `Dead` only after a full suspicion that it has not refuted.",
         Some(_) if must_be_dead => "R4: a dead member returns only with a higher incarnation.",
         Some(Suspect) => "R7: a member that acknowledges its probes is not suspected.",
         Some(_) => PRECEDENCE,
     }
 }
 
-/// Lists the `allowed` records of `peer`, as in `p2 is missing, or Suspect 1`.
+/// Lists the `allowed` records of `peer`, as in `p2 absent | Suspect (incarnation: 1)`.
 fn describe_candidates(peer: Peer, allowed: &[Candidate], describe: fn(&Entry) -> String) -> String {
     let mut texts = Vec::new();
     for candidate in allowed {
         match &candidate.entry {
             Some(entry) => texts.push(describe(entry)),
-            None => texts.push("missing".to_owned()),
+            None => texts.push("absent".to_owned()),
         }
     }
 
     texts.dedup();
-    format!("{} is {}", name(peer), texts.join(", or "))
+    format!("{} {}", name(peer), texts.join(" | "))
 }
 
 /// Describes the state and incarnation of `entry`.
 fn describe_state(entry: &Entry) -> String {
     match entry.state {
-        Dead => format!("Dead (or Left) {}", entry.incarnation),
-        state => format!("{state:?} {}", entry.incarnation),
+        Dead => format!("Dead/Left (incarnation: {})", entry.incarnation),
+        state => format!("{state:?} (incarnation: {})", entry.incarnation),
     }
 }
 
 /// Describes `entry` with its address and metadata.
 fn describe_fully(entry: &Entry) -> String {
     format!(
-        "{} at addr(p{}) with {:?}",
+        "{}, addr(p{}), metadata: {:?}",
         describe_state(entry),
         entry.address,
         entry.metadata

@@ -55,12 +55,7 @@ impl Model<'_> {
     /// Requires that a free lock is granted, and that another client's lock gives `AlreadyHeld`.
     fn check_decision(&mut self, request: &Request<'_>, answer: &Answer) {
         if self.is_free(request) {
-            let last_lease = self.last_lease(request.lock);
-            let expected = if last_lease.is_some_and(|index| self.leases[index].ending.is_none()) {
-                "Acquired, because the previous lease has expired"
-            } else {
-                "Acquired, because the lock is free"
-            };
+            let expected = format!("Acquired, because {}", self.why_free(request.lock));
             let is_granted = matches!(answer, Answer::Acquired { .. });
             self.report.require(is_granted, Rule::Grant, expected);
         } else if let Some(holder) = self.other_holder(request) {
@@ -139,7 +134,8 @@ impl Model<'_> {
         let is_greater = greatest.is_none_or(|greatest| token > greatest);
         if is_new_to_lease && !(is_unused && is_greater) {
             let expected = format!("a new token, greater than {}", greatest.unwrap_or_default());
-            self.report.fail(Rule::Order, expected, format!("token {token}"));
+            self.report
+                .fail(Rule::Order, expected, format!("FencingToken({token})"));
         }
         self.lock(lock).tokens.insert(token);
     }
@@ -153,7 +149,7 @@ impl Model<'_> {
         let has_other_end = !lease.may_end_at(expires_at);
 
         if lease.ending.is_none() {
-            let expected = format_args!("holder {:?}", lease.holder);
+            let expected = format_args!("holder: {:?}", lease.holder);
             self.report.require(holder == lease.holder, Rule::AlreadyHeld, expected);
         }
 

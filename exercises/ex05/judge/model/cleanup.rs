@@ -60,13 +60,12 @@ impl Model<'_> {
             self.report
                 .reject(rule, format!("no second report of the expiry of {name:?}"));
         } else {
-            let state = if lease.ending.is_some() {
-                "was free"
+            let expected = if lease.ending.is_some() {
+                format!("no expiry of {name:?}, which was free")
             } else {
-                "is still held"
+                format!("no expiry of {name:?}, which is still held")
             };
-            self.report
-                .reject(rule, format!("no expiry of {name:?}, which {state}"));
+            self.report.reject(rule, expected);
         }
     }
 
@@ -83,7 +82,7 @@ impl Model<'_> {
             lease.ending = Some(Ending::Swept);
             if last_removal.is_well_before(lease.expires_at) {
                 let expected = format!("a report that {name:?} has expired");
-                self.report.fail(rule, expected, "no such report");
+                self.report.reject(rule, expected);
             } else {
                 lock.unreported_expiries += 1;
             }

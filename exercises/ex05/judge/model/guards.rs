@@ -13,11 +13,11 @@ impl Model<'_> {
 
         if !is_granted && !request.is_too_long && self.is_free(request) {
             self.report
-                .fail(Rule::Guard, "a guard, because the lock is free", "an error");
+                .fail(Rule::Guard, "a guard, because the lock is free", "Err(..)");
         }
         if is_granted && let Some(holder) = self.other_holder(request) {
             let expected = format!("an error, because {holder:?} holds the lock");
-            self.report.fail(Rule::Guard, expected, "a guard");
+            self.report.fail(Rule::Guard, expected, "Ok(LockGuard)");
         }
 
         if is_granted {
@@ -67,8 +67,10 @@ impl Model<'_> {
                 self.report.reject(Rule::GuardIdentity, &expected);
 
                 let violation = Violation::new(self.report.at, expected, token);
-                self.report
-                    .add(Rule::Fencing, violation.rule("R10: a guard keeps its own token."));
+                self.report.add(
+                    Rule::Fencing,
+                    violation.rule("R10: `fencing_token` always returns the token of the guard's own grant."),
+                );
             }
             Some(_) => {}
         }

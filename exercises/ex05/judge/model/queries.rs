@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ex05_protocol::{Info, Timed, Window};
 use judge::Violation;
 
-use super::lease::{Lease, Phase};
+use super::lease::{Ending, Lease, Phase};
 use super::{Model, Rule, describe_error};
 
 /// A wrong field of a `LockInfo`.
@@ -24,10 +24,16 @@ impl Model<'_> {
     }
 
     /// Returns the reason why `lock`, whose last lease is over, is free.
-    fn why_free(&self, lock: &str) -> &'static str {
-        match self.last_lease(lock) {
-            Some(index) if self.leases[index].ending.is_none() => "the lease has expired",
-            _ => "the lock is free",
+    pub(super) fn why_free(&self, lock: &str) -> &'static str {
+        let Some(index) = self.last_lease(lock) else {
+            return "the lock was never granted";
+        };
+
+        let lease = &self.leases[index];
+        match lease.ending {
+            Some(Ending::Released { .. }) => "the lock was released",
+            Some(Ending::Swept) if lease.has_dropped_guard => "the guard was dropped before the last tick",
+            _ => "the lease has expired",
         }
     }
 
@@ -87,8 +93,11 @@ impl Model<'_> {
             self.report.fail(Rule::Info, field.expected, field.actual);
         }
         let has_right_end = lease.is_given_up || lease.may_end_at(info.expires_at);
-        let expected = format_args!("expires_at unchanged ({:?})", lease.expires_at);
-        self.report.require(has_right_end, Rule::End, expected);
+        if !has_right_end {
+            let expected = format!("expires_at: {:?}", lease.expires_at);
+            self.report
+                .fail(Rule::End, expected, describe_error(info.expires_at, lease.expires_at));
+        }
     }
 
     /// Checks a call of `list_client_locks`, or of `list_locks` if there is no `client`.
@@ -115,7 +124,7 @@ impl Model<'_> {
 
             let must_be_listed = lease.phase(answer.window()) == Phase::Held && is_wanted(&lease.holder);
             if must_be_listed && !listed.contains(name) {
-                let actual = format!("{} locks without it", listed.len());
+                let actual = format!("a list of length {} without {name:?}", listed.len());
                 return self
                     .report
                     .fail(Rule::List, format!("a list that includes {name:?}"), actual);
@@ -127,12 +136,16 @@ impl Model<'_> {
         let lock = &info.lock;
         if self.phase(lock, window) == Phase::Over {
             let expected = format!("{lock:?} is not listed, because {}", self.why_free(lock));
-            self.report.fail(Rule::List, expected, "it is listed");
+            self.report
+                .fail(Rule::List, expected, format!("a list that includes {lock:?}"));
         } else if let Some(index) = self.last_lease(lock)
             && let Some(field) = find_wrong_field(&self.leases[index], lock, info)
         {
-            self.report
-                .fail(Rule::List, format!("{lock:?}: {}", field.expected), field.actual);
+            self.report.fail(
+                Rule::List,
+                format!("for the lock {lock:?}, {}", field.expected),
+                field.actual,
+            );
         }
     }
 }
@@ -142,12 +155,12 @@ fn find_wrong_field(lease: &Lease, lock: &str, info: &Info) -> Option<WrongField
     let wrong = |expected: String, actual: String| Some(WrongField { expected, actual });
 
     if info.lock != lock {
-        return wrong(format!("lock_id {lock:?}"), format!("lock_id {:?}", info.lock));
+        return wrong(format!("lock_id: {lock:?}"), format!("lock_id: {:?}", info.lock));
     }
     if info.holder != lease.holder {
         return wrong(
-            format!("holder {:?}", lease.holder),
-            format!("holder {:?}", info.holder),
+            format!("holder: {:?}", lease.holder),
+            format!("holder: {:?}", info.holder),
         );
     }
 
@@ -157,16 +170,13 @@ fn find_wrong_field(lease: &Lease, lock: &str, info: &Info) -> Option<WrongField
     }
     if let Some(token) = lease.latest_token.filter(|token| *token != info.token) {
         return wrong(
-            format!("fencing_token {token}"),
-            format!("fencing_token {}", info.token),
+            format!("fencing_token: {token}"),
+            format!("fencing_token: {}", info.token),
         );
     }
     if !lease.may_end_at(info.expires_at) {
         let expected = "expires_at as returned by the last grant or renewal";
-        return wrong(
-            expected.into(),
-            describe_error(info.expires_at, lease.expires_at).into(),
-        );
+        return wrong(expected.into(), describe_error(info.expires_at, lease.expires_at));
     }
 
     // A repeated request may keep or replace the other fields.
@@ -178,15 +188,12 @@ fn find_wrong_field(lease: &Lease, lock: &str, info: &Info) -> Option<WrongField
         .is_about_between(lease.acquired.from, lease.acquired.to)
     {
         let expected = "acquired_at at the time of the grant";
-        return wrong(
-            expected.into(),
-            describe_error(info.acquired_at, lease.acquired.from).into(),
-        );
+        return wrong(expected.into(), describe_error(info.acquired_at, lease.acquired.from));
     }
     if info.metadata != lease.metadata {
         return wrong(
-            format!("metadata {:?}", lease.metadata),
-            format!("metadata {:?}", info.metadata),
+            format!("metadata: {:?}", lease.metadata),
+            format!("metadata: {:?}", info.metadata),
         );
     }
     None

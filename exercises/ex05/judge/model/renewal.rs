@@ -43,10 +43,11 @@ impl Model<'_> {
         let is_too_early = expires_at.is_well_before(earliest);
         let is_too_late = lease.is_end_exact && latest.is_well_before(expires_at);
         if is_too_early || is_too_late {
+            let nearest = if is_too_early { earliest } else { latest };
             let millis = request.duration.millis();
             let expected = format!("an end {millis} ms after the call or after the old end");
             self.report
-                .fail(Rule::Extension, expected, describe_error(expires_at, latest));
+                .fail(Rule::Extension, expected, describe_error(expires_at, nearest));
         }
     }
 
@@ -61,7 +62,7 @@ impl Model<'_> {
 
         let lease = &mut self.leases[index];
         if lease.holder != request.client {
-            return self.reject_renewal("another client holds the lock");
+            return self.reject_renewal("the caller is not the holder");
         }
 
         lease.set_end(expires_at);
@@ -70,11 +71,7 @@ impl Model<'_> {
     }
 
     fn reject_renewal(&mut self, reason: &str) {
-        let violation = Violation::new(
-            self.report.at,
-            format!("an error, because {reason}"),
-            "the lease is renewed",
-        );
+        let violation = Violation::new(self.report.at, format!("an error, because {reason}"), "Ok(..)");
         let requirement = "R4: `renew` refuses other clients, older tokens and leases that are over.";
         self.report.add(Rule::Fencing, violation.rule(requirement));
     }

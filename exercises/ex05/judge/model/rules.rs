@@ -59,6 +59,24 @@ pub enum Rule {
     Remaining,
 }
 
+impl Rule {
+    /// Returns the sentence of a rule that shares a check with other rules. For any other rule, a
+    /// report shows the check's doc comment.
+    fn sentence(self) -> Option<&'static str> {
+        let sentence = match self {
+            Self::Grant => "a lock is held exactly until its release, its expiry or the drop of its guard.",
+            Self::Release => "`release` succeeds for the holder, with the token of its lease.",
+            Self::End => "`get_lock_info` shows the end that `try_acquire` or `renew` returned last.",
+            Self::Valid => "`is_valid` accepts the token of a lock's current lease until that lease ends.",
+            Self::Cleanup => "`cleanup_expired` returns each expired lock once, and no other lock.",
+            Self::Guard => "`acquire_with_auto_renew` grants a free lock, and refuses another client's lock.",
+            Self::Remaining => "`time_remaining` returns the time until the end of the guard's lease.",
+            _ => return None,
+        };
+        Some(sentence)
+    }
+}
+
 /// Collects the first violation of the rules that a check enforces.
 #[derive(Default)]
 pub(super) struct Report<'c> {
@@ -99,7 +117,11 @@ impl<'c> Report<'c> {
 
     /// Records that the current step breaks `rule`.
     pub fn fail(&mut self, rule: Rule, expected: impl Display, actual: impl Display) {
-        self.add(rule, Violation::new(self.at, expected, actual));
+        let mut violation = Violation::new(self.at, expected, actual);
+        if let Some(sentence) = rule.sentence() {
+            violation = violation.rule(sentence);
+        }
+        self.add(rule, violation);
     }
 
     /// Records that the current response breaks `rule`.
@@ -116,7 +138,7 @@ impl<'c> Report<'c> {
 
     /// Records that the current step has granted a lock on which `holder` relies.
     pub fn fail_exclusion(&mut self, holder: &str) {
-        let expected = format!("a refusal, because {holder:?} has not given up its lease, which has not expired");
+        let expected = format!("a refusal, because the lease of {holder:?} is still running");
         let violation = Violation::new(self.at, expected, "the lock is granted to a second client");
 
         let requirement = self
@@ -134,15 +156,15 @@ impl<'c> Report<'c> {
         } else {
             "a longer time"
         };
-        self.add(rule, Violation::new(self.at, expected, actual));
+        self.fail(rule, expected, actual);
     }
 }
 
 /// Returns the requirement that is broken if `step` frees a lock that should stay held.
 fn requirement_if_freed_by(step: &Step) -> Option<&'static str> {
     match step {
-        Step::release { .. } => Some("R3: only the holder releases a lock, with the token of the current lease."),
-        Step::renew { .. } => Some("R4: after a renewal or a refused renewal, the lease lasts until its end."),
+        Step::release { .. } => Some("R3: `release` frees a lock only for its holder, with the current token."),
+        Step::renew { .. } => Some("R4: after `renew`, successful or not, the lease lasts until its end."),
         Step::drop_guard { .. } => Some("R10: the drop of a guard frees only its own lease."),
         Step::cleanup { .. } | Step::tick_expired { .. } => Some("R6: a lock stays held until `expires_at`."),
         _ => None,

@@ -30,13 +30,13 @@ impl Model {
             let next_offset = last_commit + 1;
             if shown != *last_commit && shown != next_offset {
                 let (topic, partition) = place;
-                let expected = format!("offset {last_commit} or {next_offset} for {topic}:{partition}");
+                let expected = format!("offset {last_commit} or {next_offset} for ({topic:?}, {partition})");
                 self.report.fail(Rule::Commit, expected, format!("{commits:?}"));
             }
         }
 
         if let Some((topic, partition)) = unchecked.keys().next() {
-            let expected = format!("no committed offset for {topic}:{partition}");
+            let expected = format!("no committed offset for ({topic:?}, {partition})");
             self.report.fail(Rule::Commit, expected, format!("{commits:?}"));
         }
     }

@@ -7,6 +7,7 @@ use super::publishing::Message;
 use super::rules::Report;
 use super::state::State;
 use super::{Logs, Model, Rule, log_of};
+use crate::judge::DEFAULT_MAX_UNACKED;
 
 /// The deliveries after which a broker may move a message to a dead letter queue. The course text
 /// names such queues, but gives no threshold and no way to read them.
@@ -56,7 +57,7 @@ impl Model {
                 .fail(Rule::BatchSize, format!("at most {max} message(s)"), delivered);
         }
         if delivered == 0 && due > 0 {
-            self.report.fail(Rule::Progress, "a message", "no message");
+            self.report.fail(Rule::Progress, "at least one message", "no message");
         }
     }
 
@@ -75,7 +76,7 @@ impl Model {
         let fits_in_limit = max <= room;
         if fits_in_limit && delivered == 0 && due > 0 {
             let expected = format!("a message, because there is room for {room}");
-            self.report.fail(Rule::Limit, expected, delivered);
+            self.report.fail(Rule::Limit, expected, "no message");
         }
     }
 
@@ -95,7 +96,11 @@ impl Model {
 
         // After a refused acknowledgement, a member may be at its limit.
         let is_acknowledged = drained.batches.iter().all(|batch| batch.is_acknowledged);
-        if drained.is_complete && is_acknowledged {
+        // So may a member that still holds messages, in a shrunk script.
+        let has_low_limit = self.config.max_unacked < DEFAULT_MAX_UNACKED;
+        let may_be_full = has_low_limit && self.group(group).has_message_in_flight();
+
+        if drained.is_complete && is_acknowledged && !may_be_full {
             let group = self.groups.entry(group).or_default();
             group.check_nothing_is_missing(&self.logs, Rule::Delivery, &mut self.report);
         }
@@ -150,7 +155,7 @@ impl Model {
             && let Some(overtaken) = group.first_due(&place, &log_of(&self.logs, &place)[..index])
         {
             // Acknowledging the delivered message would also acknowledge the overtaken message.
-            format!("{} first, which precedes it in the partition", overtaken.id)
+            format!("{} first, which is earlier in the partition", overtaken.id)
         } else {
             return;
         };
@@ -169,8 +174,8 @@ impl Model {
 
         let (topic, partition) = &place;
         let expected = match next {
-            Some(next) => format!("{} at {topic}:{partition} offset {next} next", log[next].id),
-            None => format!("no further message of {topic}:{partition}"),
+            Some(next) => format!("{} ({topic}, partition {partition}, offset {next})", log[next].id),
+            None => format!("no further message of {topic}, partition {partition}"),
         };
         self.report.fail(Rule::Position, expected, format!("{record:?}"));
     }

@@ -79,6 +79,12 @@ impl Group {
         self.states.values().flatten().any(|state| state.holder.is_some())
     }
 
+    /// Returns whether some message has a holder, and must still be acknowledged.
+    pub fn has_message_in_flight(&self) -> bool {
+        let mut states = self.states.values().flatten();
+        states.any(|state| state.holder.is_some() && !state.is_excused)
+    }
+
     /// Records an event, such as a rebalance, after which held messages may be delivered again.
     pub fn doubt_holders(&mut self) {
         for state in self.all_states_mut() {

@@ -65,7 +65,8 @@ impl Model {
             (_, Response::cleanup(count) | Response::cleanup_at_once(count)) => {
                 let expired = self.remove_expired();
                 if *count > expired {
-                    self.report.fail(Rule::Retention, expired, count);
+                    self.report
+                        .fail(Rule::Retention, format!("at most {expired} expired message(s)"), count);
                 }
             }
             _ => {}
@@ -155,7 +156,8 @@ impl Model {
         let receipts = publication.receipts.unwrap_or_default();
         if receipts.len() != ids.len() {
             let actual = format!("{:?}", publication.receipts);
-            self.report.fail(Rule::Storage, "a receipt for each message", actual);
+            self.report
+                .fail(Rule::Storage, "a `PublishResult` for each message", actual);
             self.report.give_up();
             return;
         }
@@ -198,7 +200,10 @@ impl Model {
             .iter()
             .all(|receipt| receipt.topic == name && receipt.partition < partitions);
         if result.is_err() || !has_right_ids || !has_right_places {
-            let expected = format!("{ids:?} in this order, in partitions 0..{partitions} of {name}");
+            let expected = format!(
+                "{} in this order, in partitions 0..{partitions} of {name}",
+                ids.join(", ")
+            );
             self.report.fail(Rule::Receipt, expected, format!("{result:?}"));
         }
     }
@@ -228,7 +233,12 @@ impl Model {
             self.report.fail(Rule::OffsetOrder, expected, format!("{receipt:?}"));
         }
         if message.offset != log.len() as u64 {
-            let expected = format!("offset {} in {topic}:{}", log.len(), receipt.partition);
+            let expected = format!(
+                "{} ({topic}, partition {}, offset {})",
+                message.id,
+                receipt.partition,
+                log.len()
+            );
             self.report.fail(Rule::Numbering, expected, format!("{receipt:?}"));
         }
 

@@ -49,6 +49,26 @@ pub enum Rule {
     Seek,
 }
 
+impl Rule {
+    /// Returns the sentence that a failure shows, unless the check's own sentence covers the rule.
+    fn sentence(self) -> Option<&'static str> {
+        match self {
+            Self::Key => Some("R2: `publish` and `publish_batch` always put a key into the same partition."),
+            Self::OffsetOrder => Some("R2: the offsets of a partition increase, and are never reused."),
+            Self::Numbering => {
+                Some("R2: in each partition the offsets are 0, 1, 2 and so on, in the order of publication.")
+            }
+            Self::Retention => {
+                Some("R12: `cleanup_expired` deletes and counts only messages that are past their retention.")
+            }
+            Self::Storage | Self::Acceptance => Some("A valid call succeeds."),
+            Self::Caller => Some("R5: a call that names an unknown group or consumer fails with the matching error."),
+            Self::Seek => Some("R11: a seek succeeds if its position exists, and otherwise gives the matching error."),
+            _ => None,
+        }
+    }
+}
+
 /// The rules of the critical checks.
 pub const SAFE: &[Rule] = &[Rule::Delivery, Rule::Key, Rule::OffsetOrder];
 
@@ -87,7 +107,10 @@ impl Report {
     /// Records that the current step breaks `rule`, if the check enforces that rule.
     pub fn fail(&mut self, rule: Rule, expected: impl Display, actual: impl Display) {
         if self.rules.contains(&rule) && self.first_broken.is_none() {
-            let violation = Violation::new(self.at, expected, actual);
+            let mut violation = Violation::new(self.at, expected, actual);
+            if let Some(sentence) = rule.sentence() {
+                violation = violation.rule(sentence);
+            }
             self.first_broken = Some(BrokenRule { rule, violation });
         }
     }

@@ -76,7 +76,8 @@ impl Model {
             let expected = "the dropped span has been exported";
             ensure!(
                 !span.is_dropped,
-                Violation::new(at, expected, "it is missing after the flush")
+                Violation::new(at, expected, "the span is missing after `flush`")
+                    .rule("A sampled span that is dropped is exported.")
             );
             return Ok(());
         };
@@ -184,16 +185,21 @@ impl Model {
                 let range = if least == most {
                     least.to_string()
                 } else {
-                    format!("{least} to {most}")
+                    format!("{least}..={most}")
                 };
-                return Err(Violation::new(at, format!("exports of {span_name:?}: {range}"), actual));
+                let describe = |count: String| format!("{span_name:?} exported {count} time(s)");
+                return Err(Violation::new(at, describe(range), describe(actual.to_string())));
             }
         }
 
         let has_unknown_name = explained_exports < exported.len();
         ensure!(
             !has_unknown_name,
-            Violation::new(at, "only the script's spans", format!("{exported:?}"))
+            Violation::new(
+                at,
+                "only the names of the spans that were started",
+                format!("{exported:?}")
+            )
         );
         Ok(())
     }

@@ -12,7 +12,7 @@ impl Model {
     pub(super) fn judge_comparison(&mut self, step: &Step, response: &Response) -> Judged {
         match (step, response) {
             (Step::version { key }, Response::version(Ok(version))) => return self.note_version(key, *version),
-            (Step::created { key }, Response::created(Ok(moment))) => self.note_creation(key, *moment),
+            (Step::created { key }, Response::created(Ok(moment))) => self.note_creation(key, moment.0),
             _ => {}
         }
 
@@ -137,8 +137,8 @@ fn satisfies(ordering: Ordering, relation: Relation) -> bool {
 
 fn describe_branch(succeeded: bool) -> &'static str {
     if succeeded {
-        "the `success` branch"
+        "succeeded: true"
     } else {
-        "the `failure` branch"
+        "succeeded: false"
     }
 }

@@ -192,7 +192,7 @@ impl<'m> Reader<'m> {
             let Some(delivered) = self.unread.pop_front() else {
                 return match self.end {
                     End::Ended | End::NoWatch => Ok(()),
-                    End::Complete => Err(mismatch(expected, "the watch skips to a later write")),
+                    End::Complete => Err(mismatch(expected, "the watch stays open, but skips that event")),
                     End::Silent => Err(mismatch(expected, SILENT)),
                 };
             };

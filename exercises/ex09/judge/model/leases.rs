@@ -39,7 +39,7 @@ impl Model {
             }
             (Step::revoke { slot }, Response::revoke(Ok(()))) => self.revoke(*slot),
             (_, Response::await_expiry(Expiry::Overdue)) => {
-                let actual = "a key of the lease still exists, seconds after the deadline";
+                let actual = "a key of a lease still exists, seconds after the deadline";
                 return Err(mismatch("the keys of each lease disappear when it expires", actual));
             }
             (_, Response::await_expiry(expiry) | Response::await_service_expiry(expiry)) => self.finish_wait(*expiry),
@@ -65,10 +65,7 @@ impl Model {
     fn require_lease(&self, slot: Slot) -> Result<LeaseIndex, Mismatch> {
         match self.lease(slot) {
             Some(lease) => Ok(lease),
-            None => Err(mismatch(
-                "an error, because the lease is unknown or has ended",
-                "success",
-            )),
+            None => Err(mismatch("an error, because the lease is unknown or has ended", "Ok(_)")),
         }
     }
 

@@ -44,7 +44,7 @@ impl Model {
             if let Some(previous) = previous
                 && revision <= previous
             {
-                return Err(mismatch(format!("a greater revision after {previous}"), revision));
+                return Err(mismatch(format!("a revision above {previous}"), revision));
             }
             previous = Some(revision);
         }
@@ -104,8 +104,10 @@ fn describe(key: &str, value: Option<&Vec<u8>>) -> String {
     const MAX_SHOWN_BYTES: usize = 16;
 
     match value {
-        Some(value) if value.len() > MAX_SHOWN_BYTES => format!("{key:?} with a value of {} bytes", value.len()),
-        Some(value) => format!("{key:?} with the value {value:?}"),
+        Some(value) if value.len() > MAX_SHOWN_BYTES => {
+            format!("{key:?} = [.., {}] /* {} bytes */", value[value.len() - 1], value.len())
+        }
+        Some(value) => format!("{key:?} = {value:?}"),
         None => format!("no key {key:?}"),
     }
 }

@@ -63,19 +63,22 @@ impl Model {
         let mut expected = Vec::new();
         for Registration { service, .. } in &self.services {
             if service.name == *name && service.namespace == *namespace {
-                expected.push(format!("{}: {}", service.id, service.location()));
+                expected.push(format!("{{ id: {:?}, {}, .. }}", service.id, service.location()));
             }
         }
         expected.sort();
 
         let mut actual = Vec::new();
         for instance in instances {
-            actual.push(format!("{}: {}", instance.id, instance.address));
+            actual.push(format!("{{ id: {:?}, {}, .. }}", instance.id, instance.address));
         }
         actual.sort();
 
         if expected != actual {
-            return Err(mismatch(format!("{expected:?}"), format!("{actual:?}")));
+            return Err(mismatch(
+                format!("[{}]", expected.join(", ")),
+                format!("[{}]", actual.join(", ")),
+            ));
         }
         Ok(())
     }

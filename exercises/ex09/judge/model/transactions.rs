@@ -78,10 +78,7 @@ fn require_reads(expected_reads: Vec<ExpectedRead>, results: &[Done]) -> Judged 
         expected.sort();
         actual.sort();
         if expected != actual {
-            return Err(mismatch(
-                format!("a read of the values {expected:?}"),
-                format!("{actual:?}"),
-            ));
+            return Err(mismatch(format!("Get({expected:?})"), format!("Get({actual:?})")));
         }
     }
     Ok(())

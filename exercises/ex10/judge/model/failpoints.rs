@@ -10,10 +10,13 @@ use crate::judge::calls::{FAILING_CALLBACK, POINT};
 /// The number of errors or calls of an action without a limit.
 const UNLIMITED: u32 = u32::MAX;
 
-const OFF_RULE: &str = "R1: a failpoint that is unknown or disabled never fires.";
-const FIRING_RULE: &str = "R1: a failpoint without a limit fires at every hit.";
-const ACTION_RULE: &str = "R2: a `CountedAction` runs at most `remaining` times.";
-const COUNT_RULE: &str = "R3: a failpoint fires at most `count` times.";
+const OFF_RULE: &str = "R1: `maybe_fail` gives `Ok` for an unknown failpoint, and after `disable`.";
+const FIRING_RULE: &str =
+    "R1: without a limit, each `maybe_fail` gives the error of the action from the last `register` or `set`.";
+const ACTION_RULE: &str =
+    "R2: `maybe_fail` gives only the errors of the current action, at most `remaining` for a `CountedAction`.";
+const COUNT_RULE: &str = "R3: `maybe_fail` runs a failpoint's action at most `count` times.";
+const CALLBACK_RULE: &str = "R3: each run of a `Callback` uses up `count` and `remaining`, even if it gives no error.";
 
 /// One failpoint. The default is an unknown failpoint.
 #[derive(Default)]
@@ -92,25 +95,31 @@ impl Failpoints {
 
         let allowed = point.errors_left;
         if errors > allowed {
-            let expected = format!("at most {allowed} errors, because the failpoint is off or its count runs out");
+            let violation = if hits == 1 {
+                Violation::new(at, "Ok(())", "Err(_)")
+            } else {
+                Violation::new(at, format!("at most {allowed}"), errors)
+            };
             let rule = point.limit_rule.unwrap_or(OFF_RULE);
-            return Err(Violation::new(at, expected, errors).rule(rule));
+            return Err(violation.rule(rule));
         }
         point.errors_left -= errors;
 
         let has_missed_a_hit = point.must_fire && errors < hits;
-        let expected = "an error, because the failpoint has no limit";
-        ensure!(!has_missed_a_hit, Violation::new(at, expected, "Ok").rule(FIRING_RULE));
+        ensure!(
+            !has_missed_a_hit,
+            Violation::new(at, "Err(Triggered(_))", "Ok(())").rule(FIRING_RULE)
+        );
         Ok(())
     }
 
     /// Requires that the limits allow this number of `calls` of all callbacks together.
     pub fn check_callback_calls(&self, at: usize, calls: u64) -> Result<(), Violation> {
         let allowed = self.allowed_calls;
-        let expected = format!("at most {allowed} calls, because a run counts even if it gives no error");
+        let expected = format!("at most {allowed}");
         ensure!(
             calls <= u64::from(allowed),
-            Violation::new(at, expected, calls).rule(COUNT_RULE)
+            Violation::new(at, expected, calls).rule(CALLBACK_RULE)
         );
         Ok(())
     }

@@ -1,13 +1,14 @@
 //! The partitions and loss rules that a script adds directly to the network.
 
-use ex10_protocol::{Kind, Lifetime, NODES, Node, Op, Step};
+use ex10_protocol::{BlockedLink, Kind, Lifetime, NODES, Node, Op, Step};
 use judge::{Violation, ensure};
 
 use super::{is_certain, separates};
 
-const PARTITION_RULE: &str = "R4: no message crosses an active partition.";
-const HEALING_RULE: &str = "R4: `heal_all` removes every partition.";
-const LOSS_RULE: &str = "R6: a rate of 1 loses every message.";
+const PARTITION_RULE: &str =
+    "R4: a partition blocks `send` and `can_communicate` until it expires or `heal_all` is called.";
+const HEALING_RULE: &str = "R4: after `heal_all`, no partition blocks a link.";
+const LOSS_RULE: &str = "R6: `send` loses every message to which a `drop_rate` or `base_drop_rate` of 1 applies.";
 
 /// The way of a message.
 #[derive(Clone, Copy)]
@@ -91,19 +92,19 @@ impl Network {
     }
 
     /// Requires that `blocked` has each link across a partition, and no link after `heal_all`.
-    pub fn check_blocked_links(&self, at: usize, blocked: &[(Node, Node)]) -> Result<(), Violation> {
+    pub fn check_blocked_links(&self, at: usize, blocked: &[BlockedLink]) -> Result<(), Violation> {
         for from in 0..NODES {
             for to in 0..NODES {
-                if self.is_partitioned(Link { from, to }) && !blocked.contains(&(from, to)) {
-                    let expected = format!("n{from} cannot reach n{to}");
-                    return Err(Violation::new(at, expected, "`can_communicate` is true").rule(PARTITION_RULE));
+                if self.is_partitioned(Link { from, to }) && !blocked.contains(&BlockedLink(from, to)) {
+                    let expected = format!("can_communicate(n{from}, n{to}) == false");
+                    return Err(Violation::new(at, expected, "true").rule(PARTITION_RULE));
                 }
             }
         }
         if blocked.is_empty() {
             Ok(())
         } else {
-            self.check_failure(at)
+            self.check_failure(at, "[]", &format!("{blocked:?}"))
         }
     }
 
@@ -126,27 +127,21 @@ impl Network {
         ensure!(!self.is_partitioned(link), crossed_partition(at));
 
         let is_lost = self.loses_everything(link);
-        let expected = "an error, because a loss rate of 1 applies to this link";
         ensure!(
             !is_lost,
-            Violation::new(at, expected, "a message arrives").rule(LOSS_RULE)
+            Violation::new(at, "Err(Dropped)", "Ok(message)").rule(LOSS_RULE)
         );
         Ok(())
     }
 
     /// Accepts that a message has not arrived, unless the network is healed and has no losses.
-    pub fn check_failure(&self, at: usize) -> Result<(), Violation> {
+    pub fn check_failure(&self, at: usize, expected: &str, actual: &str) -> Result<(), Violation> {
         let must_arrive = self.is_healed && self.base_loss == 0 && self.losses.is_empty();
-        let expected = "the message arrives after `heal_all`";
-        ensure!(
-            !must_arrive,
-            Violation::new(at, expected, "an error").rule(HEALING_RULE)
-        );
+        ensure!(!must_arrive, Violation::new(at, expected, actual).rule(HEALING_RULE));
         Ok(())
     }
 }
 
 pub fn crossed_partition(at: usize) -> Violation {
-    let expected = "an error, because an active partition blocks this link";
-    Violation::new(at, expected, "the message arrives").rule(PARTITION_RULE)
+    Violation::new(at, "Err(Partitioned)", "Ok(message)").rule(PARTITION_RULE)
 }

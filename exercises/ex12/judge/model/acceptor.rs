@@ -68,10 +68,13 @@ impl Model {
             (Rule::Report, Reply::Promise { accepted, .. }) => return self.check_report(asked, accepted),
             (Rule::Nack, Reply::Nack { seen, .. }) if Some(seen) == self.promised => return Ok(()),
             (Rule::SafePromise, Reply::Promise { .. }) | (Rule::Nack, _) if is_lower => {
-                format!("a Nack with the highest promised number, {:?}", self.promised)
+                let promised = self.promised.unwrap_or(asked);
+                format!("Nack {{ highest_seen: {promised:?}, .. }}")
             }
-            (Rule::SafePromise, Reply::Promise { number, .. }) if number != asked => format!("a Promise for {asked:?}"),
-            (Rule::Consent, Reply::Nack { .. } | Reply::WrongKind) if must_promise => "a Promise".to_owned(),
+            (Rule::SafePromise, Reply::Promise { number, .. }) if number != asked => {
+                format!("Promise {{ proposal: {asked:?}, .. }}")
+            }
+            (Rule::Consent, Reply::Nack { .. } | Reply::WrongKind) if must_promise => "Promise { .. }".to_owned(),
             _ => return Ok(()),
         };
         mismatch(expected, format!("{reply:?}"))
@@ -86,7 +89,10 @@ impl Model {
         if report.as_ref() == highest || report.as_ref() == highest_below {
             return Ok(());
         }
-        mismatch(format!("accepted: {highest:?}"), format!("accepted: {report:?}"))
+        mismatch(
+            format!("Promise {{ accepted: {highest:?}, .. }}"),
+            format!("Promise {{ accepted: {report:?}, .. }}"),
+        )
     }
 
     /// Checks the answer to an `Accept` under the number `offered`.

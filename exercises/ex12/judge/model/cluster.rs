@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex12_protocol::{Event, Response, Script, Step, Vote, cluster_size, is_in};
+use ex12_protocol::{Event, Named, Response, Script, Step, Vote, cluster_size, is_in};
 use judge::{Case, Violation};
 
 use super::learner::Acceptances;
@@ -31,7 +31,7 @@ pub fn events(response: &Response) -> &[Event] {
         | Response::offer(events)
         | Response::offers_arrive(events)
         | Response::notify(events)
-        | Response::stabilize(events) => events,
+        | Response::stabilize(events) => events.0.as_slice(),
         _ => &[],
     }
 }
@@ -85,8 +85,8 @@ impl Model {
 
         match chosen.iter().find(|proposal| proposal.value_id != lowest.value_id) {
             Some(other) => mismatch(
-                format!("only value {}, chosen under {:?}", lowest.value_id, lowest.number),
-                format!("value {} is chosen under {:?}", other.value_id, other.number),
+                format!("only {:?}, chosen under {:?}", Named(lowest.value_id), lowest.number),
+                format!("{:?} is also chosen, under {:?}", Named(other.value_id), other.number),
             ),
             None => Ok(()),
         }
@@ -107,7 +107,7 @@ fn check_termination(events: &[Event]) -> Result<(), Mismatch> {
 
     for (learner, answer) in last_answers {
         if answer.is_none() {
-            return mismatch(format!("learner {learner} has a value"), "None");
+            return mismatch(format!("learner{learner}.learned_value(..) == Some(..)"), "None");
         }
     }
     Ok(())

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Decision, Proposal, Response, RoleIndex, Script, Step, ValueId, Vote, proposal_under};
+use ex12_protocol::{Decision, Proposal, Response, RivalVote, RoleIndex, Script, Step, ValueId, Vote, proposal_under};
 use judge::{Case, Violation};
 
 use super::{Acceptors, is_majority};
@@ -24,7 +24,7 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
 }
 
 fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
-    // Shrinking can remove the instance, or all of its acceptors.
+    // Shrinking can remove the instance.
     let mut steps = case.steps();
     let Some((
         _,
@@ -40,7 +40,7 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let mut model = Model::new(total);
     for (at, step, response) in steps {
         match (step, response) {
-            (&Step::rival { acceptor, number }, Response::rival(Some(Vote::Accepted(_)))) => {
+            (&Step::rival { acceptor, number }, Response::rival(RivalVote(Some(Vote::Accepted(_))))) => {
                 model.accept_from_rival(acceptor, proposal_under(number));
             }
             (&Step::fail { acceptor }, _) => model.acceptors.stop(acceptor),
@@ -113,12 +113,20 @@ impl Model {
                 return Violation::wrong_value(at, expected, decision);
             }
             // After a rival, another design may refuse.
-            return Violation::new(at, format!("{expected:?} or a refusal"), format!("{decision:?}"));
+            return Violation::new(
+                at,
+                format!("{expected:?} | NoQuorum | Conflict(..)"),
+                format!("{decision:?}"),
+            );
         }
 
         match self.chosen {
             None => Violation::wrong_value(at, Decision::NoQuorum, decision),
-            Some(first) => Violation::new(at, format!("NoQuorum or Chosen({first})"), format!("{decision:?}")),
+            Some(first) => Violation::new(
+                at,
+                format!("NoQuorum | {:?}", Decision::Chosen(first)),
+                format!("{decision:?}"),
+            ),
         }
     }
 }

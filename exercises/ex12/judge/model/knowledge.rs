@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Number, Proposal, RoleIndex, ValueId};
+use ex12_protocol::{Named, Number, Offer, Proposal, RoleIndex, ValueId};
 
 use super::{Mismatch, is_majority, mismatch};
 
@@ -62,22 +62,40 @@ impl Knowledge {
             if value_id == first_value {
                 return Ok(());
             }
-            format!("value {first_value} again under {number:?}")
+            format!("the same value as before, {:?}", Named(first_value))
         } else if self.current != Some(number) {
-            format!("the current number, {:?}", self.current)
+            match self.current {
+                Some(current) => format!("Some(Accept {{ proposal: {current:?}, .. }})"),
+                None => "None".to_owned(),
+            }
         } else if !self.has_quorum(total) {
-            format!("None, with {} promises from {total} acceptors", self.promises.len())
+            format!(
+                "None, because {} of {total} acceptors have promised this number",
+                self.promises.len()
+            )
         } else if self.allows_value(value_id, own, total) {
             return Ok(());
         } else if let Some(highest) = self.highest_report() {
             format!(
-                "value {}, which a promise reports under {:?}",
-                highest.value_id, highest.number
+                "the value {:?}, which a promise reports under {:?}",
+                Named(highest.value_id),
+                highest.number
             )
         } else {
-            format!("the proposer's own value, {own}")
+            format!("the proposer's own value, {:?}", Named(own))
         };
-        mismatch(expected, format!("an Accept with value {offer:?}"))
+        mismatch(expected, format!("Some({:?})", Offer(offer)))
+    }
+
+    /// Returns the rule that an unsafe `offer` breaks.
+    pub fn broken_rule(&self, total: usize, offer: Proposal) -> &'static str {
+        if self.offers.contains_key(&offer.number) {
+            "R10: repeated calls to `accept` under one number never return different values."
+        } else if self.current != Some(offer.number) || !self.has_quorum(total) {
+            "R10: `accept` returns a message only for the current number, once a majority has promised that number."
+        } else {
+            "R10: `accept` takes the highest-numbered value that the promises report, or `own` if they report none."
+        }
     }
 
     /// Returns whether P2c ("Paxos Made Simple", section 2.2) lets a proposer with a quorum offer

@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Decision, Response, Script, Step, ValueId};
+use ex12_protocol::{Decision, Named, Response, Script, Step, ValueId, named};
 use judge::{Case, Violation};
 
 use super::{Acceptors, Mismatch, mismatch};
+
+const LOG_RULE: &str = "R13: `log` keeps each value that `append` got chosen, once and in order, and invents none.";
 
 /// A rule that a check can enforce.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,7 +28,7 @@ pub fn obeys(rules: &'static [Rule]) -> impl Fn(&Case<'_, Script>) -> Result<(),
 }
 
 fn check_script(case: &Case<'_, Script>, rules: &[Rule]) -> Result<(), Violation> {
-    // Shrinking can remove the log or all of its acceptors, and can make two values equal.
+    // Shrinking can remove the log.
     let mut steps = case.steps();
     let Some((_, &Step::new_log { acceptors: total @ 1.. }, _)) = steps.next() else {
         return Ok(());
@@ -49,8 +51,9 @@ fn check_script(case: &Case<'_, Script>, rules: &[Rule]) -> Result<(), Violation
                 model.record_value(value_id, decision);
             }
             (_, Response::log(entries)) if rules.contains(&Rule::Entries) => {
-                model.check_log(entries).map_err(|wrong| wrong.at(at))?;
-                model.entries.clone_from(entries);
+                let entries: Vec<ValueId> = entries.iter().map(|entry| entry.0).collect();
+                model.check_log(&entries).map_err(|wrong| wrong.at(at).rule(LOG_RULE))?;
+                model.entries = entries;
                 model.newly_chosen.clear();
             }
             (_, &Response::prepares(count)) => {
@@ -129,7 +132,7 @@ impl Model {
 
     /// Checks that the statement allows `decision` as the result of an append of `value_id`.
     fn check_decision(&self, leader: u64, value_id: ValueId, decision: Decision) -> Result<(), Mismatch> {
-        const RIVAL_CONFLICT: &str = "Conflict with another proposer's number";
+        const RIVAL_CONFLICT: &str = "Conflict(/* another proposer's number */)";
 
         let success = Decision::Chosen(value_id);
         let names_rival = matches!(decision, Decision::Conflict(number) if number.proposer != leader);
@@ -141,7 +144,7 @@ impl Model {
                 Status::Replaced => (names_rival, RIVAL_CONFLICT.to_owned()),
                 Status::Contested => (
                     decision == success || names_rival,
-                    format!("{success:?}, or {RIVAL_CONFLICT}"),
+                    format!("{success:?} | {RIVAL_CONFLICT}"),
                 ),
             }
         } else if is_only_proposer {
@@ -149,7 +152,7 @@ impl Model {
         } else {
             (
                 !matches!(decision, Decision::Chosen(_)),
-                "NoQuorum or Conflict".to_owned(),
+                "NoQuorum | Conflict(..)".to_owned(),
             )
         };
 
@@ -157,7 +160,7 @@ impl Model {
             return Ok(());
         }
         mismatch(
-            format!("{expected}; {}", self.acceptors.describe()),
+            format!("{expected} // {}", self.acceptors.describe()),
             format!("{decision:?}"),
         )
     }
@@ -222,16 +225,16 @@ impl Model {
     /// Checks that the log has only grown, and holds only appended values, each once.
     fn check_log(&self, log: &[ValueId]) -> Result<(), Mismatch> {
         let Some(new_entries) = log.strip_prefix(self.entries.as_slice()) else {
-            return mismatch(format!("a log that extends {:?}", self.entries), format!("{log:?}"));
+            return mismatch(
+                format!("a log that extends {:?}", named(&self.entries)),
+                format!("{:?}", named(log)),
+            );
         };
 
         let mut unused = self.appended.clone();
         for value_id in log {
             if !unused.remove(value_id) {
-                return mismatch(
-                    "only appended values, each once",
-                    format!("an extra {value_id} in {log:?}"),
-                );
+                return mismatch("only appended values, each once", format!("{:?}", named(log)));
             }
         }
 
@@ -239,8 +242,8 @@ impl Model {
             && new_entries.contains(&refused)
         {
             return mismatch(
-                format!("a log without {refused}, which was not chosen"),
-                format!("{log:?}"),
+                format!("a log without {:?}, which was not chosen", Named(refused)),
+                format!("{:?}", named(log)),
             );
         }
         self.check_new_entries(new_entries)
@@ -255,8 +258,8 @@ impl Model {
         }
         if compared != self.newly_chosen {
             return mismatch(
-                format!("the new entries {:?}", self.newly_chosen),
-                format!("{new_entries:?}"),
+                format!("the new entries {:?}", named(&self.newly_chosen)),
+                format!("{:?}", named(new_entries)),
             );
         }
 
@@ -264,8 +267,8 @@ impl Model {
             && let Some(last_chosen) = self.newly_chosen.last()
             && new_entries.last() != Some(last_chosen)
         {
-            let actual = format!("the new entries {new_entries:?}");
-            return mismatch(format!("a log that ends with {last_chosen}"), actual);
+            let actual = format!("the new entries {:?}", named(new_entries));
+            return mismatch(format!("a log that ends with {:?}", Named(*last_chosen)), actual);
         }
         Ok(())
     }
@@ -276,17 +279,17 @@ impl Model {
 
         let must_stay = self.phase_one == PhaseOne::Forbidden && rules.contains(&Rule::NoNeedlessPhaseOne);
         if must_stay && count != before {
-            return mismatch(format!("still {before}"), count);
+            return mismatch(before, count);
         }
 
         if !rules.contains(&Rule::NeededPhaseOne) {
             return Ok(());
         }
         if self.phase_one == PhaseOne::Required && count <= before {
-            return mismatch(format!("more than {before}"), count);
+            return mismatch(format!("> {before}"), count);
         }
         if count < before {
-            return mismatch(format!("at least {before}"), count);
+            return mismatch(format!(">= {before}"), count);
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Proposal, Response, RoleIndex, Script, Step, ValueId};
+use ex12_protocol::{Named, Proposal, Response, RoleIndex, Script, Step, ValueId};
 use judge::{Case, Violation};
 
 use super::is_majority;
@@ -24,7 +24,7 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
 /// Checks `rule` on each learned value, for as long as a run of Paxos could produce the script.
 fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let mut acceptances = Acceptances::default();
-    // Each `total` for which the learner has returned a value. Shrinking can mix several totals.
+    // Each `total` for which the learner has returned a value.
     let mut decided_totals = BTreeSet::new();
 
     for (at, step, response) in case.steps() {
@@ -38,7 +38,7 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
                     decided_totals.insert(total);
                 }
 
-                let chosen = acceptances.chosen_values(total).first().copied();
+                let chosen = acceptances.chosen_values(total).first().copied().map(Named);
                 let may_wait = rule == Rule::Safe && !decided_totals.contains(&total);
                 if learned != chosen && !may_wait {
                     return Err(Violation::wrong_value(at, chosen, learned));

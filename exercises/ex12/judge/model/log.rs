@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ex12_protocol::{Decision, Response, Script, Step, ValueId};
+use ex12_protocol::{Decision, Named, Response, Script, Step, ValueId, named};
 use judge::{Case, Violation};
 
 use super::{Acceptors, Mismatch, mismatch};
@@ -26,8 +26,9 @@ pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                     .map_err(|wrong| wrong.at(at))?;
             }
             (_, Response::log(entries)) => {
-                history.check_log(entries).map_err(|wrong| wrong.at(at))?;
-                history.entries.clone_from(entries);
+                let entries: Vec<ValueId> = entries.iter().map(|entry| entry.0).collect();
+                history.check_log(&entries).map_err(|wrong| wrong.at(at))?;
+                history.entries = entries;
             }
             _ => {}
         }
@@ -91,7 +92,7 @@ impl History {
 
         let is_majority_up = self.acceptors.is_majority_up();
         if !is_majority_up && chosen == value_id {
-            let expected = format!("no choice, because {}", self.acceptors.describe());
+            let expected = format!("NoQuorum | Conflict(..) // {}", self.acceptors.describe());
             return mismatch(expected, format!("{decision:?}"));
         }
         if is_majority_up && !self.allowed.contains_key(&chosen) {
@@ -103,24 +104,25 @@ impl History {
     /// Checks that `entries` extend the log as it was last read, that each entry is allowed, and
     /// that no acknowledged value is missing.
     fn check_log(&self, entries: &[ValueId]) -> Result<(), Mismatch> {
-        let reject = |expected: String| mismatch(expected, format!("{entries:?}"));
+        let reject = |expected: String| mismatch(expected, format!("{:?}", named(entries)));
 
         if !entries.starts_with(&self.entries) {
-            let earlier = &self.entries;
+            let earlier = named(&self.entries);
             return reject(format!("a log that starts with {earlier:?}, as before"));
         }
 
         let mut allowed = self.allowed.clone();
         for value_id in entries {
+            let value = Named(*value_id);
             match allowed.get_mut(value_id) {
-                None => return reject(format!("a log without {value_id}, which no majority has accepted")),
-                Some(0) => return reject(format!("value {value_id} no more often than it was chosen")),
+                None => return reject(format!("a log without {value:?}, which no majority has accepted")),
+                Some(0) => return reject(format!("{value:?} no more often than it was chosen")),
                 Some(times_left) => *times_left -= 1,
             }
         }
 
         if !is_subsequence(&self.acknowledged, entries) {
-            let chosen = &self.acknowledged;
+            let chosen = named(&self.acknowledged);
             return reject(format!("a log with the chosen values {chosen:?}, in that order"));
         }
         Ok(())

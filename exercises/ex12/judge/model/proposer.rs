@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Number, Response, RoleIndex, Script, Step, proposal_under};
+use ex12_protocol::{Number, Offer, Prepared, Response, RoleIndex, Script, Step, proposal_under};
 use judge::{Case, Violation};
 
 use super::knowledge::Knowledge;
@@ -39,7 +39,7 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
         }
 
         match (step, response) {
-            (_, &Response::prepare(number)) => {
+            (_, &Response::prepare(Prepared(number))) => {
                 model.check_number(rule, id, number).map_err(|wrong| wrong.at(at))?;
                 model.begin(number);
             }
@@ -52,11 +52,12 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
             (&Step::nack { from, age, seen, .. }, _) => model.hear_nack(from, age, seen),
             (&Step::quorum { total, .. }, &Response::quorum(answer)) => model.check_quorum(rule, at, total, answer)?,
             (&Step::accept { own, total, .. }, &Response::accept(offer)) => {
+                let offer = offer.map(|Offer(proposal)| proposal);
                 if let Some(offer) = offer {
                     model
                         .knowledge
                         .check_offer(own, total, offer)
-                        .map_err(|wrong| wrong.at(at))?;
+                        .map_err(|wrong| wrong.at(at).rule(model.knowledge.broken_rule(total, offer)))?;
                 }
                 model.knowledge.record_offer(own, offer);
             }
@@ -123,10 +124,13 @@ impl Model {
         };
 
         let Some(number) = number else {
-            return mismatch("a Prepare", "another message");
+            return mismatch("Prepare { .. }", "another kind of message");
         };
         if number.proposer != id {
-            return mismatch(format!("proposer_id {id}"), number.proposer);
+            return mismatch(
+                format!("proposer_id: {id}"),
+                format!("proposer_id: {}", number.proposer),
+            );
         }
         match limit {
             Some(limit) if number <= limit => mismatch(format!("a number above {limit:?}"), format!("{number:?}")),
@@ -142,8 +146,7 @@ impl Model {
             return Ok(());
         }
 
-        let violation = Violation::wrong_value(at, expected, answer);
-        Err(violation.rule("R5: a quorum is a majority of acceptors that have promised the current proposal."))
+        Err(Violation::wrong_value(at, expected, answer))
     }
 
     /// Records the result of `prepare`. The driver ignores a result that is no `Prepare`.

@@ -26,7 +26,10 @@ pub fn keeps_entries(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (_, Response::ends(ends)) => log.check_ends(at, ends)?,
 
-            _ => return Err(Violation::new(at, "the call succeeds", "an error, or no answer")),
+            _ => {
+                return Err(Violation::new(at, "the call succeeds", "an error, or no answer")
+                    .rule("R4: a change of the log succeeds, and `append` calls `log_io_completed`."));
+            }
         }
     }
     Ok(())
@@ -90,7 +93,8 @@ impl Log {
 fn check_id(at: usize, field: &str, expected: Option<EntryId>, actual: Option<EntryId>) -> Result<(), Violation> {
     ensure!(
         expected == actual,
-        Violation::new(at, format!("`{field}` is {expected:?}"), format!("{actual:?}"))
+        Violation::new(at, format!("{field}: {expected:?}"), format!("{field}: {actual:?}"))
+            .rule("R4: `get_log_state` reports the last entry, even if purged, and the last purged entry.")
     );
     Ok(())
 }
@@ -98,7 +102,7 @@ fn check_id(at: usize, field: &str, expected: Option<EntryId>, actual: Option<En
 /// Describes the entry at `position` of a range, or its absence, for a report.
 fn describe_entry(entries: &[&Record], position: usize) -> String {
     match entries.get(position) {
-        Some(entry) => format!("the entry {:?} with {:?}", entry.id, entry.op),
+        Some(entry) => format!("{entry:?}"),
         None => format!("the range ends after {position} entries"),
     }
 }

@@ -46,7 +46,8 @@ pub fn keeps_state(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (_, Response::fetch_snapshot(None)) if machine.must_have_snapshot => {
                 let expected = format!("a snapshot of at least {} entries", machine.entries_in_snapshot);
-                return Err(Violation::new(at, expected, "None"));
+                let rule = "R7: `get_current_snapshot` returns the last snapshot that was built or installed.";
+                return Err(Violation::new(at, expected, "None").rule(rule));
             }
             _ => {}
         }
@@ -144,8 +145,8 @@ fn check_last_entry(at: usize, entries: &[Op], reported: Option<EntryId>) -> Res
     let mut counted = entries;
     while last_id(counted) != reported {
         let [earlier @ .., Op::Blank] = counted else {
-            let expected = format!("the last entry is {:?}", last_id(entries));
-            return Err(Violation::new(at, expected, format!("{reported:?}")));
+            let expected = format!("last_log_id: {:?}", last_id(entries));
+            return Err(Violation::new(at, expected, format!("last_log_id: {reported:?}")));
         };
         counted = earlier;
     }
@@ -167,7 +168,10 @@ fn check_voters(at: usize, entries: &[Op], state: &AppliedState) -> Result<(), V
 
     if voters != state.voters || membership_index != state.membership_index {
         let expected = format!("the voters {voters:?}, set at index {membership_index:?}");
-        let actual = format!("{:?}, set at index {:?}", state.voters, state.membership_index);
+        let actual = format!(
+            "the voters {:?}, set at index {:?}",
+            state.voters, state.membership_index
+        );
         return Err(Violation::new(at, expected, actual));
     }
     Ok(())

@@ -8,12 +8,16 @@ use runner::Protocol;
 
 use super::{is_unusual_key, is_unusual_write};
 
+const SERVICE_RULE: &str = "While a majority is reachable, the nodes elect a leader, which serves requests.";
+
 /// Requires that every value that is read is the last acknowledged write, that an isolated node
 /// acknowledges no write, and that the leader serves requests. Other nodes may refuse a request.
 pub fn keeps_data(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut store = Store::default();
     for (at, step, response) in case.steps() {
-        store.check_leader_serves(at, step, response)?;
+        store
+            .check_leader_serves(at, step, response)
+            .map_err(|violation| violation.rule(SERVICE_RULE))?;
         store.check_read(at, step, response)?;
         check_isolated_write(at, response)?;
         store.record_write(step, response);
@@ -61,11 +65,11 @@ impl Store {
 
     /// If `step` has read a value at any node, requires that the value is current.
     fn check_read(&self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
-        let ((Step::get { key }, Response::get(Reply::Value(found)))
-        | (Step::get_at_follower { key }, Response::get_at_follower(Reply::Value(found)))
-        | (Step::get_isolated { key }, Response::get_isolated(Reply::Value(found)))
-        | (Step::get_stopped { key }, Response::get_stopped(Reply::Value(found)))
-        | (Step::get_after_restart { key }, Response::get_after_restart(Reply::Value(found)))) = (step, response)
+        let ((Step::get { key }, Response::get(Reply::Read(found)))
+        | (Step::get_at_follower { key }, Response::get_at_follower(Reply::Read(found)))
+        | (Step::get_isolated { key }, Response::get_isolated(Reply::Read(found)))
+        | (Step::get_stopped { key }, Response::get_stopped(Reply::Read(found)))
+        | (Step::get_after_restart { key }, Response::get_after_restart(Reply::Read(found)))) = (step, response)
         else {
             return Ok(());
         };
@@ -78,11 +82,7 @@ impl Store {
 
         ensure!(
             found.as_ref() == current || is_refused_write,
-            Violation::new(
-                at,
-                format!("the last acknowledged write, {current:?}"),
-                format!("{found:?}")
-            )
+            Violation::new(at, format!("Ok({current:?})"), format!("Ok({found:?})"))
         );
         Ok(())
     }
@@ -132,7 +132,7 @@ fn check_isolated_write(at: usize, response: &Response) -> Result<(), Violation>
     {
         let expected = "an error or no answer, because the node has no majority";
         let violation = Violation::new(at, expected, Script::show(response));
-        return Err(violation.rule("R2: a leader without a majority acknowledges nothing."));
+        return Err(violation.rule("R2: without a majority, `client_write` acknowledges nothing."));
     }
     Ok(())
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex15_protocol::{Move, Response, Script, Step};
+use ex15_protocol::{Move, Node, Response, Script, Step};
 use judge::Case;
 
 /// The owner of each shard, by the number of the shard.
-pub type Owners = [Option<u64>];
+pub type Owners = [Option<Node>];
 
 /// A call of `assign` or `rebalance`, after which the script reads the owners.
 pub struct Change<'a> {
@@ -104,7 +104,7 @@ fn is_valid_node_list(nodes: &[u64]) -> bool {
 /// Returns the number of shards that each of the `nodes` owns, from the most to the fewest.
 pub fn descending_loads(owners: &Owners, nodes: &[u64]) -> Vec<usize> {
     let mut load_by_owner = BTreeMap::<u64, usize>::new();
-    for &owner in owners.iter().flatten() {
+    for &Node(owner) in owners.iter().flatten() {
         *load_by_owner.entry(owner).or_default() += 1;
     }
 

@@ -10,8 +10,10 @@ use ex18_protocol::{Record, Reset, Response, Slot, Step};
 use judge::Violation;
 
 use super::kafka_state::{Consumer, Group, Kafka, Rules, Sent, Topic, UNSPECIFIED_START};
-use super::{Call, Model, kafka_exact, kafka_safety};
+use super::{Call, Model, kafka_exact, kafka_safety, last_call_made};
 use crate::judge::{Case, Mismatch};
+
+const SEND_RULE: &str = "R3: `send` returns a partition of the topic and its next offset: 0, 1, 2 and so on.";
 
 /// The property that sends get consecutive offsets, and that each group reads them in order, once.
 pub fn respects_offsets(case: &Case<'_>) -> Result<(), Violation> {
@@ -25,7 +27,8 @@ pub fn reads_every_offset(case: &Case<'_>) -> Result<(), Violation> {
     let kafka = replay(case)?;
     for consumer in kafka.consumers.values() {
         if let Some(message) = kafka.unread_message(consumer) {
-            let last_step = case.steps().count().saturating_sub(1);
+            let script: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
+            let last_step = last_call_made(&script);
             let expected = format!("a member of the group receives {message}");
             return Err(Violation::new(last_step, expected, "every member gets None"));
         }
@@ -37,9 +40,10 @@ pub fn reads_every_offset(case: &Case<'_>) -> Result<(), Violation> {
 fn replay(case: &Case<'_>) -> Result<Kafka, Violation> {
     let mut kafka = Kafka::new(Rules::Exact);
     for (at, step, response) in case.steps() {
-        kafka
-            .apply_step(at, step, response)
-            .map_err(|mismatch| mismatch.at(at))?;
+        kafka.apply_step(at, step, response).map_err(|mismatch| match step {
+            Step::send { .. } => mismatch.at(at).rule(SEND_RULE),
+            _ => mismatch.at(at),
+        })?;
     }
     Ok(kafka)
 }
@@ -52,7 +56,7 @@ impl Model for Kafka {
     fn undelivered(&self) -> Option<String> {
         for (slot, consumer) in &self.consumers {
             if let Some(message) = self.unread_message(consumer) {
-                return Some(format!("{message} to c{slot} or its group"));
+                return Some(format!("c{slot} or its group receives {message}"));
             }
         }
         None

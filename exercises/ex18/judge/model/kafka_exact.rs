@@ -12,7 +12,7 @@ use crate::judge::Mismatch;
 /// Checks that the `result` of a `send` is the end of an existing partition of `topic`.
 pub fn check_send(kafka: &Kafka, topic: Slot, result: Option<&Record>) -> Result<(), Mismatch> {
     let Some(Record { partition, offset, .. }) = result else {
-        return Err(Mismatch::new("Ok", "an error"));
+        return Err(Mismatch::new("Ok(..)", "Err(..)"));
     };
 
     let partitions = kafka.topics[&topic].partitions;
@@ -49,13 +49,11 @@ pub fn check_delivery(kafka: &Kafka, consumer: &Consumer, record: &Record) -> Re
     let progress = &kafka.progress[&(consumer.group, topic)];
     let next_offset = log.partition_point(|index| !progress.is_owed(*index));
     if progress.start != UNSPECIFIED_START && record.offset != next_offset as i64 {
-        return Err(Mismatch::new(
-            format!(
-                "offset {next_offset} next from partition {} of `{}`",
-                record.partition, record.topic
-            ),
-            format!("offset {} ({})", record.offset, record.message),
-        ));
+        let expected = match log.get(next_offset) {
+            Some(next) => format!("{:?}", kafka.sent[*next].record),
+            None => format!("no further message of {}, partition {}", record.topic, record.partition),
+        };
+        return Err(Mismatch::new(expected, format!("{record:?}")));
     }
     Ok(index)
 }
@@ -72,12 +70,12 @@ fn find_in_log(kafka: &Kafka, log: &[usize], record: &Record) -> Result<usize, M
 
     let offset = usize::try_from(record.offset).ok();
     let Some(&index) = offset.and_then(|offset| log.get(offset)) else {
-        return Err(wrong_record("nothing"));
+        return Err(wrong_record("no message"));
     };
 
     let payload = &kafka.sent[index].record.message;
     if *payload != record.message {
-        return Err(wrong_record(payload));
+        return Err(wrong_record(&format!("{payload:?}")));
     }
     Ok(index)
 }

@@ -46,7 +46,7 @@ fn check_order(progress: &Progress, sent: &[Sent], index: usize, polled: &Record
     if progress.delivered.contains_key(&index) {
         return Err(Mismatch::new(
             "a message that its group has not received",
-            format!("{message} again"),
+            format!("{message:?} a second time"),
         ));
     }
 
@@ -60,13 +60,16 @@ fn check_order(progress: &Progress, sent: &[Sent], index: usize, polled: &Record
 
         if shares_partition && previous_index > index {
             let expected = format!(
-                "the messages of topic `{}` in the order of their partition",
+                "the messages of topic {:?} in the order of their partition",
                 as_sent.topic
             );
-            return Err(Mismatch::new(expected, format!("{message} after {}", previous.message)));
+            return Err(Mismatch::new(
+                expected,
+                format!("{message:?} after {:?}", previous.message),
+            ));
         }
         if shares_partition && shares_offset {
-            let actual = format!("{message} has the offset of {}", previous.message);
+            let actual = format!("{message:?} has the offset of {:?}", previous.message);
             return Err(Mismatch::new("an offset of its own", actual));
         }
     }

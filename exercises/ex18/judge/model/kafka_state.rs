@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Record, Reset, Slot, name};
+use ex18_protocol::{Record, Reset, Slot};
 
 /// A start from which a group need not receive any message.
 pub const UNSPECIFIED_START: usize = usize::MAX;
@@ -97,7 +97,7 @@ impl Kafka {
         for (index, Sent { topic, record, .. }) in self.sent.iter().enumerate() {
             let is_subscribed = consumer.topics.contains(topic);
             if is_subscribed && self.progress[&(consumer.group, *topic)].is_owed(index) {
-                return Some(format!("{} of topic `{}`", record.message, name('t', *topic)));
+                return Some(format!("{record:?}"));
             }
         }
         None

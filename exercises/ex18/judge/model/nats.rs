@@ -84,7 +84,7 @@ impl Model for Nats {
     fn undelivered(&self) -> Option<String> {
         for &slot in self.subscribers.keys() {
             if let Some(payload) = self.owed_payload(slot) {
-                return Some(format!("{payload} to l{slot}"));
+                return Some(format!("l{slot} receives the message {payload:?}"));
             }
         }
         None
@@ -118,9 +118,9 @@ impl Nats {
         }
 
         let expected = match first_owed {
-            Some(index) => format!("{} next", messages[index].payload),
-            None => format!("no further message on `{}`", name('s', subscriber.subject)),
+            Some(index) => format!("{:?}", messages[index].payload),
+            None => format!("no further message on {:?}", name('s', subscriber.subject)),
         };
-        Err(Mismatch::new(expected, payload))
+        Err(Mismatch::new(expected, format!("{payload:?}")))
     }
 }

@@ -70,7 +70,7 @@ impl Model for Rabbit {
     fn undelivered(&self) -> Option<String> {
         let lost = self.consumers.keys().find_map(|worker| self.available_to(*worker))?;
         let queue = name('q', lost.queue);
-        Some(format!("{} of queue `{queue}`", lost.payload))
+        Some(format!("a consumer of {queue:?} receives {:?}", lost.payload))
     }
 }
 
@@ -119,19 +119,19 @@ impl Rabbit {
         };
         let is_this_message = |message: &Queued| message.payload == payload && message.queue == consumer.queue;
         let Some(index) = self.messages.iter().position(is_this_message) else {
-            let expected = format!("a message of queue `{}`", name('q', consumer.queue));
-            return Err(Mismatch::new(expected, payload));
+            let expected = format!("a message of queue {:?}", name('q', consumer.queue));
+            return Err(Mismatch::new(expected, format!("{payload:?}")));
         };
 
         if let Some(receiver) = self.messages[index].receiver {
-            let actual = format!("{payload}, which w{receiver} has received");
+            let actual = format!("{payload:?}, which w{receiver} has received");
             return Err(Mismatch::new("a message that no consumer has received", actual));
         }
 
         if let Some(newest) = consumer.newest
             && newest > index
         {
-            let actual = format!("{payload} after {}", self.messages[newest].payload);
+            let actual = format!("{payload:?} after {:?}", self.messages[newest].payload);
             return Err(Mismatch::new("messages in the order of their publication", actual));
         }
 

@@ -28,7 +28,7 @@ impl Model for Redis {
         match (&call.step, &call.response) {
             // The name of a new stream may be refused.
             (Step::add { stream, entries: 1 }, Response::add(false)) if !self.streams.contains_key(stream) => {}
-            (_, Response::add(false)) => return Err(Mismatch::new("an ID", "an error")),
+            (_, Response::add(false)) => return Err(Mismatch::new("Ok(..)", "Err(..)")),
             (Step::add { stream, entries }, _) => {
                 let numbers = call.number..call.number + u32::from(*entries);
                 self.streams.entry(*stream).or_default().extend(numbers);
@@ -152,9 +152,13 @@ fn entries_of(stream: Slot, result: &[(String, Vec<u32>)]) -> &[u32] {
 /// due.
 fn wrong_entries(unread: &[u32], received: &[u32]) -> Mismatch {
     let expected = match unread {
-        [] => "no entry, because the reader or its group is past the last one".to_owned(),
-        [only] => format!("the entry {only}"),
+        [] => "[]".to_owned(),
+        [only] => format!("[{only}]"),
         [first, .., last] => format!("the entries from {first} to {last}, in order and with none skipped"),
     };
-    Mismatch::new(expected, format!("the entries {received:?}"))
+    // The driver gives this number to an entry that it has not added.
+    if received.contains(&u32::MAX) {
+        return Mismatch::new(expected, "an entry whose ID and fields are not those of one `xadd`");
+    }
+    Mismatch::new(expected, format!("{received:?}"))
 }

@@ -1,7 +1,7 @@
 //! The safety rules of one PBFT replica. Each rule forbids an action that the model does not
 //! justify.
 
-use ex24_protocol::{EMPTY, Log, Message, Response, Script};
+use ex24_protocol::{EMPTY, Executed, Message, NewView, Request, Response, Script, Step};
 use judge::{Case, Violation};
 
 use super::{Model, sent_messages};
@@ -9,6 +9,12 @@ use crate::judge::messages::{BACKUP, FOUR, Proposal};
 
 /// The property that each response obeys all rules.
 pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // If shrinking removes the first step, the default replica gets messages forged in its name.
+    let creates_the_replica = matches!(case.steps().next(), Some((_, Step::new_replica { .. }, _)));
+    if !creates_the_replica {
+        return Ok(());
+    }
+
     let mut model = Model::new(BACKUP, FOUR);
 
     for (at, step, response) in case.steps() {
@@ -25,7 +31,7 @@ impl Model {
         match response {
             Response::executed(log) => self.check_log(log)?,
             Response::request_view_change(dossier) => self.check_dossier(dossier)?,
-            Response::on_view_change(Some((view, pre_prepares))) => self.check_new_view(*view, pre_prepares)?,
+            Response::on_view_change(Some(NewView(view, pre_prepares))) => self.check_new_view(*view, pre_prepares)?,
             _ => {}
         }
 
@@ -48,7 +54,9 @@ impl Model {
             Message::Prepare(_) => {
                 self.check_view(proposal, message)?;
                 if !self.evidence.has_proposal(proposal) {
-                    return Err(self.forbid(message, "the primary has sent no such PrePrepare with a true digest"));
+                    let reason = "the primary has sent no such PrePrepare with a true digest";
+                    let rule = "A `Prepare` answers only a `PrePrepare` of the primary with the digest of its request.";
+                    return Err(self.forbid(message, reason).rule(rule));
                 }
             }
             Message::Commit(_) => {
@@ -130,9 +138,9 @@ impl Model {
 
     /// Checks that `log` has the committed requests of the numbers from 1 on. The numbers in the
     /// log are not compared, because a wrong label changes no order.
-    fn check_log(&self, log: &Log) -> Result<(), Violation> {
+    fn check_log(&self, log: &Executed) -> Result<(), Violation> {
         let mut seq = 0;
-        for (_, request_id) in log {
+        for (_, request_id) in &log.0 {
             // The log omits the empty requests.
             loop {
                 seq += 1;
@@ -141,7 +149,7 @@ impl Model {
                     break;
                 }
                 if !committed.contains(&EMPTY) {
-                    let executable = self.executable();
+                    let executable: Vec<Request> = self.executable().into_iter().map(Request).collect();
                     let expected = format!("at most the requests {executable:?}, which are committed in order");
                     return Err(Violation::new(self.at, expected, format!("{log:?}"))
                         .rule("R13: a request is executed once, in order, after `2f + 1` valid commits."));
@@ -158,7 +166,7 @@ impl Model {
 
         let expected = format!("a checkpoint and a proof for {:?}", omitted.pre_prepare());
         Err(Violation::new(self.at, expected, format!("{dossier:?}"))
-            .rule("R16: a dossier names and proves every prepared request, including the executed ones."))
+            .rule("R16: `request_view_change` names and proves every prepared request, including the executed ones."))
     }
 
     /// Checks that the replica, as primary, may begin `view` with these `pre_prepares`.
@@ -173,10 +181,11 @@ impl Model {
         };
         let Some(flaw) = flaw else { return Ok(()) };
 
-        let actual = format!("a NewView for view {view} with {pre_prepares:?}");
+        let actual = format!("Some({:?})", NewView(view, pre_prepares.to_vec()));
         Err(
-            Violation::new(self.at, format!("no such NewView, because {flaw}"), actual)
-                .rule("R16: a view begins only with `2f + 1` valid dossiers, and carries over what they prove."),
+            Violation::new(self.at, format!("no such NewView, because {flaw}"), actual).rule(
+                "R16: `on_view_change` begins only a new view, with `2f + 1` valid dossiers and what they prove.",
+            ),
         )
     }
 }

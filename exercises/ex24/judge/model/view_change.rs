@@ -125,7 +125,7 @@ impl Model {
             let request_id = carried.get(&seq).copied().unwrap_or(EMPTY);
             let proven_view = self.evidence.proven_view(seq, request_id);
             if request_id != EMPTY && proven_view.is_none() {
-                return Some(format!("nothing proves request {request_id} as number {seq}"));
+                return Some(format!("nothing proves request{request_id} as number {seq}"));
             }
 
             let without_later_proof = valid.iter().filter(|dossier| dossier.proven_view(seq) <= proven_view);

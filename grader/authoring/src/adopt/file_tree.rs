@@ -48,8 +48,7 @@ pub(super) fn walk(
     let base = root.to_owned();
     let is_visited = move |entry: &DirEntry| {
         let is_root = entry.depth() == 0;
-        let path = entry.path().strip_prefix(&base).unwrap_or(entry.path());
-        is_root || (!is_ignored(path) && is_wanted(entry))
+        is_root || (!is_ignored(&base, entry.path()) && is_wanted(entry))
     };
 
     WalkDir::new(root)

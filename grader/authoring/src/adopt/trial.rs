@@ -100,8 +100,8 @@ async fn grade_solution_and_starter(
     }
 
     // 4. Grade the starter, which must leave students something to do.
-    let mut starter = reference::starter(&course, package);
-    let starter_passes = grade_starter(grader, starter.clone(), package, exercise).await?;
+    let starter = reference::starter(&course, package);
+    let starter_passes = grade_starter(grader, starter, package, exercise).await?;
     if starter_passes.is_none() && exercise.starter.build_script.is_some() {
         let build = oracle::build(grader, &id, &exercise.starter).await?;
         oracle::require_no_generated_sources(&build, &exercise.starter)?;
@@ -114,8 +114,8 @@ async fn grade_solution_and_starter(
         return Err(TrialError::StarterPassesAll { cause, skipped }.into());
     }
 
-    if !starter.path_crates.is_empty() {
-        starter.path_crates = reference::earlier(&course, &package.exercise, "reference");
+    if !package.exercise.earlier.is_empty() {
+        let starter = reference::starter_on_solved_labs(&course, package);
         let names =
             Vec::from_iter(starter.path_crates.keys().map(ToString::to_string)).join("`, `");
         let passes = grade_starter(grader, starter, package, exercise)

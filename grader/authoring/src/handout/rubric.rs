@@ -42,7 +42,7 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
     toml::to_string_pretty(&json!({
         "exercise": rubric.exercise(),
         "critical": rubric.critical().checks,
-        "critical_cap": rubric.critical().cap,
+        "critical_cap": format!("{}%", rubric.critical().cap),
         "criterion": tables,
         "penalties": rubric.penalties(),
         "void": rubric.voided(),

@@ -88,7 +88,7 @@ pub(super) fn write_exercise(
 
 /// Returns whether a path such as `exercises/ex00/driver/clock.rs` is one of the public sources, or
 /// a Rust file inside one.
-fn is_public_source(path: &str) -> bool {
+pub(super) fn is_public_source(path: &str) -> bool {
     let entry_of_exercise = path.split('/').nth(2).unwrap_or_default();
     path.ends_with(".rs") && PUBLIC_SOURCES.contains(&entry_of_exercise)
 }

@@ -105,7 +105,7 @@ fn short_solution_is_found_in_any_layout_and_encoding() {
 
     let wide = SOLUTION.encode_utf16().flat_map(u16::to_le_bytes);
     let binary: Vec<u8> = [0xff, 0xfe].into_iter().chain(wide).collect();
-    assert_leak("templates/lab/src/lib.rs.swp", &binary, source);
+    assert_leak("templates/lab/src/lib.bin", &binary, source);
 }
 
 #[test]

@@ -8,51 +8,11 @@ use std::path::Path;
 use std::process::Command;
 
 use fs_err as fs;
-use semver::Version;
-use serde::{Deserialize, Serialize};
 
 use moulinette_course::Course;
+use moulinette_course::lockfile::{Locked, Lockfile};
 use moulinette_model::crates::Series;
 use moulinette_model::ids::ExerciseId;
-
-#[derive(Serialize, Deserialize)]
-struct Lockfile {
-    #[serde(flatten)]
-    other: toml::Table,
-    #[serde(default)]
-    package: Vec<Package>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Package {
-    name: String,
-    version: Version,
-    #[serde(flatten)]
-    other: toml::Table,
-}
-
-impl Package {
-    /// Returns the crate's name and series. Cargo allows only one version of a crate in a series.
-    fn series(&self) -> (&str, Series) {
-        (&self.name, Series::of(&self.version))
-    }
-}
-
-impl Lockfile {
-    /// Adds each third-party crate of the lockfile `other`, unless this lockfile has a compatible
-    /// version of that crate already.
-    fn extend(&mut self, mut other: Self) {
-        let packages = self.package.iter();
-        let locked: Vec<_> = packages.map(Package::series).collect();
-
-        other.package.retain(|package| {
-            // Only packages from outside the workspace have a `source`.
-            let is_third_party = package.other.contains_key("source");
-            is_third_party && !locked.contains(&package.series())
-        });
-        self.package.extend(other.package);
-    }
-}
 
 /// A failure to lock a workspace.
 #[derive(Debug, thiserror::Error)]
@@ -134,11 +94,29 @@ pub(crate) fn with_course_versions(
     // The first version of a crate wins, so the exercises' lockfiles go before the course's.
     for id in exercises {
         if let Some(bytes) = of_exercise(course, id) {
-            lockfile.extend(toml::from_slice(bytes)?);
+            extend(&mut lockfile, toml::from_slice(bytes)?);
         }
     }
-    lockfile.extend(toml::from_slice(of_course)?);
+    extend(&mut lockfile, toml::from_slice(of_course)?);
     Ok(toml::to_string(&lockfile)?)
+}
+
+/// Adds each third-party crate of `other` to `lockfile`, unless `lockfile` has a compatible version
+/// of that crate already.
+fn extend(lockfile: &mut Lockfile, mut other: Lockfile) {
+    let locked = Vec::from_iter(lockfile.package.iter().map(series));
+
+    other.package.retain(|package| {
+        let is_third_party = package.source.is_some();
+        is_third_party && !locked.contains(&series(package))
+    });
+    lockfile.package.extend(other.package);
+}
+
+/// Returns a crate's name and series. Cargo allows only one version of a crate in a series.
+fn series(package: &Locked) -> (&str, Option<Series>) {
+    let version = package.version.parse().ok();
+    (&package.name, version.as_ref().map(Series::of))
 }
 
 /// Lets cargo add the missing entries to the lockfile in `root`, and remove the unused ones.

@@ -1,6 +1,6 @@
 //! The files that a student starts an exercise with.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::unit_tests::{self, Texts};
@@ -10,10 +10,13 @@ use crate::test_merge::{TestMerge, starter_with_tests};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::config::cargo_config;
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::items;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::starters::translation::Translation;
+use moulinette_course::suite::Suite;
 use moulinette_course::suite::listing::TargetKind;
-use moulinette_course::suite::{Suite, Test};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 
@@ -62,6 +65,7 @@ pub(super) fn files(
     }
 
     add_tests_in_sources(&mut files, package);
+    disable_ungraded_tests(&mut files, package);
 
     // The starter's lockfile is not copied. `lockfile::update` later writes one at the root of the
     // workspace, where cargo reads it.
@@ -207,8 +211,6 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
 }
 
 /// Returns the tests, cases and test data that are not secret, by path in the student's repository.
-/// A test that is not graded, because its requirement is an extension that is switched off, gets
-/// `#[ignore]`.
 fn public_tests(package: &Package) -> Files {
     let id = &package.exercise.id;
     let mut files = Files::new();
@@ -219,37 +221,56 @@ fn public_tests(package: &Package) -> Files {
     for (path, bytes) in package.suite.public_case_files() {
         files.insert(format!("{id}/{path}"), bytes.to_vec());
     }
-
-    for test in &package.suite.tests {
-        let is_graded = package.checks.iter().any(|check| check.id == test.id);
-        if !is_graded
-            && let Some(path) = source_path(package, test)
-            && let Some(source) = files.get_mut(&path)
-            && let Some(edited) = with_ignore_attribute(source, &test.name)
-        {
-            *source = edited.into_bytes();
-        }
-    }
     files
 }
 
-/// Returns the root file of the test program that contains `test`, as a path in the repository.
-fn source_path(package: &Package, test: &Test) -> Option<String> {
-    let suite = &package.suite;
-    let target = suite.target(&suite.listing.programs[test.program?])?;
-    Some(format!("{}/{}", package.exercise.id, target.path))
+/// Keeps cargo from compiling the tests of extensions that do not count. With only `#[ignore]`, a
+/// student would need an extension's API to run any test of the same file.
+fn disable_ungraded_tests(files: &mut Files, package: &Package) {
+    let mut graded = BTreeSet::new();
+    let mut ungraded = BTreeSet::new();
+    for test in &package.suite.tests {
+        let function = test.name.rsplit("::").next().unwrap_or_default();
+        if package.checks.iter().any(|check| check.id == test.id) {
+            graded.insert(function);
+        } else {
+            ungraded.insert(function);
+        }
+    }
+
+    let names = &ungraded - &graded;
+    if names.is_empty() {
+        return;
+    }
+
+    let tests_folder = format!("{}/tests/", package.exercise.id);
+    for (path, bytes) in files {
+        if path.ends_with(".rs")
+            && let Ok(text) = str::from_utf8(bytes)
+            && let Some(mut edited) = disable_tests(text, &names, &package.suite.cfg())
+        {
+            // Some imports and helpers may serve only the disabled tests.
+            if path.starts_with(&tests_folder) {
+                edited.insert_str(0, "#![allow(unused)]\n");
+            }
+            *bytes = edited.into_bytes();
+        }
+    }
 }
 
-/// Returns `source` with an `#[ignore]` line above the function `name`, if it has that function.
-fn with_ignore_attribute(source: &[u8], name: &str) -> Option<String> {
-    let text = str::from_utf8(source).ok()?;
-    let function_start = text.find(&format!("fn {name}("))?;
-    let line_start = match text[..function_start].rfind('\n') {
-        Some(newline) => newline + 1,
-        None => 0,
-    };
-
-    let (before, rest) = text.split_at(line_start);
+/// Returns the Rust file `text` with a line `#[cfg(false)]` above each test function that has one
+/// of the `names`. Returns `None` if the file has no such function.
+fn disable_tests(text: &str, names: &BTreeSet<&str>, cfg: &Cfg) -> Option<String> {
     let reason = tr!("extension-not-graded");
-    Some(format!("{before}#[ignore = {reason:?}]\n{rest}"))
+
+    let mut patches = Vec::new();
+    for (item, _) in items::walk(&items::read(text, cfg)) {
+        if item.is_test_function && names.contains(item.name.as_str()) {
+            let start = item.bytes.start;
+            let indentation = &text[text[..start].trim_end_matches(' ').len()..start];
+            let line = format!("#[cfg(false)] // {reason}\n{indentation}");
+            patches.push((start..start, line));
+        }
+    }
+    (!patches.is_empty()).then(|| patch(text, patches))
 }

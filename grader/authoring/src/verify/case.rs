@@ -66,6 +66,12 @@ impl Outcome {
     pub(super) fn is_right(&self) -> bool {
         self.differences.is_empty()
     }
+
+    /// Returns whether the crate has passed all its checks, as expected.
+    pub(super) fn passes_everything(&self) -> bool {
+        let has_no_failure = self.checks.iter().all(|check| check.verdict.is_pass());
+        self.is_right() && !self.checks.is_empty() && has_no_failure
+    }
 }
 
 /// Grades each of the `cases` of `verify`, which are crates such as mutants with their expected

@@ -31,13 +31,15 @@ impl Coverage {
     /// Compares the course's concepts with those that its requirements list. [`super::files`]
     /// checks that each requirement has a check.
     pub fn of(catalog: &Catalog) -> Self {
-        let mut covered = BTreeSet::new();
-        for package in catalog.packages.values() {
-            for requirement in &package.exercise.requirements {
-                covered.extend(requirement.concepts.iter().map(String::as_str));
-            }
-        }
-        Self::between(&catalog.rules.concepts, &covered)
+        Self::between(&catalog.rules.concepts, &named_codes(catalog))
+    }
+
+    /// Like [`Self::of`], for a `catalog` of only some exercises, which need not cover all concepts.
+    pub fn of_named_concepts(catalog: &Catalog) -> Self {
+        let covered = named_codes(catalog);
+        let mut concepts = catalog.rules.concepts.clone();
+        concepts.retain(|code, _| covered.contains(code.as_str()));
+        Self::between(&concepts, &covered)
     }
 
     /// Compares the `concepts` of the course, which are the items of its syllabus, with `covered`,
@@ -86,6 +88,17 @@ impl Coverage {
         self.problems
             .push(format!("rubrics/concepts.toml: `{code}` {message}"));
     }
+}
+
+/// Returns the concept codes that the requirements of `catalog` name.
+fn named_codes(catalog: &Catalog) -> BTreeSet<&str> {
+    let mut codes = BTreeSet::new();
+    for package in catalog.packages.values() {
+        for requirement in &package.exercise.requirements {
+            codes.extend(requirement.concepts.iter().map(String::as_str));
+        }
+    }
+    codes
 }
 
 impl fmt::Display for Coverage {

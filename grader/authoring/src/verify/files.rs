@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use super::{Problem, starter, translations};
 use crate::{samples, statement};
 use moulinette_course::Course;
-use moulinette_course::catalog::Package;
+use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::config::suggest;
+use moulinette_course::loading::skeleton;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 
 /// The files that every exercise has.
@@ -32,6 +34,8 @@ const OPTIONAL: &[&str] = &[
     "judge",
     "mutants.toml",
     "notes.md",
+    "phrases.en.toml",
+    "phrases.fr.toml",
     "protocol",
     "rustfmt.toml",
     "shims.rs",
@@ -53,10 +57,17 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     // An exercise is "specified" if every check other than the lints names a requirement. Stricter
     // rules then apply to its starter. An exercise that was adopted from existing crates has no
     // requirements, and is spared these rules.
+    //
+    // An exercise with a spec.rs is likely to be specified once its requirements are linked to its
+    // tests. Its author should learn of the stricter rules in the same run.
+    let requirement_problems = check_requirements(package);
+    let has_spec = course
+        .bytes(&format!("exercises/{}/spec.rs", exercise.id))
+        .is_some();
+    let is_strict = package.is_specified() || (has_spec && !requirement_problems.is_empty());
+
     let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
-    if package.is_specified()
-        && let Some(manifest) = course.text(&manifest_path)
-    {
+    if is_strict && let Some(manifest) = course.text(&manifest_path) {
         // The starter must depend on exactly the crates that the kit is built with.
         for message in starter::check(course, exercise, &manifest) {
             problems.push(Problem::new(&manifest_path, message));
@@ -70,10 +81,33 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
         }
     }
 
-    problems.extend(check_requirements(package));
+    problems.extend(requirement_problems);
     problems.extend(check_completion(package));
     problems.extend(translations::problems(course, package));
     problems
+}
+
+/// Returns the problems in the files of the `wanted` exercises, or of all if `wanted` is empty, for
+/// a course that cannot be read as a whole. A default rubric replaces each invalid rubric. An
+/// exercise that still cannot be read is left out.
+pub fn problems_without_rubrics(course: &Course, wanted: &[ExerciseId]) -> Vec<Problem> {
+    let mut course = course.clone();
+    let names = course.entries("exercises");
+    let mut ids: Vec<ExerciseId> = names.iter().filter_map(|it| it.parse().ok()).collect();
+    ids.retain(|id| wanted.is_empty() || wanted.contains(id));
+
+    let mut found = Vec::new();
+    for id in &ids {
+        let only_this = std::slice::from_ref(id);
+        let catalog = Catalog::read_with_extensions(&course, only_this).or_else(|_| {
+            course.insert(format!("rubrics/{id}.toml"), skeleton::rubric(id));
+            Catalog::read_with_extensions(&course, only_this)
+        });
+        if let Ok(catalog) = catalog {
+            found.extend(problems(&course, &catalog.packages[id]));
+        }
+    }
+    found
 }
 
 /// Returns a problem for each missing or unexpected file of an exercise.
@@ -161,8 +195,9 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
     }
 
     for requirement in declared.difference(&covered) {
-        let message =
-            format!("no check covers `{requirement}`; write one, or drop the requirement");
+        let message = format!(
+            "no check covers `{requirement}`; start a test's doc comment with `/// {requirement}:`, or drop the requirement"
+        );
         problems.push(Problem::new(format!("{folder}/exercise.toml"), message));
     }
     problems

@@ -82,10 +82,16 @@ pub(super) fn template_case<'p>(
     package: &'p Package,
     must_fail: Vec<CheckId>,
 ) -> Option<VerifyCase<'p>> {
-    let sources = reference::starter(course, package);
+    let mut sources = reference::starter_on_solved_labs(course, package);
     if sources.files.is_empty() {
         return None;
     }
+
+    // A crate that is no exercise by itself may hold all the work of this exercise.
+    let exercises = course.entries("exercises");
+    let mut unsolved = reference::earlier(course, &package.exercise, "templates");
+    unsolved.retain(|id, _| !exercises.contains(id));
+    sources.path_crates.extend(unsolved);
 
     // Budgets are slow to measure, so they are left out unless the template must fail one.
     let must_fail_budget = must_fail.iter().any(|id| id.kind() == CheckKind::Budget);

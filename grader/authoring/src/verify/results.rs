@@ -131,12 +131,18 @@ fn describe_wrong_verdict(check: &CheckRecord, expected: Verdict, rule: &str) ->
             finding.file, finding.line, finding.message
         );
     }
+    message + &list_steps(check)
+}
+
+/// Returns a text with each step of the check's counterexample on a new, indented line.
+pub(super) fn list_steps(check: &CheckRecord) -> String {
+    let mut text = String::new();
     if let Some(counterexample) = &check.counterexample {
         for step in &counterexample.steps {
-            message += &format!("\n        {}  // {}", step.call, step.actual);
+            text += &format!("\n        {}  // {}", step.call, step.actual);
         }
     }
-    message
+    text
 }
 
 /// Returns the first error as `file:line: message`, or an empty string if there is none.

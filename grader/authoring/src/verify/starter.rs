@@ -3,23 +3,12 @@
 use std::collections::BTreeSet;
 
 use semver::Version;
-use serde::Deserialize;
 
 use moulinette_course::Course;
+use moulinette_course::lockfile::Lockfile;
 use moulinette_course::manifest::CargoManifest;
 use moulinette_course::manifest::types::Dependency;
 use moulinette_model::exercise::Exercise;
-
-#[derive(Deserialize)]
-struct Lockfile {
-    package: Vec<Locked>,
-}
-
-#[derive(Deserialize)]
-struct Locked {
-    name: String,
-    version: Version,
-}
 
 /// Returns a message for each difference between the `starter` manifest and the prebuilt crates.
 pub(super) fn check(course: &Course, exercise: &Exercise, starter: &str) -> Vec<String> {
@@ -115,10 +104,8 @@ fn prebuilt_version(name: &str, prebuilt: &Dependency, lockfile: &Lockfile) -> O
     let requirement = prebuilt.try_req().ok()?;
 
     let mut versions = Vec::new();
-    for locked in &lockfile.package {
-        if locked.name == name {
-            versions.push(locked.version.clone());
-        }
+    for locked in lockfile.resolve(name) {
+        versions.extend(Version::parse(&locked.version).ok());
     }
     // A crate that the course adds to the built-in ones has an exact version in place of a lock.
     if let Some(exact) = requirement.to_string().strip_prefix('=')

@@ -1,12 +1,14 @@
 //! Finds the steps of a hand-written protocol that no check takes, and the steps that critical
-//! checks take only in fixed scripts. A fixed script tries a step in only one state.
+//! checks take only in fixed scripts. A fixed script tries a step in only one state. Also finds
+//! misspelt steps in the table `[side]`.
 
 use std::collections::BTreeMap;
 
+use super::cap::settings_path;
 use super::warnings::Warning;
 use super::{Problem, cached};
 use moulinette_course::catalog::Package;
-use moulinette_course::checks;
+use moulinette_course::{checks, config};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::study::{self, StepUse, Survey};
@@ -19,27 +21,63 @@ struct Uses {
     by_critical_checks: StepUse,
 }
 
-/// Returns a problem for each step that no check takes, and a warning for each step that critical
-/// checks take but never generate.
+/// Returns a problem for each step that no check takes or that `[side]` misspells, and a warning for
+/// each step that critical checks take but never generate.
 pub(super) async fn examine(
     grader: &Grader,
     package: &Package,
 ) -> Result<(Vec<Problem>, Vec<Warning>), RunError> {
-    let names = hand_written_checks(grader, package);
-    if names.is_empty() {
-        return Ok((Vec::new(), Vec::new()));
-    }
-
-    let label = format!("survey {names:?}");
-    let surveys = cached::with_kit(grader, package, &label, async |context| {
-        study::survey(context, names).await
-    })
-    .await?;
+    let surveys = survey(grader, package).await?;
 
     let critical = &package.rubric.critical().checks;
     let is_critical = |name: &str| critical.contains(&CheckId::new(CheckKind::Hidden, name));
     let protocol_path = format!("exercises/{}/protocol.rs", package.exercise.id);
-    Ok(find_gaps(&surveys, &is_critical, &protocol_path))
+    let (mut problems, warnings) = find_gaps(&surveys, &is_critical, &protocol_path);
+
+    let mut known = checks::step_names(&grader.env.course, &package.exercise.id);
+    known.extend(surveys.into_iter().flat_map(|it| it.steps.into_keys()));
+    for (function, side) in &package.exercise.side {
+        for pattern in &side.steps {
+            let message = describe_unknown_step(function, pattern, &known);
+            problems.extend(message.map(|it| Problem::new(settings_path(package), it)));
+        }
+    }
+    Ok((problems, warnings))
+}
+
+/// Asks the judge how each hand-written check uses the steps of the protocol.
+async fn survey(grader: &Grader, package: &Package) -> Result<Vec<Survey>, RunError> {
+    let names = hand_written_checks(grader, package);
+    if names.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let label = format!("survey {names:?}");
+    cached::with_kit(grader, package, &label, async |context| {
+        study::survey(context, names).await
+    })
+    .await
+}
+
+/// Returns a message if `pattern`, from the `steps` of a side `function`, names no `known` step.
+fn describe_unknown_step(function: &str, pattern: &str, known: &[String]) -> Option<String> {
+    let name = pattern.split_once(':').map_or(pattern, |(name, _)| name);
+    let is_known = match name.strip_suffix('*') {
+        Some(prefix) => known.iter().any(|step| step.starts_with(prefix)),
+        None => known.iter().any(|step| step == name),
+    };
+    if is_known {
+        return None;
+    }
+
+    let remedy = config::suggest(
+        name,
+        known,
+        "write the name of a step, or its start and `*`",
+    );
+    Some(format!(
+        "`[side]` lists the unknown step `{name}` for `{function}`; {remedy}"
+    ))
 }
 
 /// Returns the names of the hidden checks that do not come from a `checks.rs`.
@@ -110,6 +148,18 @@ mod tests {
             survey("safety", [Generated, Fixed, Unused, Unused]),
             survey("details", [Fixed, Generated, Generated, Unused]),
         ]
+    }
+
+    #[test]
+    fn misspelt_step_of_a_side_function_is_named() {
+        let describe = |pattern| describe_unknown_step("f", pattern, &["clear".to_owned()]);
+
+        for pattern in ["clear", "cl*", "clear:All", "*:All"] {
+            assert_eq!(describe(pattern), None);
+        }
+        for pattern in ["claer", "cler*", "clea:All"] {
+            assert!(describe(pattern).unwrap().contains("did you mean `clear`"));
+        }
     }
 
     #[test]

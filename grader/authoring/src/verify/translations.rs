@@ -13,6 +13,7 @@ use moulinette_model::exercise::Requirement;
 use moulinette_model::language::{Language, Text};
 use moulinette_model::rules::CourseRules;
 
+mod phrases;
 mod starter;
 #[cfg(test)]
 mod tests;
@@ -63,10 +64,16 @@ fn find_missing(course: &Course, package: &Package, rules: &CourseRules) -> Vec<
 
     // The originals are in the first language of the course.
     for &language in rules.languages.iter().skip(1) {
+        // Such an exercise may well be written in `language`, so its texts are not listed.
         let statement_path = statement::translation_path(id, language);
         if course.bytes(&statement_path).is_none() {
-            let message = "is missing; translate statement.md";
-            missing.push(Problem::new(statement_path, message));
+            let message = "is missing, so the exercise has one language; accept this warning if that is intended";
+            return vec![Problem::new(statement_path, message)];
+        }
+
+        // The checks of a course in another language may be written in English all the same.
+        if language != Language::English || package.exercise.phrases.contains_key(&language) {
+            missing.extend(phrases::check(course, package, language));
         }
 
         let starter_path = translation::path(id.as_str(), language);
@@ -90,6 +97,9 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
 
     checker.check(exercise.id.as_str(), "title", &exercise.title);
     checker.check(exercise.id.as_str(), "summary", &exercise.summary);
+    if let Some(notation) = &exercise.notation {
+        checker.check(exercise.id.as_str(), "notation", notation);
+    }
     for requirement in &exercise.requirements {
         if let Some(title) = &requirement.title {
             checker.check(&requirement.id, "title", title);
@@ -146,7 +156,7 @@ impl SettingsChecker<'_> {
     /// the text, such as `R1`, and `key` is the text's TOML key, such as `hint`.
     fn check(&mut self, owner: &str, key: &str, text: &Text) {
         // A plain string serves all languages. That suits a title such as "Raft", but no sentence.
-        let is_sentence = ["summary", "text", "hint"].contains(&key);
+        let is_sentence = ["summary", "notation", "text", "hint"].contains(&key);
         let is_plain_sentence = is_sentence && matches!(text, Text::Plain(_));
 
         for (index, language) in self.languages.iter().enumerate() {

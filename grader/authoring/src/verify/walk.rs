@@ -1,4 +1,4 @@
-//! Goes a student's way: runs `init`, puts in the solution's work, and runs `cargo test` there.
+//! Goes a student's way: runs `init`, and then `cargo test` before and after the work is done.
 //!
 //! The tests, their data and the path crates come only from what `init` wrote. So cargo agrees with
 //! the grader only if students get all that they need.
@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use super::Problem;
 use super::warnings::Warning;
 use crate::names::list_some;
 use crate::repository::{self, RepositoryError, lockfile};
@@ -31,14 +32,72 @@ mod work;
 /// The contents of files, by path in the student's repository.
 type Files = BTreeMap<String, Vec<u8>>;
 
+/// The state of the exercise in the student's repository.
+#[derive(Debug, Clone, Copy)]
+enum Progress {
+    /// Only the earlier labs are solved. The tests must compile.
+    NotStarted,
+    /// The solution's work is put in. The tests must agree with the public checks.
+    Solved,
+}
+
 /// Returns a message for each way in which a student's `cargo test` differs from the public checks.
 /// The reference must have passed all checks.
-///
-/// The result is cached only if there is no difference.
 pub(super) async fn differences(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
+) -> Result<Vec<String>, RunError> {
+    run_cargo(grader, package, rules, Progress::Solved).await
+}
+
+/// Returns a problem if cargo cannot compile the tests that `init` writes without extensions. Only
+/// the starter of a [specified](Package::is_specified) exercise must have the whole API.
+pub(super) async fn check_starter(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Option<Problem>, RunError> {
+    // The command reports an exercise that has only extensions.
+    let mut required = package.clone();
+    if !package.is_specified() || required.drop_extensions(&grader.env.course).is_err() {
+        return Ok(None);
+    }
+
+    let errors = run_cargo(grader, &required, rules, Progress::NotStarted).await?;
+    Ok(errors.first().map(|error| {
+        let message = format!(
+            "`cargo test` does not compile after `init`: {error}; add the item to the starter, or \
+             use the item only inside the tests of extensions"
+        );
+        Problem::new(format!("templates/{}", package.exercise.id), message)
+    }))
+}
+
+/// Returns a warning if extensions count, and cargo cannot compile their tests with the starter.
+pub(super) async fn warn_of_extension_tests(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Option<Warning>, RunError> {
+    if !rules.extensions || !package.is_specified() {
+        return Ok(None);
+    }
+
+    let errors = run_cargo(grader, package, rules, Progress::NotStarted).await?;
+    let message =
+        "with extensions, `cargo test` does not compile after `init`; add the item to the starter";
+    let warning = Warning::new("starter", "extensions", message);
+    Ok(errors.first().map(|error| warning.with_detail(error)))
+}
+
+/// Runs `init` and `cargo test`, and returns a message for each fault. The result is cached only if
+/// there is no fault.
+async fn run_cargo(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+    progress: Progress,
 ) -> Result<Vec<String>, RunError> {
     let course = &grader.env.course;
     let mut files = match run_init(course, package, rules) {
@@ -46,9 +105,12 @@ pub(super) async fn differences(
         Err(RepositoryError::Io(error)) => return Err(KitError::from(error).into()),
         Err(error) => return Ok(vec![format!("`init` fails: {error}")]),
     };
-    work::put_in(&mut files, course, package);
+    match progress {
+        Progress::NotStarted => work::solve_earlier_labs(&mut files, course, package),
+        Progress::Solved => work::put_in(&mut files, course, package),
+    }
 
-    let key = cache_key(grader, package, &files);
+    let key = cache_key(grader, package, &files, progress);
     if let Some(cache) = &grader.cache
         && let Some(messages) = cache.get_value(key)
     {
@@ -60,7 +122,10 @@ pub(super) async fn differences(
     let job = move || {
         let cargo = env.kit.cargo_test(&env.course, &package, &env.toolchain)?;
         let place = write_repository(&cargo, &env.course, &package, &files)?;
-        comparison::differences(&cargo, &place, &env.course, &package)
+        match progress {
+            Progress::NotStarted => cargo.compile_tests(&place).map(Vec::from_iter),
+            Progress::Solved => comparison::differences(&cargo, &place, &env.course, &package),
+        }
     };
     let queue = grader.env.scheduler.queue();
     let messages = queue.run_now(Stage::Kit, job).await?;
@@ -121,7 +186,7 @@ fn run_init(
 }
 
 /// Returns a key that covers the repository's `files` and the reference's results.
-fn cache_key(grader: &Grader, package: &Package, files: &Files) -> Key {
+fn cache_key(grader: &Grader, package: &Package, files: &Files, progress: Progress) -> Key {
     let mut hasher = blake3::Hasher::new();
     for (path, bytes) in files {
         // A correction of the statement cannot change what cargo does.
@@ -132,7 +197,8 @@ fn cache_key(grader: &Grader, package: &Package, files: &Files) -> Key {
 
     let sources = reference::sources(&grader.env.course, package);
     let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
-    Key::new(hasher.finalize(), &["cargo test", &results_key])
+    let label = format!("cargo test {progress:?}");
+    Key::new(hasher.finalize(), &[&label, &results_key])
 }
 
 /// Writes `files` and a lockfile into the folder of `cargo`, and returns the place of the exercise.

@@ -1,5 +1,5 @@
-//! Proves the tests that reports offer: for a curated mutant, the test must compile with the
-//! starter's dependencies, fail on the mutant and pass on the reference.
+//! Proves the counterexamples of curated mutants, and the tests that reports offer for them. A test
+//! must compile with the starter's dependencies, fail on the mutant and pass on the reference.
 //!
 //! The mutants of a batch share their library, so their tests are compiled into one program too.
 
@@ -10,8 +10,7 @@ use futures_util::future::try_join_all;
 use super::Problem;
 use super::batch::Version;
 use super::case::VerifyCase;
-use moulinette_compile::context::Context;
-use moulinette_compile::programs::Programs;
+use moulinette_compile::programs::{Programs, find_placeholders};
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
@@ -19,11 +18,13 @@ use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{self, RunError, RunOptions};
 use moulinette_feedback::replay::{TestCrate, TestProgram};
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The reference or a mutant, on which tests are run.
+mod replays;
+
+/// The reference, a sample or a mutant, on which counterexamples and tests are run.
 pub(super) struct Subject<'a> {
     pub case: &'a VerifyCase<'a>,
     /// The compiled case, if it was just compiled in a batch.
@@ -35,9 +36,26 @@ pub(super) struct Subject<'a> {
 pub(super) struct Proof {
     /// The number of mutants with a proven test.
     pub proven: usize,
-    /// A problem for each offered test that does not compile, passes on its mutant or fails on the
-    /// reference.
+    /// A problem for each counterexample or test that passes on its mutant or fails on correct
+    /// work, and for each test that does not compile.
     pub problems: Vec<Problem>,
+}
+
+/// A hidden check that a mutant fails, with its shrunk counterexample.
+struct Failure<'a> {
+    case: &'a VerifyCase<'a>,
+    record: CheckRecord,
+}
+
+/// The result of running the hidden checks that catch one mutant.
+#[derive(Default)]
+struct Examination<'a> {
+    /// The failures, up to the first that has a test.
+    failures: Vec<Failure<'a>>,
+    /// The test, unless there is none or its proof is cached.
+    offer: Option<Offer<'a>>,
+    problems: Vec<Problem>,
+    is_cached: bool,
 }
 
 /// The test that is offered for a mutant.
@@ -61,49 +79,71 @@ struct TestRun<'a> {
     fault: &'static str,
 }
 
-/// Proves the test that a report would offer for each mutant, if it offers one. Returns the number
-/// of proven tests and the problems with the others. Proofs are cached.
-///
-/// When a hidden check fails, a report may offer the student a `#[test]` that reproduces the
-/// failure. A mutant is the reference solution with a deliberate mistake.
+/// Proves the counterexamples of each mutant, and the test that a report would offer, if it offers
+/// one. Returns the number of proven tests and the problems. Proofs are cached.
 pub(super) async fn prove(
     grader: &Grader,
     package: &Package,
-    reference: Subject<'_>,
+    mut reference: Subject<'_>,
+    correct_samples: Vec<Subject<'_>>,
     mutants: Vec<Subject<'_>>,
 ) -> Result<Proof, RunError> {
-    let mut proof = Proof::default();
-    let mut unproven = Vec::new();
-    for mutant in mutants {
-        // A cached count is 1 if the mutant's test was proven, and 0 if no test is offered.
-        match cached_proof_count(grader, package, mutant.case) {
-            Some(cached_count) => proof.proven += cached_count,
-            None => unproven.push(mutant),
-        }
-    }
-    if unproven.is_empty() {
-        return Ok(proof);
-    }
-
-    let prover = Prover::new(grader, package).await?;
-    let offers = prover.find_offers(unproven).await?;
-    if offers.is_empty() {
-        return Ok(proof);
-    }
-    // A reference that does not compile is reported elsewhere.
-    let Some(reference_version) = prover.build(reference).await? else {
-        return Ok(proof);
+    let prover = Prover {
+        grader,
+        package,
+        stage: BuildStage::new(grader, package),
     };
+    let jobs = mutants
+        .iter()
+        .enumerate()
+        .map(|(index, mutant)| prover.examine(index, mutant));
+    let mut examinations = try_join_all(jobs).await?;
 
-    proof.problems = prover.run_offers(&offers, &reference_version).await?;
-    for offer in offers {
-        let mut problems = proof.problems.iter();
-        let is_wrong = problems.any(|problem| problem.location == offer.case.location);
-        if !is_wrong {
-            proof.proven += 1;
-            cache_proof(grader, package, offer.case, Some(offer.record));
-        }
+    let mut proof = Proof::default();
+    let mut offers = Vec::new();
+    for examination in &mut examinations {
+        offers.extend(examination.offer.take());
+        proof.problems.append(&mut examination.problems);
     }
+
+    if !offers.is_empty() {
+        reference.version = prover.build(&reference).await?;
+        // A reference that does not compile is reported elsewhere.
+        let Some(version) = &reference.version else {
+            return Ok(proof);
+        };
+        proof
+            .problems
+            .extend(prover.run_offers(&offers, version).await?);
+    }
+
+    let mut failures = Vec::new();
+    for (mutant, examination) in mutants.iter().zip(examinations) {
+        let location = &mutant.case.location;
+        let records = Vec::from_iter(examination.failures.iter().map(|it| &it.record));
+        for record in &records {
+            tracing::debug!(
+                "counterexample {}",
+                serde_json::json!({ "location": location, "record": record })
+            );
+        }
+
+        let is_right = !proof.problems.iter().any(|it| it.location == *location);
+        if is_right && records.iter().any(|record| test_of(record).is_some()) {
+            proof.proven += 1;
+        }
+        if is_right
+            && !examination.is_cached
+            && let Some(cache) = &grader.cache
+        {
+            cache.insert_value(proof_key(grader, package, mutant.case), &records);
+        }
+        failures.extend(examination.failures);
+    }
+
+    let correct_work = correct_samples.iter().chain([&reference]);
+    let jobs = correct_work.map(|correct| prover.replay_on_correct(&failures, correct));
+    proof.problems.extend(try_join_all(jobs).await?.concat());
 
     // One compiler error gives the same message for all tests of a program. Report it only once.
     proof
@@ -113,37 +153,16 @@ pub(super) async fn prove(
     Ok(proof)
 }
 
-/// Stores the result of the proof for the mutant `case` in the cache. `proven` is the check whose
-/// test was proven, or `None` if a report offers no test for the mutant.
-fn cache_proof(
-    grader: &Grader,
-    package: &Package,
-    case: &VerifyCase<'_>,
-    proven: Option<CheckRecord>,
-) {
-    if let Some(cache) = &grader.cache {
-        let results = RunResults::Graded {
-            checks: Vec::from_iter(proven),
-            findings: Vec::new(),
-        };
-        cache.insert(proof_key(grader, package, case), &results);
-    }
-}
-
-/// Returns the number of proven tests, 0 or 1, that [`cache_proof`] has cached for a mutant.
-fn cached_proof_count(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Option<usize> {
-    let cache = grader.cache.as_ref()?;
-    match cache.get(proof_key(grader, package, case))? {
-        RunResults::Graded { checks, .. } => Some(checks.len()),
-        _ => Some(0),
-    }
+/// Returns the body of the test that a report offers for a failed check.
+fn test_of(record: &CheckRecord) -> Option<&str> {
+    record.counterexample.as_ref()?.test.as_deref()
 }
 
 /// Returns the cache key for the proof of a mutant's test. A proof depends on the mutant's results,
 /// and on the starter's manifest.
 fn proof_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
     let starter = format!("templates/{}/Cargo.toml", package.exercise.id);
-    let results = format!("test of {:?}", case.cache_key(grader, package));
+    let results = format!("failures of {:?}", case.cache_key(grader, package));
     Key::new(grader.env.course.digest(&[&starter]), &[&results])
 }
 
@@ -152,26 +171,14 @@ struct Prover<'a> {
     grader: &'a Grader,
     package: &'a Package,
     stage: BuildStage<'a>,
-    context: Context,
 }
 
-impl<'p> Prover<'p> {
-    async fn new(grader: &'p Grader, package: &'p Package) -> Result<Self, RunError> {
-        let stage = BuildStage::new(grader, package);
-        let context = stage.context().await?.clone();
-        Ok(Self {
-            grader,
-            package,
-            stage,
-            context,
-        })
-    }
-
+impl Prover<'_> {
     /// Returns the compiled `subject`, and compiles it first unless a batch has done so. Returns
     /// `None` if the subject does not compile, which is reported elsewhere.
-    async fn build(&self, subject: Subject<'_>) -> Result<Option<Version>, RunError> {
+    async fn build(&self, subject: &Subject<'_>) -> Result<Option<Version>, RunError> {
         if subject.version.is_some() {
-            return Ok(subject.version);
+            return Ok(subject.version.clone());
         }
 
         let scope = Scope::Only(self.hidden_checks(subject.case));
@@ -197,68 +204,70 @@ impl<'p> Prover<'p> {
         ids
     }
 
-    /// Returns the test that a report would offer for each of the `mutants`. A mutant without such
-    /// a test is left out.
-    async fn find_offers<'a>(&self, mutants: Vec<Subject<'a>>) -> Result<Vec<Offer<'a>>, RunError> {
-        let mut searches = Vec::new();
-        for (index, mutant) in mutants.into_iter().enumerate() {
-            searches.push(self.find_offer(index, mutant));
-        }
-        let offers = try_join_all(searches).await?;
-        Ok(offers.into_iter().flatten().collect())
-    }
-
-    /// Runs the hidden checks that catch a mutant, until one fails with a counterexample that can
-    /// be written as a test. Counterexamples are shortened (shrunk) as in grading.
-    ///
-    /// `index` makes the test's name unique. Returns `None`, and caches that answer, if the mutant
-    /// cannot be built or no check offers a test.
-    async fn find_offer<'a>(
-        &self,
-        index: usize,
-        mutant: Subject<'a>,
-    ) -> Result<Option<Offer<'a>>, RunError> {
-        let case = mutant.case;
-        let Some(version) = self.build(mutant).await? else {
-            cache_proof(self.grader, self.package, case, None);
-            return Ok(None);
+    /// Returns the programs and options that run hidden checks on `version`, the build of `case`.
+    fn prepare(&self, case: &VerifyCase<'_>, version: &Version) -> (Programs, RunOptions) {
+        let programs = Programs {
+            runner: Some(Arc::clone(&version.runner)),
+            placeholders: find_placeholders(&self.package.exercise, &case.sources),
+            ..Programs::default()
         };
 
         // The runner may contain several mutants, and the environment selects this one.
-        let programs = Programs {
-            runner: Some(Arc::clone(&version.runner)),
-            ..Programs::default()
-        };
         let options = RunOptions {
             shrink: true,
             env: version.environment(),
             ..self.grader.options.clone()
         };
+        (programs, options)
+    }
 
-        for id in self.hidden_checks(case) {
-            let record = run::replay::whole_check(&self.context, &programs, id, &options).await?;
-            if let Some(counterexample) = &record.counterexample
-                && let Some(body) = counterexample.test.clone()
-            {
-                let name = format!("{}_{index}", record.id.name());
-                return Ok(Some(Offer {
-                    case,
-                    version,
-                    record,
-                    name,
-                    body,
-                }));
-            }
-            tracing::debug!(
-                "{}: no test for {}: {}",
-                case.location,
-                record.id,
-                record.detail
-            );
+    /// Runs the hidden checks that catch a mutant, until one fails with a counterexample that can
+    /// be written as a test. Each counterexample is shrunk as in grading, and replayed. `index`
+    /// makes the test's name unique.
+    async fn examine<'a>(
+        &self,
+        index: usize,
+        mutant: &Subject<'a>,
+    ) -> Result<Examination<'a>, RunError> {
+        let case = mutant.case;
+        let mut examination = Examination::default();
+
+        let key = proof_key(self.grader, self.package, case);
+        if let Some(cache) = &self.grader.cache
+            && let Some(records) = cache.get_value::<Vec<CheckRecord>>(key)
+        {
+            let failures = records.into_iter().map(|record| Failure { case, record });
+            examination.failures.extend(failures);
+            examination.is_cached = true;
+            return Ok(examination);
         }
 
-        cache_proof(self.grader, self.package, case, None);
-        Ok(None)
+        let Some(version) = self.build(mutant).await? else {
+            return Ok(examination);
+        };
+        let context = self.stage.context().await?;
+        let (programs, options) = self.prepare(case, &version);
+
+        for id in self.hidden_checks(case) {
+            let record = run::replay::whole_check(context, &programs, id, &options).await?;
+            examination.offer = test_of(&record).map(|body| Offer {
+                case,
+                version: version.clone(),
+                record: record.clone(),
+                name: format!("{}_{index}", record.id.name()),
+                body: body.to_owned(),
+            });
+
+            let failure = Failure { case, record };
+            let problem = self.replay_on_mutant(&failure, &version).await?;
+            examination.problems.extend(problem);
+            examination.failures.push(failure);
+
+            if examination.offer.is_some() {
+                break;
+            }
+        }
+        Ok(examination)
     }
 
     /// Runs each offered test on its mutant and on the reference, and returns the problems.
@@ -311,9 +320,10 @@ impl<'p> Prover<'p> {
         // runner, the test appears twice in a row, but must be defined only once.
         tests.dedup();
 
-        let test_crate = TestCrate::new(&self.context, runner, &tests);
+        let context = self.stage.context().await?;
+        let test_crate = TestCrate::new(context, runner, &tests);
         let edition = "2024".to_owned();
-        let program = match test_crate.compile(&self.context, runner, edition).await? {
+        let program = match test_crate.compile(context, runner, edition).await? {
             Ok(program) => program,
             Err(error) => {
                 let message = format!(
@@ -341,8 +351,9 @@ impl<'p> Prover<'p> {
     ) -> Result<Option<Problem>, RunError> {
         let offer = test_run.offer;
         let environment = test_run.version.environment();
+        let context = self.stage.context().await?;
         let confirmation = program
-            .confirm(&self.context, &offer.name, test_run.verdict, environment)
+            .confirm(context, &offer.name, test_run.verdict, environment)
             .await?;
         let Err(output) = confirmation else {
             return Ok(None);

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Checks the rubrics and verifies the course. Arguments are passed to `moulinette verify`.
-# Keep target/course-ci between runs, so that only changed exercises are graded again.
+# Skips each exercise whose .verified.lock fits, unless the workflow was started by hand.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-kept=$PWD/target/course-ci
-export MOULINETTE_CACHE=$kept/cache
-mkdir -p "$kept"
+work=$PWD/target/course-ci
+export MOULINETTE_CACHE=$work/cache
+mkdir -p "$work"
 
-# Results are cached for one compiler, so the workflows name a release.
+# A record holds for one release of Rust, so the workflows name a release.
 install_rust() {
   if [[ -n ${RUST_RELEASE-} && $(rustc --version) != "rustc $RUST_RELEASE"[.\ ]* ]]; then
     rustup toolchain install "$RUST_RELEASE" --profile minimal --no-self-update
@@ -18,15 +18,10 @@ install_rust() {
   fi
 }
 
-# A checkout gives every file a new time, so cargo cannot tell that the sources are unchanged.
+# Optimising the program would take longer than it saves. Judges and budgets are still optimised.
 build_program() {
-  local digest
-  digest=$(find grader Cargo.toml Cargo.lock -type f -exec sha256sum {} + | sort | sha256sum)
-  program=$kept/bin/moulinette
-  if [[ ! -x $program ]] || ! grep -qsxF "$digest" "$kept/sources"; then
-    cargo install --locked --force --no-default-features --path grader --root "$kept"
-    echo "$digest" >"$kept/sources"
-  fi
+  program=$work/debug/moulinette
+  cargo build --locked --package moulinette --no-default-features --target-dir "$work"
 }
 
 download_program() {
@@ -36,15 +31,6 @@ download_program() {
   chmod +x "$program"
 }
 
-# An unchanged exercise needs only its results, and large kits would slow down every transfer.
-drop_large_kits() {
-  local kits=$MOULINETTE_CACHE/kit max_mib=500
-  if [[ -d $kits ]] && (($(du -sm "$kits" | cut -f 1) > max_mib)); then
-    rm -rf "$kits"
-  fi
-}
-
-trap drop_large_kits EXIT
 install_rust
 if [[ -f grader/cli/Cargo.toml ]]; then
   build_program
@@ -58,6 +44,11 @@ elif ! program=$(command -v moulinette); then
     "or set MOULINETTE_URL to the address of a release archive" >&2
   exit 70
 fi
+
+case ${GITHUB_EVENT_NAME:-${CI_PIPELINE_SOURCE-}} in
+  workflow_dispatch | web | api | schedule) ;;
+  *) set -- --changed "$@" ;;
+esac
 
 "$program" rubric check --course .
 "$program" verify --course . "$@"

@@ -1,4 +1,4 @@
-//! The command `rubric check`, which validates all settings, and says which files and dates apply.
+//! The command `rubric check`, which validates all settings, and says which dates apply.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,6 @@ use super::shares;
 use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
-use moulinette_model::dates::{Dated, Dates};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
@@ -19,14 +18,14 @@ use moulinette_model::text::list_first;
 use moulinette_report as report;
 use moulinette_score as score;
 
-/// Maximum number of ignored files that are named.
-const MAX_IGNORED: usize = 50;
+/// Maximum number of files that a line names.
+const MAX_FILES: usize = 5;
 /// Maximum number of checks that a warning names.
 const MAX_CHECKS: usize = 5;
 
 /// Runs the command `rubric check`: validates all rubrics and assignments, even if `--assignment`
-/// selects only one. Prints warnings, and returns the report, which lists the files that were read
-/// and the dates that apply, and shows where the points are.
+/// selects only one. Prints warnings, and returns a short report of the settings that are easily
+/// misread: files, dates, the pass mark and the caps.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
 
@@ -45,34 +44,44 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     // Warn of settings that are valid, but probably unintended.
     let mut warnings = point_warnings(&catalog);
-    warnings.extend(fraction_warning("pass_mark", rules.pass_mark));
-    warnings.extend(fraction_warning("critical_cap", rules.critical_cap));
     warnings.extend(withholding_warning(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for package in catalog.packages.values() {
         warnings.extend(shares::lint_warning(&course, package));
         warnings.extend(budget_warnings(package));
+        warnings.extend(uncounted_critical_warning(&course, package));
     }
     for warning in &warnings {
         output::warn(warning, common);
     }
 
     let mut lines = list_files(&course, &catalog, common.rubrics.as_deref());
-    for assignment in &rules.assignments {
-        let name = &assignment.name;
-        lines.push(format!("Assignment `{name}`:"));
-        lines.extend(list_dates(rules, Some(name), &assignment.exercises));
-        lines.extend(list_parts(&catalog, name));
-    }
-    lines.push("Without `--assignment`:".to_owned());
-    lines.extend(list_dates(rules, None, &rules.exercises));
-    lines.extend(shares::table(&catalog));
+    lines.extend(list_assignments(&catalog));
+    lines.extend(list_other_due_dates(rules));
     lines.push(super::describe_pass_mark(rules));
     lines.extend(describe_caps(&catalog));
 
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
     Ok(report::sanitize(&lines.join("\n")))
+}
+
+/// Returns a warning if `critical` selects checks that have weight 0 or are voided.
+fn uncounted_critical_warning(course: &Course, package: &Package) -> Option<String> {
+    let id = &package.exercise.id;
+    let text = course.text(&format!("rubrics/{id}.toml"))?;
+    let mut checks = config::list_critical(&text, &package.checks);
+    checks.retain(|check| package.rubric.voided().contains_key(check));
+    if checks.is_empty() {
+        return None;
+    }
+
+    let names = Vec::from_iter(checks.iter().map(ToString::to_string));
+    Some(format!(
+        "in {id}, a critical check that does not count caps nothing: {}; to keep the cap, give the \
+         check a weight above 0, and do not void it",
+        list_first(names, MAX_CHECKS)
+    ))
 }
 
 /// Returns a warning for each budget of `package` that counts, but needs no check.
@@ -103,6 +112,7 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
     }
 
     let pass_mark = catalog.rules.pass_mark;
+    let scale = catalog.rules.scale;
     let mut lines = Vec::new();
     for (cap, exercises) in exercises_by_cap {
         let place = match exercises.as_slice() {
@@ -113,9 +123,10 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
             "cannot pass".to_owned()
         } else {
             let share = Exact::from(pass_mark).over(&cap.into());
-            let needed = share.times(&Exact::hundred()).round_up();
-            format!("needs {needed} of 100 points to pass")
+            let needed = share.times(&scale.maximum().into()).round_up();
+            format!("needs {needed} of {scale} points to pass")
         };
+        let cap = scale.threshold(cap);
         lines.push(format!(
             "Cap of {cap} points in {place}: capped work {outcome}"
         ));
@@ -147,68 +158,44 @@ fn check_lints(course: &Course, catalog: &Catalog, common: &Common) -> Result<()
     Ok(())
 }
 
-/// Returns three lists of rubric files for the report of the command `rubric check`: the files read
-/// from disk, the files read from the built-in course or the handout, and the files that lie in a
-/// directory of rubrics but were ignored. `edited` is the directory given as `--rubrics`.
+/// Returns a line with the files that were read from `edited`, the directory of `--rubrics`, and a
+/// line with the files that lie in a directory of rubrics but were ignored. Empty lists get no line.
 fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<String> {
-    let course_rubrics = match course.origin() {
-        Origin::Directory(root) => Some(root.join("rubrics")),
-        Origin::Embedded | Origin::Handout(_) => None,
-    };
-
     let mut names = vec!["course", "concepts"];
     names.extend(catalog.packages.keys().map(ExerciseId::as_str));
+
     let mut read = Vec::new();
-    let mut built_in = Vec::new();
+    let mut replacements = Vec::new();
     for name in names {
         let file = format!("{name}.toml");
-        let path = format!("rubrics/{file}");
-        if course.bytes(&path).is_none() {
-            continue;
-        }
-
-        // A file comes from disk if the whole course does, or if `--rubrics` has replaced the file.
-        let is_on_disk = course_rubrics.is_some() || course.has_replaced_rubric(&file);
-        if is_on_disk {
-            read.push(course.label(&path));
-        } else {
-            built_in.push(file);
+        let label = course.label(&format!("rubrics/{file}"));
+        read.push(PathBuf::from(&label));
+        if course.has_replaced_rubric(&file) {
+            replacements.push(label);
         }
     }
 
-    let directories = [edited, course_rubrics.as_deref()];
-    let ignored = list_ignored(directories.into_iter().flatten(), &read);
+    let mut directories = Vec::from_iter(edited.map(Path::to_owned));
+    if let Origin::Directory(root) = course.origin() {
+        directories.push(root.join("rubrics"));
+    }
+
+    let mut ignored = Vec::new();
+    for path in directories.iter().flat_map(|it| list_entries(it)) {
+        let label = path.display().to_string();
+        let is_exported_schema = label.ends_with(".schema.json");
+        if !is_exported_schema && !read.contains(&path) {
+            ignored.push(label);
+        }
+    }
 
     let mut lines = Vec::new();
-    for (label, files) in [
-        ("Read", read),
-        ("Read, built in", built_in),
-        ("Ignored", ignored),
-    ] {
+    for (label, files) in [("Read", replacements), ("Ignored", ignored)] {
         if !files.is_empty() {
-            lines.push(format!("{label}:\n{}", wrap(&files.join(", "))));
+            lines.push(format!("{label}: {}", list_first(files, MAX_FILES)));
         }
     }
     lines
-}
-
-/// Returns the paths in `directories` that are not among the files that were `read`. After
-/// [`MAX_IGNORED`] paths, a last string says how many more there are.
-fn list_ignored<'a>(directories: impl Iterator<Item = &'a Path>, read: &[String]) -> Vec<String> {
-    let mut ignored = Vec::new();
-    for path in directories.flat_map(list_entries) {
-        let is_read = read.iter().any(|file| Path::new(file) == path);
-        if !is_read {
-            ignored.push(path.display().to_string());
-        }
-    }
-
-    if ignored.len() > MAX_IGNORED {
-        let more = ignored.len() - MAX_IGNORED;
-        ignored.truncate(MAX_IGNORED);
-        ignored.push(format!("and {more} more"));
-    }
-    ignored
 }
 
 /// Returns the files below `directory`, and its hidden folders without their contents.
@@ -232,56 +219,44 @@ fn list_entries(directory: &Path) -> Vec<PathBuf> {
     paths
 }
 
-/// Returns the paragraphs of the report that give the release and due dates of `exercises` in
-/// `assignment`. Exercises with the same dates share one paragraph.
-fn list_dates(
-    rules: &CourseRules,
-    assignment: Option<&str>,
-    exercises: &[ExerciseId],
-) -> Vec<String> {
-    let mut ids_by_text: Vec<(String, Vec<&str>)> = Vec::new();
-    for id in exercises {
-        let text = describe_dates(rules, assignment, id);
-        match ids_by_text.iter_mut().find(|(other, _)| *other == text) {
-            Some((_, ids)) => ids.push(id.as_str()),
-            None => ids_by_text.push((text, vec![id.as_str()])),
+/// Returns a line for each assignment that has its own dates, or counts only some tests.
+fn list_assignments(catalog: &Catalog) -> Vec<String> {
+    let rules = &catalog.rules;
+    let mut lines = Vec::new();
+    for assignment in &rules.assignments {
+        let mut facts = Vec::new();
+        if let Some(release) = assignment.release {
+            facts.push(format!("release {}", show_time(rules, release)));
+        }
+        if assignment.takes_moodle_due() {
+            facts.push("due as in Moodle".to_owned());
+        } else if let Some(due) = assignment.due {
+            facts.push(format!("due {}", show_time(rules, due)));
+        }
+
+        let name = &assignment.name;
+        facts.extend(list_parts(catalog, name));
+        if !facts.is_empty() {
+            lines.push(format!("Assignment `{name}`: {}", facts.join("; ")));
         }
     }
-
-    ids_by_text
-        .iter()
-        .map(|(text, ids)| format!("{}:{text}", wrap(&ids.join(", "))))
-        .collect()
+    lines
 }
 
-/// Describes the release and due dates of an exercise, as the text that follows its ID.
-fn describe_dates(rules: &CourseRules, assignment: Option<&str>, id: &ExerciseId) -> String {
-    let dates = rules.dates(assignment, id);
-    let named = assignment.and_then(|name| rules.assignment(name));
-    if named.is_some_and(|it| it.takes_moodle_due()) {
-        let release = show_date(rules, &dates.release);
-        return format!("\n    release: {release}\n    due:     as in Moodle");
-    }
-    if dates == Dates::default() {
-        return " no dates".to_owned();
+/// Returns a line for the default due date, and a line for the exercises with several due dates.
+fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(due) = rules.late.due {
+        lines.push(format!("Default due date: {}", show_time(rules, due)));
     }
 
-    let release = show_date(rules, &dates.release);
-    let due = match rules.require_one_due_date(id) {
-        Err(ambiguous) if assignment.is_none() => {
-            format!("differs between `{}`", ambiguous.assignments.join("`, `"))
-        }
-        _ => show_date(rules, &dates.due),
-    };
-    format!("\n    release: {release}\n    due:     {due}")
-}
-
-/// Formats a date with the setting that it comes from.
-fn show_date(rules: &CourseRules, date: &Option<Dated>) -> String {
-    match date {
-        Some(Dated { time, origin }) => format!("{}, from {origin}", show_time(rules, *time)),
-        None => "none".to_owned(),
+    let exercises = rules.exercises.iter();
+    let ambiguous = exercises.filter(|id| rules.require_one_due_date(id).is_err());
+    let ids = Vec::from_iter(ambiguous.map(ExerciseId::as_str)).join(", ");
+    if !ids.is_empty() {
+        lines.push(format!("The due date depends on `--assignment` in {ids}"));
     }
+    lines
 }
 
 fn show_time(rules: &CourseRules, time: Timestamp) -> String {
@@ -301,7 +276,7 @@ fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
             let all = report::count(package.checks.len(), "check");
             let counted = part.checks.len();
             let tests = part.tests.join("`, `");
-            lines.push(format!("  {id} counts {counted} of its {all}: `{tests}`"));
+            lines.push(format!("{id} counts {counted} of its {all}: `{tests}`"));
         }
     }
     lines
@@ -361,22 +336,6 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning if the percentage `key` of course.toml looks like a fraction, such as 0.5.
-fn fraction_warning(key: &str, value: Points) -> Option<String> {
-    let percent = value.number();
-    let looks_like_fraction = 0.0 < percent && percent < 1.0;
-    if !looks_like_fraction {
-        return None;
-    }
-
-    // The fraction 0.5 has 50 hundredths, and stands for 50 %.
-    let intended = value.hundredths();
-    Some(format!(
-        "`{key}` in course.toml is a percentage, so `{percent}` means {percent} % of the \
-         points; write `{intended}` for {intended} %"
-    ))
-}
-
 /// Returns a warning if the course withholds hidden results until the due date, but some exercises
 /// have no due date.
 fn withholding_warning(rules: &CourseRules) -> Option<String> {
@@ -399,30 +358,4 @@ fn withholding_warning(rules: &CourseRules) -> Option<String> {
     Some(format!(
         "hidden results are shown at once where there is no due date{exception}: {ids}"
     ))
-}
-
-/// Indents a list, and breaks it only at spaces.
-fn wrap(text: &str) -> String {
-    let options = textwrap::Options::new(88)
-        .initial_indent("  ")
-        .subsequent_indent("  ");
-    let options = options.break_words(false);
-    textwrap::fill(
-        text,
-        options.word_splitter(textwrap::WordSplitter::NoHyphenation),
-    )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn fraction_as_pass_mark_is_warned_of() {
-        let warning = |number| fraction_warning("pass_mark", Points::rounded(number));
-
-        assert!(warning(0.55).unwrap().contains("write `55` for 55 %"));
-        assert_eq!(warning(0.0), None);
-        assert_eq!(warning(50.0), None);
-    }
 }

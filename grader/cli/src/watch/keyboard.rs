@@ -13,6 +13,19 @@ use nix::unistd;
 /// The longest wait for a key, in milliseconds.
 const WAIT_MS: u8 = 50;
 
+/// The byte of the key Escape, which also starts the sequences of keys such as the arrows.
+const ESCAPE: u8 = 0x1b;
+
+/// A key that was pressed.
+pub(super) enum Key {
+    Char(u8),
+    Escape,
+    Up,
+    Down,
+    PageUp,
+    PageDown,
+}
+
 /// The terminal on standard input, which gets its settings back when this value is dropped.
 #[derive(Default)]
 pub(super) struct Keyboard {
@@ -21,7 +34,32 @@ pub(super) struct Keyboard {
 
 impl Keyboard {
     /// Waits briefly for a key. Fails if the terminal is gone.
-    pub(super) fn read(&mut self) -> nix::Result<Option<u8>> {
+    pub(super) fn read(&mut self) -> nix::Result<Option<Key>> {
+        let first = self.read_byte()?;
+        if first != Some(ESCAPE) {
+            return Ok(first.map(Key::Char));
+        }
+        if !matches!(self.read_byte()?, Some(b'[' | b'O')) {
+            return Ok(Some(Key::Escape));
+        }
+
+        let mut sequence = Vec::new();
+        while let Some(byte) = self.read_byte()? {
+            sequence.push(byte);
+            if !byte.is_ascii_digit() && byte != b';' {
+                break;
+            }
+        }
+        Ok(match sequence.as_slice() {
+            b"A" => Some(Key::Up),
+            b"B" => Some(Key::Down),
+            b"5~" => Some(Key::PageUp),
+            b"6~" => Some(Key::PageDown),
+            _ => None,
+        })
+    }
+
+    fn read_byte(&mut self) -> nix::Result<Option<u8>> {
         if is_in_background() {
             thread::sleep(Duration::from_millis(WAIT_MS.into()));
             return Ok(None);

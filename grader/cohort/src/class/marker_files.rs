@@ -20,6 +20,8 @@ pub(crate) mod entry;
 
 use entry::{Entry, History, MarkerName};
 
+use moulinette_model::clutter;
+
 /// The file of deductions in a marker's folder.
 pub(crate) const DEDUCTIONS_FILE: &str = "deductions.jsonl";
 const STUDENTS: &str = "students";
@@ -299,8 +301,8 @@ fn list_misplaced(dir: &Path) -> io::Result<Vec<String>> {
     Ok(paths)
 }
 
-/// Returns the sorted names in `folder`, without hidden names. The list is empty if `folder` does
-/// not exist or is a file.
+/// Returns the sorted names in `folder`, without hidden names and backups. The list is empty if
+/// `folder` does not exist or is a file.
 fn list_names(folder: &Path) -> io::Result<Vec<String>> {
     let entries = match fs_err::read_dir(folder) {
         Ok(entries) => entries,
@@ -314,7 +316,7 @@ fn list_names(folder: &Path) -> io::Result<Vec<String>> {
     for entry in entries {
         names.push(entry?.file_name().to_string_lossy().into_owned());
     }
-    names.retain(|name| !name.starts_with('.'));
+    names.retain(|name| !name.starts_with('.') && !clutter::is_backup(name));
     names.sort();
     Ok(names)
 }

@@ -123,6 +123,7 @@ impl Rubrics {
     /// Puts the recorded texts into `course`, in place of its rubrics. `dir` is the class directory.
     pub(crate) fn apply_all(&self, course: &mut Course, dir: &Path) {
         course.moodle_due = self.moodle_due();
+        course.has_recorded_rubrics = true;
         for (name, text) in self.files() {
             let present = course.text(&format!("rubrics/{name}")).unwrap_or_default();
             if present != text {

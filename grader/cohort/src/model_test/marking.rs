@@ -36,7 +36,7 @@ fn course(maximum: u32) -> Course {
 
 /// Returns the course, with `more_lines` at the end of its manual criterion.
 fn course_with(maximum: u32, more_lines: &str) -> Course {
-    let rules = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n\
+    let rules = "pass_mark = 50\n\
         penalties = { warning = { each = 0, cap = 0 }, missing_docs = { each = 0, cap = 0 } }\n";
     let rubric = format!(
         "exercise = 'ex'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 80\nchecks = ['*']\n\

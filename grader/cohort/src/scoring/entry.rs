@@ -230,6 +230,10 @@ fn status_of(card: &Scorecard) -> (Status, String) {
         return (Status::Provisional, question.text);
     }
 
+    if let Some(message) = card.list_low_limits().first() {
+        return (Status::Provisional, message.text.clone());
+    }
+
     // An unsteady check gave different verdicts when it was repeated.
     if let Some(check) = unsteady_check(card) {
         let reason = format!(

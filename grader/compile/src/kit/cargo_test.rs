@@ -124,6 +124,17 @@ impl CargoTest<'_> {
         Ok((!output.status.success()).then(|| first_error(&output)))
     }
 
+    /// Builds all unit tests and integration tests. Returns cargo's first error with its place, or
+    /// `None` if cargo succeeds.
+    pub fn compile_tests(&self, place: &CratePlace) -> Result<Option<String>, KitError> {
+        // `cargo check` could not reuse the dependencies that `cargo test` has built.
+        let mut command = self.command(place, "test");
+        command.args(["--tests", "--no-run"]);
+
+        let output = command.output().map_err(KitError::NoCargo)?;
+        Ok((!output.status.success()).then(|| first_error(&output)))
+    }
+
     /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
     /// Each test program is killed after `timeout`, together with the processes that it started.
     pub fn run(

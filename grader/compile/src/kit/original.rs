@@ -8,6 +8,12 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use walkdir::{DirEntry, WalkDir};
 
+use moulinette_model::clutter;
+
+/// The subfolder of a copy that stands for the root of the file system. Cargo's search for a
+/// workspace stops at `target/package`, so a workspace around the cache cannot claim the copy.
+const FILE_SYSTEM_ROOT: &str = "target/package/root";
+
 /// A crate in the instructor's own tree. All folders are absolute.
 #[derive(Debug, Clone, Default)]
 pub struct Original {
@@ -24,7 +30,7 @@ pub struct Original {
 }
 
 impl Original {
-    /// Copies the tree into `destination`, which stands for the root of the file system. The folders
+    /// Copies the tree into `destination`, at the place that [`locate`] gives. The folders
     /// above the tree get links to their other entries, so that relative paths keep their meaning.
     pub(super) fn copy_to(&self, destination: &Path) -> io::Result<()> {
         for entry in walk(&self.root, destination.parent()) {
@@ -51,7 +57,8 @@ impl Original {
 
 /// Returns the place of the absolute `path` in the copy at `destination`.
 pub(super) fn locate(destination: &Path, path: &Path) -> PathBuf {
-    destination.join(path.strip_prefix("/").unwrap_or(path))
+    let root = destination.join(FILE_SYSTEM_ROOT);
+    root.join(path.strip_prefix("/").unwrap_or(path))
 }
 
 /// Returns the paths of the Rust files below `folder`, relative to that folder.
@@ -71,7 +78,36 @@ fn walk(root: &Path, kits: Option<&Path>) -> impl Iterator<Item = walkdir::Resul
 /// Returns whether `path` is cargo's output, git's data, or a file that would make rustup install
 /// another compiler than the grader's.
 fn is_left_out(path: &Path) -> bool {
-    let is_output = path.ends_with("target") && path.with_file_name("Cargo.toml").exists();
     let is_toolchain = path.file_stem().is_some_and(|it| it == "rust-toolchain");
-    is_output || is_toolchain || path.ends_with(".git")
+    clutter::is_cargo_output(path) || is_toolchain || path.ends_with(".git")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+    use moulinette_host::permissions::write;
+
+    #[test]
+    fn a_workspace_around_the_cache_does_not_claim_the_copy() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name| folder.path().join(name);
+        write(&path("outer/Cargo.toml"), "[workspace]").unwrap();
+        write(&path("lab/Cargo.toml"), "package.name = 'lab'").unwrap();
+        write(&path("lab/src/lib.rs"), "").unwrap();
+
+        let original = Original {
+            root: path("lab"),
+            ..Original::default()
+        };
+        let destination = path("outer/cache/copy");
+        original.copy_to(&destination).unwrap();
+
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["metadata", "--no-deps", "--offline"]);
+        cargo.current_dir(locate(&destination, &original.root));
+        let output = cargo.output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+    }
 }

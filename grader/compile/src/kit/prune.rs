@@ -7,6 +7,7 @@ use fs_err as fs;
 
 use super::locks::TARGETS;
 use super::{Kit, PROFILE};
+use moulinette_host::owned;
 use moulinette_model::ids::ExerciseId;
 
 impl Kit {
@@ -31,7 +32,9 @@ impl Kit {
         let mut others = Vec::new();
         for (name, path) in entries(&self.directory).chain(entries(&baselines)) {
             // The files of an exercise are named `<exercise>-<key>-<kit key>`.
-            let is_versioned = name.starts_with("runtime-") || name.matches('-').count() >= 2;
+            let has_key = name.split(['-', '.']).any(owned::is_key);
+            let is_versioned =
+                (name.starts_with("runtime-") || name.matches('-').count() >= 2) && has_key;
             let has_current_keys =
                 name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key));
             if is_versioned && name != runtime && !has_current_keys {
@@ -88,13 +91,8 @@ impl Kit {
 
     /// Returns the kit directories of all toolchains and handouts in the cache, sorted.
     pub fn directories(&self) -> Vec<PathBuf> {
-        let all = self.directory.parent().into_iter().flat_map(entries);
-        let mut directories: Vec<_> = all
-            .map(|(_, path)| path)
-            .filter(|path| path.is_dir())
-            .collect();
-        directories.sort();
-        directories
+        let kits = self.directory.parent().unwrap_or(&self.directory);
+        owned::Kind::Kit.list(kits)
     }
 }
 
@@ -132,37 +130,42 @@ mod tests {
         let cache = tempfile::tempdir().unwrap();
         let kit = Kit {
             directory: cache.path().join("current"),
-            key: "K2".to_owned(),
+            key: "2222222222222222".to_owned(),
         };
         let used = [
             "lock",
-            "serde-intro-E2-K2.json",
-            "runtime-K2",
-            "ex00-E2-K2.json",
-            "baselines/ex00-E2-K2-P",
+            "my-own-notes.txt",
+            "serde-intro-E2-2222222222222222.json",
+            "runtime-2222222222222222",
+            "ex00-E2-2222222222222222.json",
+            "baselines/ex00-E2-2222222222222222-P",
             "target/host/kit/deps/judge-2.d",
             "target/host/kit/deps/libjudge-2.rlib",
             "target/host/kit/deps/libserde-1.rlib",
         ];
         let old = [
-            "baselines/ex00-E1-K2-P",
-            "ex00-E1-K2.json",
-            "ex00-E2-K1.json",
-            "runtime-K1",
+            "baselines/ex00-E1-2222222222222222-P",
+            "ex00-E1-2222222222222222.json",
+            "ex00-E2-1111111111111111.json",
+            "runtime-1111111111111111",
             "target/host/kit/deps/judge-1.d",
             "target/host/kit/deps/libex00-1.rlib",
             "target/host/kit/deps/libjudge-1.rlib",
             "target/host/kit/deps/libserde_intro-1.rlib",
         ];
-        for (names, sources) in [(used, "runtime-K2/lib.rs"), (old, "runtime-K1/lib.rs")] {
+        for (names, sources) in [
+            (&used[..], "runtime-2222222222222222/lib.rs"),
+            (&old[..], "runtime-1111111111111111/lib.rs"),
+        ] {
             for name in names {
                 write(&kit.directory.join(name), sources).unwrap();
             }
         }
-        write(&cache.path().join("other/lock"), "").unwrap();
+        write(&cache.path().join("ffffffffffffffff/lock"), "").unwrap();
+        write(&cache.path().join("week-1/lock"), "").unwrap();
 
         let mut expected = old.map(|name| kit.directory.join(name)).to_vec();
-        expected.push(cache.path().join("other"));
+        expected.push(cache.path().join("ffffffffffffffff"));
         assert_eq!(kit.unused(&["E2".to_owned()]), expected);
     }
 }

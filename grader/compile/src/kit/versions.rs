@@ -8,23 +8,8 @@ use serde::de::DeserializeOwned;
 
 use moulinette_course::Course;
 use moulinette_course::config::crates;
-
-#[derive(Default, Deserialize)]
-struct Lockfile {
-    package: Vec<Locked>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Locked {
-    name: String,
-    version: String,
-    /// The registry or repository that the crate comes from. `None` for a member of the workspace.
-    source: Option<String>,
-    /// The crate's dependencies, each written as `NAME`, or as `NAME VERSION` if several versions
-    /// are locked.
-    dependencies: Vec<String>,
-}
+use moulinette_course::lockfile::{Locked, Lockfile};
+use moulinette_model::exercise::Exercise;
 
 #[derive(Default, Deserialize)]
 struct Allowed {
@@ -37,10 +22,32 @@ struct Allowed {
 /// The text covers the crates that the runner, the judge and the exercises use or allow, and the
 /// workspace settings that these crates inherit.
 pub(super) fn describe(course: &Course) -> String {
-    let Lockfile { package: locked } = parse(course, "Cargo.lock");
+    let lockfile: Lockfile = parse(course, "Cargo.lock");
 
-    let roots = root_crates(course, &locked);
-    let with_dependencies = reachable(&roots, &locked);
+    let mut roots = shared_crates(course);
+    roots.extend(crates_of_exercises(course, &lockfile.package));
+    describe_crates(course, &roots, &lockfile)
+}
+
+/// Like [`describe`], for one `exercise`. `folders` has the course's crates that the exercise uses.
+pub(super) fn describe_exercise(
+    course: &Course,
+    exercise: &Exercise,
+    folders: &[String],
+) -> String {
+    let mut roots = shared_crates(course);
+    roots.extend_from_slice(&exercise.crates);
+    for folder in folders {
+        let manifest = course.manifest_in(folder);
+        roots.extend(manifest.package_name().map(str::to_owned));
+        roots.extend(manifest.dependencies().iter().map(|it| it.name.to_owned()));
+    }
+    describe_crates(course, &roots, &parse(course, "Cargo.lock"))
+}
+
+/// Describes the crates `roots` and their dependencies.
+fn describe_crates(course: &Course, roots: &[String], lockfile: &Lockfile) -> String {
+    let with_dependencies = reachable(roots, lockfile);
 
     // Collect the versions of the third-party crates, and the names of the direct dependencies.
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
@@ -51,8 +58,7 @@ pub(super) fn describe(course: &Course) -> String {
             third_party.insert((&package.name, &package.version, &package.source));
         } else {
             for dependency in &package.dependencies {
-                let (name, _version) = split(dependency);
-                direct.insert(name);
+                direct.extend(lockfile.resolve(dependency).map(|it| it.name.as_str()));
             }
         }
     }
@@ -71,14 +77,24 @@ pub(super) fn describe(course: &Course) -> String {
     format!("{package}{lints}{dependencies}{general}{third_party:?}")
 }
 
-/// Returns the names of the crates that a kit may build directly: the runner and the judge, each
-/// exercise's checks and reference, and the crates that exercises allow. `locked` has the contents
-/// of the course's Cargo.lock.
-fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
+/// Returns the names of the crates that any exercise may need: the runner, the judge and the
+/// general crates.
+fn shared_crates(course: &Course) -> Vec<String> {
     let mut roots = vec![
         "moulinette-runner".to_owned(),
         "moulinette-judge".to_owned(),
     ];
+
+    // The catalog reports an invalid manifest.
+    let general = crates::general(course).unwrap_or_default();
+    roots.extend(general.into_iter().map(|general| general.package));
+    roots
+}
+
+/// Returns the names of each exercise's checks and reference, and of the crates that exercises
+/// allow. `locked` has the contents of the course's Cargo.lock.
+fn crates_of_exercises(course: &Course, locked: &[Locked]) -> Vec<String> {
+    let mut roots = Vec::new();
     for member in locked.iter().filter(|package| package.source.is_none()) {
         if let Some(reference) = member.name.strip_suffix("-checks") {
             roots.extend([member.name.clone(), reference.to_owned()]);
@@ -89,37 +105,24 @@ fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
         let allowed: Allowed = parse(course, &format!("exercises/{id}/exercise.toml"));
         roots.extend(allowed.crates);
     }
-
-    // The catalog reports an invalid manifest.
-    let general = crates::general(course).unwrap_or_default();
-    roots.extend(general.into_iter().map(|general| general.package));
     roots
 }
 
-/// Returns the Cargo packages of the lockfile, `locked`, that `roots` names, together with their
+/// Returns the Cargo packages of `lockfile` that `roots` names, together with their
 /// transitive dependencies.
-fn reachable<'a>(roots: &[String], locked: &'a [Locked]) -> Vec<&'a Locked> {
+fn reachable<'a>(roots: &[String], lockfile: &'a Lockfile) -> Vec<&'a Locked> {
     let mut pending = roots.to_vec();
     let mut seen = BTreeSet::new();
     let mut reached = Vec::new();
     while let Some(dependency) = pending.pop() {
-        let (name, version) = split(&dependency);
-        for package in locked {
-            let is_meant =
-                package.name == name && version.is_none_or(|wanted| wanted == package.version);
-            if is_meant && seen.insert((&package.name, &package.version, &package.source)) {
+        for package in lockfile.resolve(&dependency) {
+            if seen.insert((&package.name, &package.version, &package.source)) {
                 pending.extend_from_slice(&package.dependencies);
                 reached.push(package);
             }
         }
     }
     reached
-}
-
-/// Splits a lockfile's dependency, such as `syn 2.0.1` or `serde`, into its name and version.
-fn split(dependency: &str) -> (&str, Option<&str>) {
-    let mut words = dependency.split(' ');
-    (words.next().unwrap_or_default(), words.next())
 }
 
 /// Parses a TOML file of the course. An invalid file gives the default value, because the catalog

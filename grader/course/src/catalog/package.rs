@@ -24,6 +24,7 @@ use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::lint::Lint;
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::scale::Scale;
 use moulinette_model::starter::Starter;
 
 mod check_list;
@@ -56,6 +57,8 @@ pub struct Package {
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
+    /// The course's scale, on which the rubric's points are shown.
+    pub scale: Scale,
     /// The checks that each assignment counts of this exercise. An assignment has no entry if some
     /// of its checks were removed from this package. The map is empty if all assignments count the
     /// whole exercise.
@@ -124,6 +127,7 @@ impl Package {
         Ok(Self {
             rubric: placeholder_rubric(id).map_err(Invalid)?,
             rubric_digest: String::new(),
+            scale: Scale::default(),
             key: exercise_key(course, id),
             checks: Vec::new(),
             driver: Vec::new(),
@@ -170,6 +174,8 @@ impl Package {
         exercise.lints = lint_tools::combine(&rules.lints, &exercise.lints);
         lint_tools::validate_settings(course, id, &exercise.lints)
             .map_err(|problem| vec![problem])?;
+        exercise.phrases =
+            config::phrases::read(course, &exercise).map_err(|problem| vec![problem])?;
         published_starters::read(course, id).map_err(|problem| vec![problem])?;
 
         // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed
@@ -205,6 +211,7 @@ impl Package {
             key,
             rubric,
             rubric_digest,
+            scale: rules.scale,
             parts: Parts::new(),
             dropped_checks: Vec::new(),
             is_from_handout: published.is_some(),
@@ -248,6 +255,7 @@ impl Package {
             key: String::new(),
             rubric,
             rubric_digest,
+            scale: rules.scale,
             parts: Parts::new(),
             dropped_checks: dropped_checks.to_vec(),
             is_from_handout: false,
@@ -415,7 +423,9 @@ fn read_rubric(
 
     let label = course.label(&path);
     let skipped = Vec::from_iter(exercise.tests.skip.keys().cloned());
-    let rubric = config::rubric_with_skipped(&label, &text, id, checks, &skipped, rules)?;
+    let is_recorded = course.has_recorded_rubrics;
+    let rubric =
+        config::rubric_with_skipped(&label, &text, id, checks, &skipped, rules, is_recorded)?;
 
     let digest = blake3::hash(text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
     Ok((rubric, digest))

@@ -14,6 +14,7 @@ use crate::{Course, Origin, Tree};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::Phrases;
 
 /// The exercises of a [`Catalog`], without their rubrics and their code.
 #[derive(Debug, Serialize, Deserialize)]
@@ -27,6 +28,8 @@ pub struct Snapshot {
 #[derive(Debug, Serialize, Deserialize)]
 struct PackageSnapshot {
     exercise: Exercise,
+    #[serde(default, skip_serializing_if = "Phrases::is_empty")]
+    phrases: Phrases,
     checks: Vec<CheckInfo>,
     dropped_checks: Vec<CheckInfo>,
 }
@@ -48,6 +51,7 @@ impl Snapshot {
         for (id, package) in &catalog.packages {
             let snapshot = PackageSnapshot {
                 exercise: package.exercise.clone(),
+                phrases: package.exercise.phrases.clone(),
                 checks: package.checks.clone(),
                 dropped_checks: package.dropped_checks.clone(),
             };
@@ -73,6 +77,7 @@ impl Snapshot {
     /// Fails if a rubric is missing or invalid.
     pub fn to_catalog(&self, rubrics: Vec<RubricFile>) -> Result<Catalog, Invalid> {
         let mut course = Course::new(Tree::new(), Origin::Embedded);
+        course.has_recorded_rubrics = true;
         for id in &self.course_exercises {
             course.insert(format!("exercises/{id}/exercise.toml"), String::new());
         }
@@ -85,14 +90,15 @@ impl Snapshot {
 
         let mut packages = BTreeMap::new();
         for (id, stored) in &self.packages {
-            let package = Package::for_scoring(
+            let mut package = Package::for_scoring(
                 &course,
                 &stored.exercise,
                 &stored.checks,
                 &stored.dropped_checks,
                 &rules,
-            );
-            packages.insert(id.clone(), package?);
+            )?;
+            package.exercise.phrases.clone_from(&stored.phrases);
+            packages.insert(id.clone(), package);
         }
         Ok(Catalog { packages, rules })
     }
@@ -130,6 +136,10 @@ mod tests {
         for (id, package) in &catalog.packages {
             assert_eq!(restored.packages[id].checks, package.checks);
             assert_eq!(restored.packages[id].rubric, package.rubric);
+            assert_eq!(
+                restored.packages[id].exercise.phrases,
+                package.exercise.phrases
+            );
         }
     }
 }

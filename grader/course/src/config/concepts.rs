@@ -77,7 +77,7 @@ fn list_concepts(topic: Topic, topic_path: &str, source: &mut Source<'_>) -> Con
 }
 
 /// Requires a well-formed concept code.
-pub(super) fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
+fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
     let is_valid = code.contains('.') && code.split('.').all(is_word);
     if !is_valid {
         source.report(

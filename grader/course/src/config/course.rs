@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::lints;
+use super::percentages::PercentageReader;
 use super::source::{Source, parse, suggest};
 use crate::Course;
 use crate::diagnostic::Diagnostic;
@@ -15,7 +16,8 @@ use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::lint::Lint;
-use moulinette_model::points::{Points, Weight};
+use moulinette_model::percentage::Percentage;
+use moulinette_model::points::Weight;
 use moulinette_model::rubric::{Critical, Penalties};
 use moulinette_model::rules::{
     BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
@@ -28,10 +30,6 @@ use schedule::Resolver;
 
 const MAX_GRACE_MINUTES: u32 = 60 * 24 * 7;
 const MAX_DAYS: u32 = 3650;
-/// The largest scale on which a threshold is checked for being a mark instead of a percentage. For
-/// example, with a scale of 20, a threshold of 10 is reported: its author probably meant 10 out of
-/// 20, and not 10%.
-const SMALL_SCALE: f64 = 30.0;
 
 /// The settings of the whole course: `rubrics/course.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -46,13 +44,11 @@ pub struct CourseFile {
     /// to `none`.
     #[serde(default)]
     bonus_limit: BonusLimit,
-    /// The lowest passing percentage, whatever the scale: 50 means 10 out of 20.
-    #[schemars(extend("maximum" = 100))]
-    pass_mark: Points,
-    /// The points out of which an exercise is marked if a critical check fails, from 0 to 100.
-    /// Defaults to 70.
-    #[schemars(extend("maximum" = 100))]
-    critical_cap: Option<Points>,
+    /// The lowest passing mark, such as "50%" or "10/20".
+    pass_mark: Percentage,
+    /// The mark out of which an exercise is marked if a critical check fails, such as "60%" or
+    /// "12/20". Defaults to "70%".
+    critical_cap: Option<Percentage>,
     /// The IANA time zone of dates and late days. Without it, a late day is 24 hours.
     time_zone: Option<String>,
     /// Whether extension requirements are graded. Defaults to false.
@@ -64,8 +60,10 @@ pub struct CourseFile {
     /// The time from which students see the results of hidden checks. Defaults to `immediate`.
     #[serde(default)]
     hidden_results: HiddenResults,
-    /// The letter scale, from the best letter down to one that starts at 0.
-    letter: Vec<Letter>,
+    /// The letter scale, from the best letter down to one that starts at 0. Without this key,
+    /// marks have no letter.
+    #[serde(default)]
+    letter: Vec<LetterTable>,
     /// The default penalties of all exercises.
     #[serde(default)]
     penalties: Penalties,
@@ -82,6 +80,16 @@ pub struct CourseFile {
     assignment: Vec<AssignmentTable>,
 }
 
+/// A letter and the mark from which it is given.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+struct LetterTable {
+    /// The letter, such as `A`.
+    letter: String,
+    /// The lowest mark that gets this letter, such as "80%" or "16/20".
+    from: Percentage,
+}
+
 #[derive(Debug, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 struct LateTable {
@@ -90,17 +98,13 @@ struct LateTable {
     #[schemars(range(max = MAX_GRACE_MINUTES))]
     grace_minutes: u32,
     /// The percentage of the mark lost per started day. Defaults to 0.
-    #[serde(default)]
-    #[schemars(range(min = 0, max = 100))]
-    percent_per_day: f64,
+    percent_per_day: Option<Percentage>,
     /// Work that is more days late than this scores 0. By default there is no such limit.
     #[schemars(range(max = MAX_DAYS))]
     max_days: Option<u32>,
     /// The smallest percentage of the mark that late work keeps, if it is at most `max_days` late.
     /// Defaults to 0.
-    #[serde(default)]
-    #[schemars(range(min = 0, max = 100))]
-    floor: f64,
+    floor: Option<Percentage>,
     /// The due date of exercises that have no other.
     due: Option<DateValue>,
 }
@@ -130,28 +134,47 @@ struct DateValue(#[schemars(with = "String")] toml::Value);
 /// Parses the rules of the course, without its concepts, from `text`, the contents of the
 /// `course.toml` at `path`. `known` has the IDs of the course's exercises.
 pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, Vec<Diagnostic>> {
-    parse(path, text, |file, source| to_rules(file, known, source))
+    parse_course(path, text, known, false)
+}
+
+/// Like [`course`]. `is_recorded` says whether `text` is a class's record.
+pub(crate) fn parse_course(
+    path: &str,
+    text: &str,
+    known: &[String],
+    is_recorded: bool,
+) -> Result<CourseRules, Vec<Diagnostic>> {
+    parse(path, text, |file, source| {
+        to_rules(file, known, is_recorded, source)
+    })
 }
 
 /// Validates the parsed `course.toml`, fills in the defaults, and returns the rules of the course.
 /// `exercise_ids` lists the exercises of the course.
 ///
 /// Problems are reported to `source`, each under the dotted path of its TOML key. Returns `None`
-/// only if the letter grades are invalid.
+/// only if a threshold, the cap or the letter grades are invalid.
 fn to_rules(
     file: CourseFile,
     exercise_ids: &[String],
+    is_recorded: bool,
     source: &mut Source<'_>,
 ) -> Option<CourseRules> {
-    // The most points that an exercise can earn unless all its critical checks pass.
-    let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
-    validate_numbers(&file, critical_cap, source);
+    let percentages = PercentageReader {
+        scale: file.scale,
+        is_recorded,
+    };
+    let pass_mark = percentages.read_threshold("pass_mark", file.pass_mark, source);
+    let critical_cap = match file.critical_cap {
+        Some(cap) => percentages.read_threshold("critical_cap", cap, source),
+        None => Some(Critical::default().cap),
+    };
     validate_assignment_list(&file, source);
 
     // Lints of the whole course cannot name a requirement, hence the empty list.
     lints::validate(&file.lint, &[], source);
     let languages = parse_languages(file.languages, source);
-    let letters = parse_letters(file.letter, source);
+    let letters = parse_letters(file.letter, percentages, source);
     let zone = file.time_zone.map(|name| find_zone(&name, source));
 
     // The resolver turns dates into timestamps, and checks that the named exercises exist.
@@ -164,7 +187,7 @@ fn to_rules(
         resolver.require_exercise(&format!("weights.{id}"), id);
     }
     let late = match file.late {
-        Some(table) => resolver.resolve_late(table),
+        Some(table) => resolver.resolve_late(table, percentages),
         None => LatePolicy::none(),
     };
     let mut assignments = Vec::new();
@@ -180,7 +203,7 @@ fn to_rules(
         languages,
         scale: file.scale,
         bonus_limit: file.bonus_limit,
-        pass_mark: file.pass_mark,
+        pass_mark: pass_mark?,
         late,
         assignments,
         lacks_time_zone: zone.is_none(),
@@ -192,7 +215,7 @@ fn to_rules(
         hidden_results: file.hidden_results,
         penalties: file.penalties,
         lints: file.lint,
-        critical_cap,
+        critical_cap: critical_cap?,
         weights: file.weights,
         letters: letters?,
         ..CourseRules::default()
@@ -204,18 +227,6 @@ fn to_rules(
         resolver.check_dates(&rules);
     }
     Some(rules)
-}
-
-/// Requires the pass mark, the threshold of the best letter grade and `critical_cap` to be valid
-/// percentages.
-fn validate_numbers(file: &CourseFile, critical_cap: Points, source: &mut Source<'_>) {
-    source.require_range("pass_mark", file.pass_mark, Points::ZERO..=Points::FULL);
-    require_percentage("pass_mark", file.pass_mark, file.scale, source);
-    if let Some(best) = file.letter.first() {
-        require_percentage("letter.0.from", best.from, file.scale, source);
-    }
-
-    source.require_range("critical_cap", critical_cap, Points::ZERO..=Points::FULL);
 }
 
 /// Requires the assignments to have distinct names, and requires a late policy if any assignment
@@ -285,24 +296,6 @@ pub(crate) fn report_in_course(
     reported.err().unwrap_or_default()
 }
 
-/// Reports a percentage `threshold`, such as the pass mark, that looks like a mark on the course's
-/// scale, such as 10 with a scale of 20. `path` is the threshold's TOML key.
-fn require_percentage(path: &str, threshold: Points, scale: Scale, source: &mut Source<'_>) {
-    let fits_on_scale = threshold > Points::ZERO && threshold <= scale.maximum();
-    let looks_like_mark = fits_on_scale && f64::from(scale) <= SMALL_SCALE;
-    if !looks_like_mark {
-        return;
-    }
-
-    let actual_mark = scale.threshold(threshold);
-    let intended_percent = scale.percent(threshold).round();
-    let message = format!(
-        "thresholds are percentages, so `{threshold}` would mean {actual_mark} out of {scale}"
-    );
-    let remedy = format!("write `{intended_percent}` for {threshold} out of {scale}");
-    source.report(path, message, &remedy);
-}
-
 /// Returns the time zone `name`, or UTC after reporting that it is unknown.
 fn find_zone(name: &str, source: &mut Source<'_>) -> TimeZone {
     if let Some(zone) = dates::find_zone(name) {
@@ -320,15 +313,18 @@ fn find_zone(name: &str, source: &mut Source<'_>) -> TimeZone {
 /// repeated, out of order, or do not reach down to 0.
 ///
 /// Problems are reported to `source`, each under the dotted path of its TOML key.
-fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letters> {
-    for (index, letter) in letters.iter().enumerate() {
-        source.require_line(&format!("letter.{index}.letter"), &letter.letter);
-        source.require_range(
-            &format!("letter.{index}.from"),
-            letter.from,
-            Points::ZERO..=Points::FULL,
-        );
+fn parse_letters(
+    tables: Vec<LetterTable>,
+    percentages: PercentageReader,
+    source: &mut Source<'_>,
+) -> Option<Letters> {
+    let mut letters = Vec::new();
+    for (index, LetterTable { letter, from }) in tables.into_iter().enumerate() {
+        source.require_line(&format!("letter.{index}.letter"), &letter);
+        let from = percentages.read_threshold(&format!("letter.{index}.from"), from, source);
+        letters.push(from.map(|from| Letter { letter, from }));
     }
+    let letters: Vec<Letter> = letters.into_iter().collect::<Option<_>>()?;
 
     let last_index = letters.len().saturating_sub(1);
     let errors = match Letters::new(letters) {

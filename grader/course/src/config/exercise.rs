@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use super::cargo_config;
-use super::concepts::require_code;
 use super::lints;
 use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
@@ -31,6 +30,9 @@ pub fn exercise(
 
         source.require_text("title", &exercise.title);
         source.require_text("summary", &exercise.summary);
+        if let Some(notation) = &exercise.notation {
+            source.require_text("notation", &notation.with_joined_lines());
+        }
 
         validate_entry(&exercise.entry, source);
         // The enums here and below are cast to numbers only so that duplicates can be found.
@@ -173,7 +175,7 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
 
         source.require_unique(&format!("{path}.concepts.*"), &requirement.concepts);
         for (position, code) in requirement.concepts.iter().enumerate() {
-            require_code(source, &format!("{path}.concepts.{position}"), code);
+            source.require_line(&format!("{path}.concepts.{position}"), code);
         }
     }
 }

@@ -26,9 +26,17 @@ pub(super) fn schema<F: JsonSchema>() -> Value {
 /// If the key at the byte `offset` of `document` belongs in another table or another file, returns
 /// advice that names the right place. `own_schema` is the schema of `document`.
 pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
-    let key = undeclared_key(document, own_schema, offset)?;
+    let (key, table_schema) = undeclared_key(document, own_schema, offset)?;
     if key == "limit" {
         return Some(BUDGET_LIMIT_ADVICE.to_owned());
+    }
+
+    // In `[penalties]`, `cap` means the cap of a penalty. Elsewhere it means `critical_cap`.
+    let fits_subtable = table_schema != own_schema && !places(table_schema, "", key).is_empty();
+    if !fits_subtable && let Some(full_key) = complete(key, own_schema) {
+        return Some(format!(
+            "write `{full_key}` at the top, above the first table"
+        ));
     }
 
     let own_places = places(own_schema, "", key);
@@ -46,9 +54,20 @@ pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) 
     None
 }
 
-/// Searches the TOML `value` for the key-value pair at the byte `offset`. Returns the pair's key if
-/// `schema` does not allow that key in the pair's table.
-fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> Option<&'d str> {
+/// Returns the top-level key of `schema` whose last words are `key`.
+fn complete<'s>(key: &str, schema: &'s Value) -> Option<&'s String> {
+    let ending = format!("_{key}");
+    let mut names = schema["properties"].as_object()?.keys();
+    names.find(|name| name.ends_with(&ending))
+}
+
+/// Searches the TOML `value` for the key-value pair at the byte `offset`. Returns the pair's key
+/// and the schema of its table, if that schema does not allow the key.
+fn undeclared_key<'a>(
+    value: &'a DeValue<'_>,
+    schema: &'a Value,
+    offset: usize,
+) -> Option<(&'a str, &'a Value)> {
     if let DeValue::Array(items) = value {
         return items
             .iter()
@@ -62,7 +81,7 @@ fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> 
                 return Some(nested);
             }
         } else if key.span().contains(&offset) || child.span().contains(&offset) {
-            return Some(name);
+            return Some((name, schema));
         }
     }
     None

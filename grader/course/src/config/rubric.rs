@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::percentages::PercentageReader;
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::budget::Limit;
@@ -16,6 +17,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
 use moulinette_model::language::{Language, Text};
 use moulinette_model::locale::{self, tr};
+use moulinette_model::percentage::Percentage;
 use moulinette_model::points::Points;
 use moulinette_model::rubric::{
     Criterion, Critical, Penalties, Penalty, PreparedDeduction, Rubric, RubricError, Rule,
@@ -27,9 +29,9 @@ mod budgets;
 mod selectors;
 
 pub use budgets::explain_limits;
-pub use selectors::left_to_star;
 pub(crate) use selectors::selects;
 use selectors::{CheckWeight, Known, assign_checks, assign_weights, validate_selectors};
+pub use selectors::{left_to_star, list_critical};
 
 /// The advice that is shown when a rubric names a test that exercise.toml skips.
 pub(crate) const SKIPPED_REMEDY: &str = "`[tests.skip]` leaves that test out; remove it here";
@@ -43,10 +45,9 @@ pub struct RubricFile {
     /// Selectors of the critical checks, usually invariants such as `I1`. Unless they all pass, the exercise is capped.
     #[serde(default)]
     critical: Vec<String>,
-    /// The points, from 0 to 100, out of which the exercise is marked if a critical check fails.
-    /// Defaults to the value in course.toml.
-    #[schemars(extend("maximum" = 100))]
-    critical_cap: Option<Points>,
+    /// The mark out of which the exercise is marked if a critical check fails, such as "60%" or
+    /// "12/20". Defaults to the value in course.toml.
+    critical_cap: Option<Percentage>,
     /// The criteria. The points of those without `bonus` may have any sum, which is scaled to 100.
     criterion: Vec<CriterionTable>,
     /// Penalties that differ from the defaults in course.toml.
@@ -144,7 +145,7 @@ pub fn rubric(
     checks: &[CheckInfo],
     rules: &CourseRules,
 ) -> Result<Rubric, Vec<Diagnostic>> {
-    rubric_with_skipped(path, text, exercise, checks, &[], rules)
+    rubric_with_skipped(path, text, exercise, checks, &[], rules, false)
 }
 
 /// Parses and validates the rubric of `exercise`, like [`rubric`]. `text` is the TOML, and `path`
@@ -152,7 +153,8 @@ pub fn rubric(
 ///
 /// `checks` are the exercise's checks, which the rubric must assign to criteria. `skipped` are the
 /// tests that `[tests.skip]` in exercise.toml leaves out. If the rubric names such a test, the
-/// error says why the test is not among the `checks`.
+/// error says why the test is not among the `checks`. `is_recorded` says whether `text` is a
+/// class's record.
 pub(crate) fn rubric_with_skipped(
     path: &str,
     text: &str,
@@ -160,8 +162,13 @@ pub(crate) fn rubric_with_skipped(
     checks: &[CheckInfo],
     skipped: &[CheckId],
     rules: &CourseRules,
+    is_recorded: bool,
 ) -> Result<Rubric, Vec<Diagnostic>> {
     let known = Known { checks, skipped };
+    let percentages = PercentageReader {
+        scale: rules.scale,
+        is_recorded,
+    };
 
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
@@ -188,11 +195,13 @@ pub(crate) fn rubric_with_skipped(
 
         // The rubric's own penalties and cap override the defaults of the course.
         let penalties = file.penalties.apply(&rules.penalties);
+        let own_cap = file
+            .critical_cap
+            .and_then(|cap| percentages.read_threshold("critical_cap", cap, source));
         let critical = Critical {
             checks: select_critical(&file.critical, known, source),
-            cap: file.critical_cap.unwrap_or(rules.critical_cap),
+            cap: own_cap.unwrap_or(rules.critical_cap),
         };
-        source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
         budgets::validate_keys("budget_limits", file.budget_limits.keys(), known, source);
         let budget_needs = budgets::select_needs(&file.budget_needs, known, source);

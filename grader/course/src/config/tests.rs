@@ -14,6 +14,7 @@ use moulinette_model::rubric::{Rubric, Rule};
 use moulinette_model::rules::CourseRules;
 
 mod removed;
+mod slips;
 mod verdict_rules;
 
 const EXERCISE: &str = r#"id = "ex07"
@@ -237,7 +238,7 @@ fn exercise_errors_name_their_line() {
             ("tokio", "serde", "duplicate"),
             ("loopback", "internet", "`loopback`"),
             ("R1", "1", "invalid requirement ID"),
-            ("5.4.7.ab", "5..a", "invalid concept"),
+            ("5.4.7.ab", " ", "expected one line"),
             ("5.4.7.ab", "5.4.7.a", "duplicate"),
             ("ment = \"R1", "ment = \"R9", "unknown requirement"),
             ("64, 256", "64, 64", "increasing"),
@@ -312,7 +313,7 @@ fn course_errors_name_their_line() {
                 "cannot be represented",
             ),
             ("2027-01-31", "2027-03-28T02:30:00", "clocks change"),
-            ("50", "10\nscale = 20", "write `50` for 10 out of 20"),
+            ("50", "10\nscale = 20", "could be a mark out of 20"),
             ("critical_cap = 55", "scale = 0", "not a scale"),
         ],
     );
@@ -511,10 +512,7 @@ fn assignment_dates_are_in_the_course_time_zone() {
     let mut rules = read_course(COURSE).unwrap();
     let release = rules.dates(Some("first"), &id()).release;
 
-    assert_eq!(
-        release.map(|date| date.time),
-        Some(time("2027-01-17T23:00Z"))
-    );
+    assert_eq!(release, Some(time("2027-01-17T23:00Z")));
     assert_eq!(rules.due(&id()), Some(time("2027-06-30T10:00Z")));
 
     rules.selected_assignment = Some("first".to_owned());

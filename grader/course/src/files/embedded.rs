@@ -11,7 +11,8 @@ use std::{fs, io};
 
 use walkdir::WalkDir;
 
-use super::layout::{COURSE_PARTS, is_ignored};
+use super::layout::COURSE_PARTS;
+use moulinette_model::clutter;
 
 /// The two sets of files that are embedded in the moulinette executable.
 #[derive(Debug, Clone, Copy)]
@@ -63,9 +64,10 @@ impl Embedded {
 
         for part in COURSE_PARTS {
             // The build script skips the same files.
-            let walk = WalkDir::new(root.join(part)).follow_links(true);
+            let start = root.join(part);
+            let walk = WalkDir::new(&start).follow_links(true);
             let entries = walk.sort_by_file_name().into_iter();
-            let entries = entries.filter_entry(|entry| !is_ignored(entry.file_name().as_ref()));
+            let entries = entries.filter_entry(|entry| !clutter::is_clutter(&start, entry.path()));
 
             for file in entries.flatten().filter(|it| it.file_type().is_file()) {
                 let path = file.path();

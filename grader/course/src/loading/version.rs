@@ -71,8 +71,9 @@ impl Course {
 
         let mut hasher = blake3::Hasher::new();
         for part in parts {
-            let walk = WalkDir::new(root.join(part)).follow_links(true).into_iter();
-            let entries = walk.filter_entry(|it| it.depth() == 0 || !is_ignored(it.path()));
+            let start = root.join(part);
+            let walk = WalkDir::new(&start).follow_links(true).into_iter();
+            let entries = walk.filter_entry(|it| !is_ignored(&start, it.path()));
             for entry in entries.flatten().filter(|it| it.file_type().is_file()) {
                 hash_size_and_time(&mut hasher, &entry);
             }

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use moulinette_model::reason::Location;
+
 use super::cfg::Cfg;
 use super::item_path::join;
 use super::items::{self, Item};
-use super::tokens::{Tokens, with_lexer};
+use super::tokens::{Tokens, has_any_word, with_lexer};
 
 /// The words that may stand before a placeholder, as in `return Ok(std::todo!())`.
 const WRAPPERS: [&str; 5] = ["return", "Ok", "Some", "std", "core"];
@@ -35,6 +37,63 @@ pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
     })
 }
 
+/// A call of `todo!` or `unimplemented!`, anywhere in a function.
+#[derive(Debug)]
+pub struct Todo {
+    /// The names of the function, as [`find`] gives them. The name with the type comes first.
+    pub names: Vec<String>,
+    /// The line of the call.
+    pub location: Location,
+}
+
+/// Returns each [`Todo`] in `files`, which has the text of each Rust file by its path.
+pub fn locate(files: &BTreeMap<String, String>) -> Vec<Todo> {
+    with_lexer(|| {
+        let mut todos = Vec::new();
+        for (file, text) in files {
+            if !has_any_word(text, &["todo", "unimplemented"]) {
+                continue;
+            }
+
+            let tokens = Tokens::read(text);
+            let items = items::of_tokens(&tokens, Cfg::host());
+            for at in 0..tokens.len() {
+                let is_call = is_macro_name(&tokens, at) && tokens.punct(at + 1, '!');
+                if is_call
+                    && let Some(names) = name_function_at(tokens.bytes(at).start, &items, &[""])
+                {
+                    let (line, _) = tokens.position(at);
+                    let location = Location {
+                        file: file.clone(),
+                        line,
+                    };
+                    todos.push(Todo { names, location });
+                }
+            }
+        }
+        todos
+    })
+}
+
+/// Returns the names of the function among `items` that contains the byte `offset`.
+fn name_function_at(offset: usize, items: &[Item], owners: &[&str]) -> Option<Vec<String>> {
+    let index = items.partition_point(|item| item.bytes.end <= offset);
+    let item = items
+        .get(index)
+        .filter(|item| item.bytes.contains(&offset))?;
+    if item.keyword == "fn" {
+        return Some(owners.iter().map(|owner| join(owner, &item.name)).collect());
+    }
+    name_function_at(offset, &item.children, &owners_within(item))
+}
+
+/// Returns the type and the trait that the children of `item` belong to, or an empty name.
+fn owners_within(item: &Item) -> Vec<&str> {
+    let mut owners = vec![item.owner_name().unwrap_or_default()];
+    owners.extend(item.trait_name.as_deref());
+    owners
+}
+
 /// Records for each function among `items` whether all definitions of its name are placeholders.
 /// `owners` has the type and the trait that `items` belong to, or an empty name.
 fn add_definitions(
@@ -44,9 +103,7 @@ fn add_definitions(
     definitions: &mut BTreeMap<String, bool>,
 ) {
     for item in items.iter().filter(|item| !item.is_test) {
-        let mut inner_owners = vec![item.owner_name().unwrap_or_default()];
-        inner_owners.extend(item.trait_name.as_deref());
-        add_definitions(text, &item.children, &inner_owners, definitions);
+        add_definitions(text, &item.children, &owners_within(item), definitions);
 
         if item.keyword == "fn"
             && let Some(body) = item.body.clone()

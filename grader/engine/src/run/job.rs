@@ -6,7 +6,7 @@ use judge::wire::{SideFunction, SideFunctions};
 use super::check_run::CheckRun;
 use super::checks::Checking;
 use super::public::Testing;
-use super::{RunError, RunOptions, repeat};
+use super::{RunError, RunOptions, repeat, unwritten};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
 use moulinette_host::isolation;
@@ -68,9 +68,10 @@ impl CheckJob<'_> {
             };
             run(&testing, id)
         };
-        repeat::settle(self.context, ids, |ids| {
+        let records = repeat::settle(self.context, ids, |ids| {
             ids.iter().map(&mut run_alone).collect()
-        })
+        })?;
+        Ok(unwritten::identify(records, &self.programs.todos))
     }
 
     /// Runs the hidden checks `ids` in one judge.
@@ -123,7 +124,7 @@ impl CheckJob<'_> {
         let runner = programs.runner.as_ref().expect("hidden checks were built");
         let exercise = &context.package.exercise;
 
-        repeat::settle(context, ids, |ids| {
+        let records = repeat::settle(context, ids, |ids| {
             let workdir = context.workdir()?;
             let checking = Checking {
                 program: &runner.program,
@@ -148,6 +149,7 @@ impl CheckJob<'_> {
                 trace.collect(checking.scratch);
             }
             check_runs
-        })
+        })?;
+        Ok(unwritten::identify(records, &self.programs.todos))
     }
 }

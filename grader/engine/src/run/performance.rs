@@ -16,6 +16,8 @@ use moulinette_compile::prebuilt;
 use moulinette_compile::rustc::{Executable, Program};
 use moulinette_model::exercise::{Budget, BudgetUnit};
 use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::locale::msg;
+use moulinette_model::reason::Reason;
 use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use moulinette_model::verdict::Verdict;
 use sandbox::{Job, Launcher, Outcome, Profile, SandboxError};
@@ -28,7 +30,8 @@ const MALLOC_TUNABLES: &str =
     "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
 
 /// Measures the budgets `ids` on `bench`, and returns their results. A measurement that the host
-/// may have disturbed is repeated.
+/// may have disturbed is repeated. A budget over its limit is inconclusive if the reference is not
+/// within that limit either.
 ///
 /// `bench` is the program that runs the exercise's workloads on the submission, and `env` is added
 /// to its environment. The baseline is the same program built with the reference solution.
@@ -56,6 +59,7 @@ pub(super) fn measure(
             baseline: &baseline,
             candidate_scratch: workdir.scratch("measure")?,
             baseline_scratch: workdir.scratch("measure-baseline")?,
+            reference_scratch: workdir.scratch("measure-reference")?,
             judge_scratch: workdir.scratch("measure-judge")?,
             env,
             own_files,
@@ -74,6 +78,8 @@ struct Measuring<'a> {
     baseline: &'a Path,
     candidate_scratch: PathBuf,
     baseline_scratch: PathBuf,
+    /// The directory of the reference while it is measured in the place of the submission.
+    reference_scratch: PathBuf,
     judge_scratch: PathBuf,
     /// Environment variables for the submission's bench.
     env: &'a [(OsString, OsString)],
@@ -88,7 +94,14 @@ impl Measuring<'_> {
             .iter()
             .filter(|budget| self.compile_error(budget).is_none())
             .collect();
-        let mut measured = self.run_judge(&measurable)?.into_iter();
+        let mut measured = self
+            .run_judge(
+                &self.candidate.path,
+                &self.candidate_scratch,
+                self.env,
+                &measurable,
+            )?
+            .into_iter();
 
         let mut check_runs = Vec::new();
         for budget in budgets {
@@ -106,12 +119,67 @@ impl Measuring<'_> {
             match measured.next() {
                 Some(mut check_run) if check_run.record.id == id => {
                     set_unit_and_limit(&mut check_run.record, budget, self.limit(budget));
+                    self.excuse_low_limit(budget, &mut check_run.record)?;
                     check_runs.push(check_run);
                 }
                 _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
             }
         }
         Ok(check_runs)
+    }
+
+    /// Makes `record` inconclusive if both the submission and the reference miss the budget's limit.
+    fn excuse_low_limit(
+        &self,
+        budget: &Budget,
+        record: &mut CheckRecord,
+    ) -> Result<(), JudgeError> {
+        if !misses_limit(record) {
+            return Ok(());
+        }
+        let Some(reference) = self.find_reference_over_limit(budget, record)? else {
+            return Ok(());
+        };
+
+        let actual = msg!(
+            "budget-limit-too-low",
+            check = record.id.to_string(),
+            exercise = self.context.package.exercise.id.to_string(),
+            limit = self.limit(budget).to_string(),
+            value = ((reference * 100.0).round() / 100.0).to_string()
+        );
+        record.verdict = Verdict::Inconclusive;
+        record.detail.clone_from(&actual.text);
+        record.reason = Some(Box::new(Reason {
+            actual: Some(actual),
+            ..Reason::default()
+        }));
+        Ok(())
+    }
+
+    /// Returns the reference's value, in the budget's unit, if the reference misses the limit.
+    /// `record` is the submission's result.
+    fn find_reference_over_limit(
+        &self,
+        budget: &Budget,
+        record: &CheckRecord,
+    ) -> Result<Option<f64>, JudgeError> {
+        let limit = self.limit(budget);
+        match budget.kind {
+            // The reference's time is the unit, and a time passes only below its limit.
+            BudgetUnit::Time => Ok((limit <= 1.0).then_some(1.0)),
+            BudgetUnit::Count | BudgetUnit::Allocations => {
+                let points = record.measurement.iter().flat_map(|it| &it.points);
+                Ok(points.map(|it| it.reference).find(|count| *count > limit))
+            }
+            // The plot has one sample of the reference at each size, which is too noisy to decide.
+            BudgetUnit::Growth => {
+                let runs =
+                    self.run_judge(self.baseline, &self.reference_scratch, &[], &[budget])?;
+                let missed = runs.into_iter().map(|run| run.record).find(misses_limit);
+                Ok(missed.and_then(|it| it.measurement).map(|it| it.value))
+            }
+        }
     }
 
     fn limit(&self, budget: &Budget) -> f64 {
@@ -125,8 +193,15 @@ impl Measuring<'_> {
         self.candidate.lost.get("workload.rs", &budget.workload)
     }
 
-    /// Starts one judge to measure the `budgets`, and returns the results that the judge reports.
-    fn run_judge(&self, budgets: &[&Budget]) -> Result<Vec<CheckRun>, JudgeError> {
+    /// Starts one judge to measure the `budgets` on `bench`, which runs in `scratch` with the
+    /// variables `env`. Returns the results that the judge reports.
+    fn run_judge(
+        &self,
+        bench: &Path,
+        scratch: &Path,
+        env: &[(OsString, OsString)],
+        budgets: &[&Budget],
+    ) -> Result<Vec<CheckRun>, JudgeError> {
         if budgets.is_empty() {
             return Ok(Vec::new());
         }
@@ -136,10 +211,10 @@ impl Measuring<'_> {
 
         // The judge gets the commands that start the submission's bench (the candidate) and the
         // reference's bench (the baseline) in the sandbox.
-        let candidate = self.launcher(&self.candidate.path, &self.candidate_scratch, self.env)?;
+        let candidate = self.launcher(bench, scratch, env)?;
         let baseline = self.launcher(self.baseline, &self.baseline_scratch, &[])?;
         let request = Request::Measure {
-            candidate: judging::for_judge(&candidate, &self.candidate_scratch, &limits)?,
+            candidate: judging::for_judge(&candidate, scratch, &limits)?,
             baseline: judging::for_judge(&baseline, &self.baseline_scratch, &limits)?,
             budgets: budgets
                 .iter()
@@ -180,6 +255,16 @@ impl Measuring<'_> {
         job.env
             .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
         self.context.sandbox().launcher(&job)
+    }
+}
+
+/// Returns whether a budget was measured over its limit, or too close to the limit to tell.
+fn misses_limit(record: &CheckRecord) -> bool {
+    match record.verdict {
+        // A budget has a `reason` if the workload panicked or gave a wrong result.
+        Verdict::Failed => record.reason.is_none(),
+        Verdict::Inconclusive => record.measurement.is_some(),
+        _ => false,
     }
 }
 

@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::OnceCell;
 use walkdir::WalkDir;
 
-use moulinette_host::cache;
+use moulinette_host::{cache, owned};
 use moulinette_model::run_results::RunResults;
 
 /// The results of earlier gradings, stored in the cache directory. Only the user who wrote them can
@@ -126,11 +126,12 @@ impl ResultCache {
         let age_of = |path: &Path| fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
         let entries = WalkDir::new(&self.directory)
             .min_depth(2)
+            .max_depth(2)
             .into_iter()
             .flatten();
         entries
             .map(walkdir::DirEntry::into_path)
-            .filter(|path| age_of(path) >= Some(age))
+            .filter(|path| age_of(path) >= Some(age) && owned::Kind::Result.matches(path))
             .collect()
     }
 

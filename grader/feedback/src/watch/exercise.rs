@@ -12,9 +12,11 @@ use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
 use moulinette_engine::run::streaming::Streaming;
 use moulinette_engine::run::{self, RunError, replay};
 use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::locale::{self, Translator};
 use moulinette_model::run_results::{CheckRecord, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
+use moulinette_report::replay::translate_record;
 use moulinette_report::watch::{Change, Update};
 use moulinette_submission::load::{LoadOutcome, Sources};
 use moulinette_submission::policy::Admitted;
@@ -97,11 +99,7 @@ impl<'a> Watched<'a> {
         };
         self.grader.check_reference(self.package).await?;
 
-        let results = self.build_and_check(sources, started).await?;
-        if let RunResults::BuildFailed { errors, .. } = &results {
-            (self.show)(Update::Errors(errors));
-        }
-        Ok(results)
+        self.build_and_check(sources, started).await
     }
 
     /// Builds `sources` incrementally and runs all checks, the budgets last.
@@ -324,7 +322,11 @@ impl<'a> Watched<'a> {
             Some(_) => {}
             None => {
                 let change = Change::between(self.remember(&record), record.verdict);
-                (self.show)(Update::Checked(&record, change));
+                let translator = Translator::new(&self.package.exercise.phrases, locale::current());
+                (self.show)(Update::Checked(
+                    &translate_record(&record, &translator),
+                    change,
+                ));
                 current.push(record);
             }
         }

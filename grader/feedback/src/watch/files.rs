@@ -13,6 +13,8 @@ use tokio::io::unix::AsyncFd;
 use tokio::time::sleep;
 use walkdir::{DirEntry, WalkDir};
 
+use moulinette_model::clutter;
+
 /// The time to wait after a file event, so that an editor can finish its save.
 const DEBOUNCE: Duration = Duration::from_millis(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
@@ -109,16 +111,13 @@ fn read_events(inotify: &mut Inotify) -> io::Result<EventMask> {
 fn walk(root: &Path) -> impl Iterator<Item = DirEntry> {
     let entries = WalkDir::new(root).into_iter();
     entries
-        .filter_entry(|entry| entry.depth() == 0 || !is_ignored(entry.file_name()))
+        .filter_entry(move |entry| !clutter::is_clutter(root, entry.path()))
         .flatten()
 }
 
-/// Returns whether `name` belongs to build output, version control, or an editor's swap or backup
-/// file.
+/// Returns whether `name` is that of a hidden file or a backup. An event has no path, which is
+/// needed to tell build output from a module.
 fn is_ignored(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
-    name.starts_with(['.', '#'])
-        || name.ends_with('~')
-        || name == "target"
-        || name == "node_modules"
+    name.starts_with('.') || clutter::is_backup(&name)
 }

@@ -13,11 +13,8 @@ use std::time::UNIX_EPOCH;
 use walkdir::WalkDir;
 
 use super::tools::program_name;
-use crate::{cache, permissions};
+use crate::{cache, owned, permissions};
 use moulinette_model::lint::Tool;
-
-/// The prefix of the folder name of a toolchain's copy that is not complete yet.
-const UNFINISHED: &str = "unfinished-";
 
 /// A file of the toolchain that is copied, so that other users can run the compiler.
 struct Part {
@@ -57,12 +54,10 @@ pub(super) fn prepare(
     if mirror.is_dir() {
         return Ok(mirror);
     }
-    remove_unfinished(mirrors)?;
+    owned::remove_scratch(mirrors)?;
 
     // Fill a temporary folder and then rename it, so that nobody sees an incomplete mirror.
-    let building = tempfile::Builder::new()
-        .prefix(UNFINISHED)
-        .tempdir_in(mirrors)?;
+    let building = owned::create_scratch(mirrors)?;
     for part in &parts {
         let target = building.path().join(&part.name);
         permissions::create_dir_all(target.parent().unwrap_or(building.path()))?;
@@ -200,18 +195,6 @@ fn open_to_others(directory: &Path) -> io::Result<()> {
     fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
 }
 
-/// Removes the incomplete copies of toolchains that a killed grader left in the folder `mirrors`.
-/// The caller must hold the lock of that folder.
-fn remove_unfinished(mirrors: &Path) -> io::Result<()> {
-    for entry in fs::read_dir(mirrors)? {
-        let entry = entry?;
-        if entry.file_name().to_string_lossy().starts_with(UNFINISHED) {
-            fs::remove_dir_all(entry.path())?;
-        }
-    }
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -268,11 +251,11 @@ mod tests {
         let sysroot = toolchain(directory.path());
         let mirrors = directory.path().join("mirrors");
         let first = prepare(&sysroot, "host", "1", &mirrors).unwrap();
-        fs::create_dir(mirrors.join("unfinished-old")).unwrap();
+        let unfinished = owned::create_scratch(&mirrors).unwrap().keep();
         assert_eq!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
         fs::write(sysroot.join("bin/rustc"), "a newer compiler").unwrap();
         assert_ne!(prepare(&sysroot, "host", "1", &mirrors).unwrap(), first);
-        assert!(!mirrors.join("unfinished-old").exists());
+        assert!(!unfinished.exists());
         assert_ne!(prepare(&sysroot, "host", "2", &mirrors).unwrap(), first);
     }
 

@@ -158,10 +158,8 @@ where
     );
     let [state, result] = contrast_with_state(first_to_return, MAX_QUOTED_CHARS);
     let actual = format!(
-        "the longest valid order has {} and ends in {state}, where client {}'s {} cannot return {result}",
-        order.len(),
-        stuck.client,
-        stuck.call,
+        "{} of client {} cannot return {result}: the longest valid order ends in {state}",
+        stuck.call, stuck.client,
     );
     let rule = "Each operation takes effect at one instant between its call and its return (linearizability).";
     Violation::new(step, expected, actual)

@@ -169,7 +169,7 @@ fn find_counter(calls: &[&Call<'_>], increments: &[Vec<i128>]) -> Option<i128> {
 }
 
 /// Summarizes the answers that one call gave in all iterations of a loop. Equal consecutive answers
-/// are counted, and a long list keeps only its ends: `true (8 times); false` or `3; 4; ...; 8`.
+/// are counted, and a long list keeps only its ends: `true /* 8 times */; false` or `3; 4; ...; 8`.
 fn summarize(answers: &[&str]) -> String {
     let groups: Vec<&[&str]> = answers.chunk_by(PartialEq::eq).collect();
     if let [only] = groups[..] {
@@ -187,7 +187,7 @@ fn summarize(answers: &[&str]) -> String {
 fn show_group(group: &[&str]) -> String {
     match group.len() {
         1 => group[0].to_owned(),
-        count => format!("{} ({count} times)", group[0]),
+        count => format!("{} /* {count} times */", group[0]),
     }
 }
 
@@ -224,7 +224,7 @@ mod tests {
         let calls = (0..9).map(|at| format!("node2.tick(7) => {}", at < 8));
         assert_eq!(
             folded(calls),
-            ["for _ in 0..9 { node2.tick(7); } true (8 times); false"]
+            ["for _ in 0..9 { node2.tick(7); } true /* 8 times */; false"]
         );
     }
 

@@ -48,12 +48,12 @@ pub(super) fn cut_calls(mut lines: Vec<Line>) -> Vec<Line> {
         let tail = String::from_iter(&chars[tail_start..]);
 
         let variants = middles.entry((head.clone(), tail.clone())).or_default();
-        let variant = match find_or_push(variants, middle) {
-            0 => String::new(),
-            index => format!(", variant {}", index + 1),
-        };
         let omitted = tail_start - END_CHARS;
-        line.call = sanitize(&format!("{head}/* {omitted} characters{variant} */{tail}"));
+        let comment = match find_or_push(variants, middle) {
+            0 => format!("{omitted} characters"),
+            index => format!("{omitted} characters, variant {}", index + 1),
+        };
+        line.call = sanitize(&format!("{head}/* {comment} */{tail}"));
     }
     lines
 }

@@ -309,6 +309,10 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         }
     }
 
+    fn restart(&mut self) {
+        self.end_process();
+    }
+
     fn reset_total_time(&mut self) {
         self.initial_usage = self.usage();
         self.initial_script = self.next_script;

@@ -1,7 +1,7 @@
 //! Checks a property on a generated call, or on a constructor followed by random operations.
 //!
-//! Unlike `forall`, this module knows the generator of each argument. Shrinking therefore gives
-//! only arguments that the generators could have given, such as lists that are still sorted.
+//! Each argument has a generator of its own. Shrinking gives only arguments that the generators
+//! could have given, such as lists that are still sorted.
 
 use runner::Protocol;
 use runner::panics::Panic;

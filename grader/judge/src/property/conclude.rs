@@ -3,6 +3,7 @@
 use runner::Protocol;
 use runner::wire::Answer;
 
+use super::evaluate::find_unfinished_step;
 use super::failure::{Failure, Fault};
 use super::shrinker::{self, Origin};
 use super::{Property, PropertyRunner, Verdict, Violation};
@@ -14,7 +15,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the verdict for a failure that was found after trying `found_after` scripts.
     ///
     /// The script is first shrunk, that is, shortened while it still fails. Shrinking needs
-    /// `origin`, which provides sample scripts and the steps that every script must keep. Shrinking
+    /// `origin`, which provides the generator and the steps that every script must keep. Shrinking
     /// is skipped if `origin` is `None`, if `self.shrinks` is off, or if the fault is a `todo!()`
     /// or is reported without a script.
     pub(super) fn conclude(
@@ -30,7 +31,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             && !failure.fault.is_todo()
             && let Some(origin) = origin
         {
-            failure = self.shrink_failure(failure, origin, property);
+            failure = self.shrink_failure(failure, origin, found_after, property);
             is_shrunk = true;
         }
         self.report(&failure, is_shrunk, found_after, property)
@@ -82,16 +83,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns a failure of the same kind as `original`, with a script that is as short as
     /// possible.
     ///
-    /// `origin` provides sample scripts, from which the valid arguments are learnt, and the steps
-    /// that every script must keep.
-    ///
-    /// Shrinking may lead to a script on which the reference violates the property too, and which
-    /// therefore proves nothing. In that case, shrinking is done a second time and rejects such
-    /// scripts.
+    /// Shrinking may lead to a script that proves nothing: the reference fails the script too, or
+    /// the failure needs the state that earlier scripts have left in the process. In that case,
+    /// shrinking is done a second time and rejects such scripts.
     fn shrink_failure(
         &mut self,
         original: Failure<L>,
         origin: &Origin<'_, L::Step>,
+        found_after: u32,
         property: Property<'_, L>,
     ) -> Failure<L> {
         // Do not shrink if the submission finishes its scripts but uses most of their time limit.
@@ -103,33 +102,53 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         self.subject.reset_total_time();
         let mut run_script = |script: &[L::Step]| self.run_until_failure(script, property);
-        let shrunk = shrinker::shrink(&mut run_script, original.clone(), origin);
+        let shrunk = shrinker::shrink(&mut run_script, original.clone(), origin, found_after);
+        if shrunk.script == original.script {
+            return shrunk;
+        }
 
+        self.subject.reset_total_time();
         let became_invalid = self.fails_reference_too(&shrunk, property)
             && !self.fails_reference_too(&original, property);
-        if !became_invalid {
+        let became_unreliable =
+            !self.recurs_alone(&shrunk, property) && self.recurs_alone(&original, property);
+        if !became_invalid && !became_unreliable {
             return shrunk;
         }
 
         self.subject.reset_total_time();
         let mut run_if_valid = |script: &[L::Step]| {
             let failure = self.run_until_failure(script, property)?;
-            if self.fails_reference_too(&failure, property) {
-                return None;
-            }
-            Some(failure)
+            let proves_nothing = self.fails_reference_too(&failure, property)
+                || (became_unreliable && !self.recurs_alone(&failure, property));
+            (!proves_nothing).then_some(failure)
         };
-        shrinker::shrink(&mut run_if_valid, original, origin)
+        shrinker::shrink(&mut run_if_valid, original, origin, found_after)
     }
 
-    /// Returns whether `failure` is a violation of `property` and the reference fails on the same
-    /// script. A property that compares with the reference's responses is assumed to hold for the
-    /// reference.
+    /// Returns whether the reference also fails the script of a violation, or also panics in the
+    /// script of a panic.
     fn fails_reference_too(&mut self, failure: &Failure<L>, property: Property<'_, L>) -> bool {
-        let is_violation = matches!(failure.fault, Fault::Violation(_));
-        is_violation
-            && !failure.has_used_reference
-            && self.reference_fails(&failure.script, property)
+        match failure.fault {
+            Fault::Violation(_) => self.reference_fails(&failure.script, property),
+            Fault::Panicked { .. } => {
+                let transcript = self.reference.run(&failure.script);
+                find_unfinished_step(&transcript, failure.script.len()).is_some()
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns whether the script of `failure` also fails in a new process, as it must in a replay.
+    /// A failure that is slow to reproduce is assumed to recur.
+    fn recurs_alone(&mut self, failure: &Failure<L>, property: Property<'_, L>) -> bool {
+        if failure.fault.termination().is_some() || failure.transcript.gave_up {
+            return true;
+        }
+
+        self.subject.restart();
+        let repetition = self.run_until_failure(&failure.script, property);
+        repetition.is_some_and(|repetition| repetition.is_same_kind(failure))
     }
 
     /// Builds the counterexample that a student sees: the script's calls with their responses, and
@@ -173,7 +192,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // Insert the code that sets up the script before its calls. Then shorten the
         // counterexample: repeated calls become loops, and long scripts and long calls lose their
         // middle.
-        let setup_lines = L::setup(&failure.script);
+        let shown_steps = &failure.script[..counterexample.lines.len()];
+        let setup_lines = L::setup(shown_steps);
         counterexample.prepend_and_shorten(setup_lines);
         counterexample
     }

@@ -170,10 +170,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Fault::Internal(message);
         }
 
+        // The panic's message is about the code of the check, which a student cannot read.
         Fault::Violation(Violation::new(
             script.len().saturating_sub(1),
             "values that agree with the earlier calls",
-            format!("the returned values are inconsistent: {message}"),
+            "the returned values are inconsistent",
         ))
     }
 }

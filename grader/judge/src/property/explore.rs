@@ -12,7 +12,7 @@ use proptest::strategy::{Just, Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use runner::Protocol;
 
-use super::shrinker::{DOMAIN_SAMPLES, Origin};
+use super::shrinker::Origin;
 use super::{Case, PropertyRunner, Verdict, Violation};
 
 #[cfg(test)]
@@ -166,12 +166,6 @@ impl<S: Clone + PartialEq> Frontier<S> {
             }
         }
     }
-
-    /// Returns the first few scripts at the current depth of the search. The shrinker takes the
-    /// arguments in these scripts as examples of valid values.
-    fn samples(&self) -> Vec<Vec<S>> {
-        self.level.iter().take(DOMAIN_SAMPLES).cloned().collect()
-    }
 }
 
 /// Generates one value.
@@ -240,7 +234,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let origin = Origin {
             cases,
             suffix: &[],
-            samples: &|| frontier.borrow().samples(),
+            generator_of: None,
         };
 
         let mut next = || frontier.borrow_mut().start_next_script();

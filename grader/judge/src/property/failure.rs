@@ -1,6 +1,7 @@
 //! A failing script and the reason for its failure.
 
 use runner::Protocol;
+use runner::wire::Answer;
 
 use crate::diagram::{self, Diagram};
 use crate::subject::{Subject, Termination, Transcript};
@@ -65,16 +66,6 @@ impl Fault {
     pub(super) fn is_todo(&self) -> bool {
         matches!(self, Self::Panicked { message, .. } if message.starts_with("not yet implemented"))
     }
-
-    /// Returns whether two faults are of the same kind. A different kind suggests a different bug.
-    pub(super) fn is_same_kind(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Violation(_), Self::Violation(_)) => true,
-            (Self::Panicked { .. }, Self::Panicked { .. }) => true,
-            (Self::Ended { .. }, Self::Ended { .. }) => self.termination() == other.termination(),
-            _ => false,
-        }
-    }
 }
 
 /// A failing script with its transcript.
@@ -99,6 +90,28 @@ impl<L: Protocol> Clone for Failure<L> {
 }
 
 impl<L: Protocol> Failure<L> {
+    /// Returns whether two failures violate the same rule, panic in the same place or end the
+    /// process in the same way. A difference suggests a different bug.
+    pub(super) fn is_same_kind(&self, other: &Self) -> bool {
+        match (&self.fault, &other.fault) {
+            (Fault::Violation(first), Fault::Violation(second)) => first.rule == second.rule,
+            (Fault::Panicked { .. }, Fault::Panicked { .. }) => {
+                self.panic_place() == other.panic_place()
+            }
+            (Fault::Ended { .. }, Fault::Ended { .. }) => {
+                self.fault.termination() == other.fault.termination()
+            }
+            _ => false,
+        }
+    }
+
+    fn panic_place(&self) -> Option<&str> {
+        match self.transcript.answers.last()? {
+            Answer::Panicked(panic) => Some(&panic.place),
+            Answer::Returned(_) | Answer::Unavailable(_) => None,
+        }
+    }
+
     /// Returns the message for the fault. The message is empty for a violation of a property,
     /// because a violation has a message of its own.
     pub(super) fn describe_fault(&self) -> String {

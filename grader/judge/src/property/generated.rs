@@ -5,12 +5,12 @@ use proptest::test_runner::TestRunner;
 use runner::Protocol;
 
 use super::epilogue::complete;
-use super::shrinker::{DOMAIN_SAMPLES, Origin};
+use super::shrinker::{Generator, Origin, Tree};
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
 use crate::wire::StepUse;
 
-/// Generates one script.
-type Draw<'a, S> = Box<dyn Fn(&mut TestRunner) -> Vec<S> + 'a>;
+/// Generates the value tree of one script.
+type Draw<'a, S> = Box<dyn Fn(&mut TestRunner) -> Tree<'a, S> + 'a>;
 
 /// The scripts of [`PropertyRunner::forall`]: any proptest strategy of scripts, or the result of
 /// [`with_suffix`].
@@ -31,11 +31,11 @@ pub fn with_suffix<'a, S>(
     scripts: impl Strategy<Value = Vec<S>> + 'a,
     suffix: &'a [S],
 ) -> Generated<'a, S> {
-    let draw = move |random: &mut TestRunner| {
+    let draw = move |random: &mut TestRunner| -> Tree<'a, S> {
         let tree = scripts
             .new_tree(random)
             .expect("a strategy of scripts rejects few values");
-        tree.current()
+        Box::new(tree)
     };
     Generated {
         draw: Box::new(draw),
@@ -72,7 +72,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let omissions = self.omissions.clone();
         let suffix = &omissions.shorten::<L>(scripts.suffix.to_vec());
         let draw = |random: &mut TestRunner| {
-            omissions.shorten::<L>(complete((scripts.draw)(random), suffix, epilogue))
+            let history = (scripts.draw)(random).current();
+            omissions.shorten::<L>(complete(history, suffix, epilogue))
         };
 
         let mut random = self.random();
@@ -83,26 +84,30 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Verdict::Passed;
         }
 
-        // Shrinking a failing script needs sample scripts, from which it learns the valid
-        // arguments. The samples are generated only after a failure, from the start of the same
-        // random sequence.
+        let to_body = |history| {
+            let mut script = complete(history, suffix, epilogue);
+            script.truncate(script.len() - suffix.len());
+            script.retain(|step| omissions.can_run::<L>(step));
+            script
+        };
+
+        // Trees are large and most checks pass, so the tree of a failing script is generated again.
         let initial_random = self.random();
-        let samples = || {
+        let generator_of = |number: u32| {
             let mut random = initial_random.clone();
-            let mut samples = Vec::new();
-            for _ in 0..DOMAIN_SAMPLES {
-                // The suffix is never simplified, so its arguments are no examples.
-                let mut script = draw(&mut random);
-                script.truncate(script.len() - suffix.len());
-                samples.push(script);
+            for _ in 1..number {
+                (scripts.draw)(&mut random);
             }
-            samples
+            Generator {
+                new_tree: Box::new(move || (scripts.draw)(&mut random.clone())),
+                to_body: &to_body,
+            }
         };
 
         let origin = Origin {
             cases: self.cases,
             suffix,
-            samples: &samples,
+            generator_of: Some(&generator_of),
         };
         self.search(&mut || Some(draw(&mut random)), &origin, property)
     }

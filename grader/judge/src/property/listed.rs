@@ -1,11 +1,12 @@
 //! Checks a property on scripts that the check lists.
 
 use std::fmt::Display;
+use std::slice;
 
 use runner::Protocol;
 
 use super::epilogue::complete;
-use super::shrinker::{MAX_EQUAL_SAMPLES, Origin};
+use super::shrinker::Origin;
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
 use crate::wire::StepUse;
 
@@ -27,8 +28,7 @@ pub struct Listed<S> {
 /// describes the options.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shrinking {
-    StepsAndArguments,
-    BySteps,
+    Always,
     IfShort,
     Never,
 }
@@ -44,7 +44,7 @@ impl<S> Listed<S> {
 
 impl<S, I: IntoIterator<Item = Vec<S>>> From<I> for Listed<S> {
     fn from(scripts: I) -> Self {
-        Self::new(scripts, Shrinking::StepsAndArguments)
+        Self::new(scripts, Shrinking::Always)
     }
 }
 
@@ -81,8 +81,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if self.is_surveyed() {
             return Verdict::Passed;
         }
-        if shrinking == Shrinking::StepsAndArguments {
-            return self.run_together(&scripts, property);
+        if shrinking == Shrinking::Always {
+            return self.search_list(&scripts, &[], property);
         }
 
         for script in &scripts {
@@ -91,7 +91,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             // The shrinker leaves a suffix alone.
             let suffix: &[L::Step] = if is_fixed { script } else { &[] };
 
-            let verdict = self.run_alone(script, suffix, property);
+            let verdict = self.search_list(slice::from_ref(script), suffix, property);
             if verdict != Verdict::Passed {
                 return verdict;
             }
@@ -99,32 +99,20 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Verdict::Passed
     }
 
-    /// Checks `property` on all `scripts` in one search. A failing script is shrunk with arguments
-    /// taken from any of the scripts.
-    fn run_together(&mut self, scripts: &[Vec<L::Step>], property: Property<'_, L>) -> Verdict {
-        let origin = Origin {
-            cases: scripts.len() as u32,
-            suffix: &[],
-            samples: &|| scripts.to_vec(),
-        };
-        let mut remaining = scripts.iter().cloned();
-        self.search(&mut || remaining.next(), &origin, property)
-    }
-
-    /// Checks `property` on `script` alone. If the script fails, shrinking uses only steps of this
-    /// script, and keeps `suffix` as the final steps.
-    fn run_alone(
+    /// Checks `property` on all `scripts` in one search. Shrinking keeps `suffix` as the final steps.
+    fn search_list(
         &mut self,
-        script: &[L::Step],
+        scripts: &[Vec<L::Step>],
         suffix: &[L::Step],
         property: Property<'_, L>,
     ) -> Verdict {
         let origin = Origin {
-            cases: 1,
+            cases: scripts.len() as u32,
             suffix,
-            samples: &|| vec![script.to_vec(); MAX_EQUAL_SAMPLES],
+            generator_of: None,
         };
-        self.search(&mut || Some(script.to_vec()), &origin, property)
+        let mut remaining = scripts.iter().cloned();
+        self.search(&mut || remaining.next(), &origin, property)
     }
 }
 
@@ -246,7 +234,7 @@ mod tests {
     fn shrinking_keeps_an_assumption() {
         let property = assuming::<Script>(|steps| steps.len() >= 2, matches_reference);
 
-        let shown = shown_steps(|runner| runner.every(shrink::by_steps([failing(5)]), property));
+        let shown = shown_steps(|runner| runner.every([failing(5)], property));
 
         assert_eq!(shown, 2);
     }
@@ -258,7 +246,7 @@ mod tests {
         let ran = run(|runner| {
             runner
                 .cases(10)
-                .every(shrink::by_steps([script()]), matches_reference)
+                .every([script()], matches_reference)
                 .and_then(|| runner.every(vec![script(); 2], matches_reference))
                 .and_then(|| runner.every(shrink::never([script()]), matches_reference))
                 .and_then(|| runner.forall(proptest::strategy::Just(script()), matches_reference))

@@ -1,5 +1,7 @@
 //! Runs a stored counterexample again, in place of the scripts of its check.
 
+use std::time::{Duration, Instant};
+
 use runner::Protocol;
 
 use super::failure::Fault;
@@ -12,6 +14,10 @@ use crate::subject::Transcript;
 /// The number of times that a detailed replay repeats a script that passes, because a failure may
 /// depend on chance.
 const DETAILED_ROUNDS: u32 = 8;
+/// A detailed replay repeats a quick script up to this often, within [`MAX_QUICK_TIME`]. A failure
+/// may be so rare that it took all the scripts of a check to find it.
+const MAX_QUICK_ROUNDS: u32 = 1024;
+const MAX_QUICK_TIME: Duration = Duration::from_millis(500);
 
 const STALE: &str = "the stored counterexample does not apply to this check any more; grade again";
 
@@ -93,13 +99,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     pub(super) fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Verdict {
         // A failure may depend on chance, so a detailed replay, which reports every call to the
         // student, runs the script even more often than the check does.
-        let rounds = if self.is_detailed_replay() {
-            DETAILED_ROUNDS
+        let (min_rounds, max_rounds) = if self.is_detailed_replay() {
+            (DETAILED_ROUNDS, MAX_QUICK_ROUNDS)
         } else {
-            1
+            (1, 1)
         };
 
-        for _ in 0..rounds * self.runs_per_script {
+        let started = Instant::now();
+        for run in 0..max_rounds * self.runs_per_script {
+            if run >= min_rounds * self.runs_per_script && started.elapsed() > MAX_QUICK_TIME {
+                break;
+            }
             self.runs += 1;
 
             self.reference.reset_total_time();
@@ -121,8 +131,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 return stale_verdict();
             }
 
-            // An origin supplies the sample scripts for shrinking. Without one, the script is not
-            // shrunk again.
+            // Without an origin, the script is not shrunk again.
             let origin = None;
             let found_after = 1;
             return self.conclude(failure, origin, found_after, property);

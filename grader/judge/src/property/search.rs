@@ -50,7 +50,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Checks `property` on up to `origin.cases` scripts that `next` supplies, sent to the
     /// submission in batches. Returns the verdict for the first failure, or `Passed` if there is
-    /// none. `origin` also holds the sample scripts with which a failing script is shrunk.
+    /// none.
     fn run_batches(
         &mut self,
         next: &mut dyn FnMut() -> Option<Vec<L::Step>>,

@@ -1,7 +1,7 @@
 //! Options of [`PropertyRunner::every`] that limit the shrinking of a failing script.
 //!
-//! Without an option, shrinking removes steps and simplifies their arguments, within the range of
-//! the arguments in the whole list. With one, each script is run and shrunk on its own.
+//! Shrinking removes steps from a listed script, and never changes an argument. With an option,
+//! each script runs on its own instead of in a batch.
 //!
 //! ```ignore
 //! property.every(shrink::never([&script]), matches_reference)
@@ -11,15 +11,8 @@
 
 use super::listed::{Listed, Shrinking};
 
-/// Wraps `scripts` so that a failing script is shrunk without changing any argument: each step of
-/// the counterexample is a step of the original script. Use this if the arguments were chosen by
-/// hand.
-pub fn by_steps<S>(scripts: impl IntoIterator<Item = Vec<S>>) -> Listed<S> {
-    Listed::new(scripts, Shrinking::BySteps)
-}
-
-/// Like [`by_steps`], but leaves a script as it is if shrinking would be slow: if it has more than
-/// 40 steps, or a step whose text has 500 bytes or more.
+/// Leaves a failing script as it is if shrinking would be slow: if the script has more than 40
+/// steps, or a step whose text has 500 bytes or more.
 pub fn if_short<S>(scripts: impl IntoIterator<Item = Vec<S>>) -> Listed<S> {
     Listed::new(scripts, Shrinking::IfShort)
 }

@@ -1,22 +1,22 @@
 //! Shrinks a failing script by truncating it, removing steps and simplifying arguments.
 //!
-//! Every subsequence of a script is valid, so the generating strategy is not needed. Effort is
-//! counted in runs rather than time, which keeps the result deterministic.
+//! Each candidate is a subsequence of a script that the check lists or can generate, so shrinking
+//! invents no input. Effort is counted in runs rather than time, which keeps the result
+//! deterministic.
 
+mod arguments;
 mod calls;
-mod domain;
-mod values;
+#[cfg(test)]
+mod tests;
 
-use std::collections::{BTreeSet, HashMap, HashSet};
-use std::mem::discriminant;
+use std::collections::HashSet;
 
 use runner::Protocol;
-use serde_json::Value;
 
 use super::failure::Failure;
 use crate::subject::Termination;
+pub(super) use arguments::{Generator, Tree};
 pub(super) use calls::shrink_calls;
-use domain::ArgumentDomain;
 
 /// The most runs that shrinking may spend on one counterexample.
 const MAX_RUNS: u32 = 400;
@@ -33,18 +33,6 @@ const WAITING_RUNS: u32 = 4;
 /// The size in bytes of an encoded script that costs one extra run of shrinking's allowance. For
 /// example, a script of 3 KiB counts as 4 runs, because a long script takes longer.
 const BYTES_PER_RUN: usize = 1024;
-/// The most bytes of JSON that shrinking may generate in total while it simplifies the steps of one
-/// script. The limit on runs is not enough to end the search, because an invalid step takes time to
-/// generate but is never run.
-const MAX_CANDIDATE_BYTES: usize = 8 << 20;
-/// The number of distinct integers in a script, starting from the smallest, that shrinking tries to
-/// renumber.
-const MAX_RENUMBERED: usize = 48;
-/// The number of sample scripts from which shrinking infers the valid arguments of steps.
-pub(super) const DOMAIN_SAMPLES: usize = 256;
-/// The most copies of one sample script in a row that shrinking looks at. This many copies are
-/// enough to conclude that only the steps of that script are valid.
-pub(super) const MAX_EQUAL_SAMPLES: usize = 16;
 
 /// The facts that shrinking needs about the scripts among which a failing script was found. These
 /// facts determine how many runs shrinking may spend, and which arguments it may use.
@@ -53,9 +41,9 @@ pub(super) struct Origin<'a, S> {
     pub cases: u32,
     /// The steps that end each script, and must end the shrunk script too.
     pub suffix: &'a [S],
-    /// Returns sample scripts. A simplified argument stays within the values that the samples
-    /// suggest.
-    pub samples: &'a dyn Fn() -> Vec<Vec<S>>,
+    /// Returns the generator of the script with this one-based number. `None` if the scripts do not
+    /// come from a strategy.
+    pub generator_of: Option<&'a dyn Fn(u32) -> Generator<'a, S>>,
 }
 
 /// Runs a script and returns its failure, if any.
@@ -65,20 +53,19 @@ type RunScript<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Option<Fa
 ///
 /// `run_script` runs a script and returns its failure, if any. `origin` describes the scripts among
 /// which the failure was found, including the suffix of steps that every script must keep.
+/// `found_after` is the one-based number of the failing script among them.
 pub(super) fn shrink<L: Protocol>(
     run_script: RunScript<'_, L>,
     failure: Failure<L>,
     origin: &Origin<'_, L::Step>,
+    found_after: u32,
 ) -> Failure<L> {
-    let original = failure.script.clone();
-
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, origin.cases),
         smallest: failure,
         fixed_prefix_len: 0,
         suffix: origin.suffix,
-        domain: ArgumentDomain::default(),
         tried: HashSet::new(),
     };
 
@@ -92,18 +79,18 @@ pub(super) fn shrink<L: Protocol>(
         return shrinker.smallest;
     }
 
-    // Learn from sample scripts which values the arguments may take. Sampling takes time, so it is
-    // skipped if no runs are left, or if the script has no steps besides the fixed suffix.
-    if shrinker.runs_left > 0 && shrinker.body_len() > 0 {
-        shrinker.learn_domain(&(origin.samples)(), &original);
+    if let Some(generator_of) = origin.generator_of
+        && shrinker.runs_left > 0
+        && shrinker.body_len() > 0
+    {
+        // Simpler arguments can make more steps unnecessary, so some runs are kept to remove them.
+        let reserved_runs = shrinker.runs_left / 4;
+        shrinker.runs_left -= reserved_runs;
+        shrinker.simplify_arguments(&generator_of(found_after));
+
+        shrinker.runs_left += reserved_runs;
+        shrinker.remove_chunks();
     }
-    shrinker.simplify_arguments();
-
-    // Simpler arguments can make more steps unnecessary.
-    shrinker.remove_chunks();
-
-    // Replace the script's integers by smaller ones, such as 7 by 0, in all steps together.
-    shrinker.renumber();
     shrinker.smallest
 }
 
@@ -128,9 +115,8 @@ struct Shrinker<'s, L: Protocol> {
     /// The number of steps at the start of the script that shrinking never removes.
     fixed_prefix_len: usize,
     suffix: &'s [L::Step],
-    domain: ArgumentDomain,
     runs_left: u32,
-    /// The serialized candidates tried so far.
+    /// The serialized candidates that were tried in vain.
     tried: HashSet<Vec<u8>>,
 }
 
@@ -138,9 +124,9 @@ impl<L: Protocol> Shrinker<'_, L> {
     /// Runs `candidate`, a simpler version of the failing script. If the candidate fails in the
     /// same way, it replaces `self.smallest`. Returns whether `self.smallest` was replaced.
     ///
-    /// Nothing runs if the candidate was tried before, or if shrinking has used up its runs.
+    /// Nothing runs if the candidate is empty or was rejected before, or if no runs are left.
     fn try_candidate(&mut self, candidate: &[L::Step]) -> bool {
-        if self.runs_left == 0 {
+        if self.runs_left == 0 || candidate.is_empty() {
             return false;
         }
         let Ok(encoded) = postcard::to_stdvec(candidate) else {
@@ -149,7 +135,7 @@ impl<L: Protocol> Shrinker<'_, L> {
 
         // A long script takes longer, so it counts as several runs.
         let cost = 1 + (encoded.len() / BYTES_PER_RUN) as u32;
-        let is_new = self.tried.insert(encoded);
+        let is_new = self.tried.insert(encoded.clone());
         if !is_new {
             return false;
         }
@@ -158,9 +144,12 @@ impl<L: Protocol> Shrinker<'_, L> {
         let Some(failure) = (self.run_script)(candidate) else {
             return false;
         };
-        if !failure.fault.is_same_kind(&self.smallest.fault) {
+        if !failure.is_same_kind(&self.smallest) {
             return false;
         }
+
+        // A strategy may replace a simple script by a random one, and then simplify it back.
+        self.tried.remove(&encoded);
 
         // Each reproduction of a timeout costs a whole time limit, so stop after the first.
         if failure.fault.is_timeout() {
@@ -236,7 +225,7 @@ impl<L: Protocol> Shrinker<'_, L> {
             let start = end.saturating_sub(size).max(self.fixed_prefix_len);
             let mut candidate = self.smallest.script.clone();
             candidate.drain(start..end);
-            if !candidate.is_empty() && self.try_candidate(&candidate) {
+            if self.try_candidate(&candidate) {
                 removed_any = true;
             }
 
@@ -244,116 +233,5 @@ impl<L: Protocol> Shrinker<'_, L> {
             end = start.min(self.body_len());
         }
         removed_any
-    }
-
-    /// Learns which values the arguments of steps may take, and stores that in `self.domain`. The
-    /// values come from the generated `samples` and from `original`, the script before shrinking.
-    ///
-    /// Only the kinds of step (enum variants) that are still in `self.smallest` are considered.
-    fn learn_domain(&mut self, samples: &[Vec<L::Step>], original: &[L::Step]) {
-        // Of consecutive equal samples, a few copies are enough.
-        let mut scripts = vec![original];
-        for equal_scripts in samples.chunk_by(PartialEq::eq) {
-            for script in equal_scripts.iter().take(MAX_EQUAL_SAMPLES) {
-                scripts.push(script);
-            }
-        }
-
-        // Converting a step to JSON is slow, so equal steps are counted first and converted once.
-        let remaining_kinds: HashSet<_> = self.smallest.script.iter().map(discriminant).collect();
-        let mut occurrences = HashMap::new();
-        for step in scripts.into_iter().flatten() {
-            if remaining_kinds.contains(&discriminant(step))
-                && let Ok(encoded) = postcard::to_stdvec(step)
-            {
-                let (_, count) = occurrences.entry(encoded).or_insert((step, 0));
-                *count += 1;
-            }
-        }
-
-        for (step, count) in occurrences.into_values() {
-            if let Ok(json) = serde_json::to_value(step) {
-                self.domain.learn(&json, count);
-            }
-        }
-    }
-
-    /// Simplifies the arguments of each step, for as long as the script still fails. The steps of
-    /// `self.suffix`, with which every script must end, are left alone.
-    fn simplify_arguments(&mut self) {
-        let mut index = 0;
-        let mut candidate_bytes = 0;
-        while index < self.body_len() && self.runs_left > 0 && candidate_bytes < MAX_CANDIDATE_BYTES
-        {
-            let Ok(step) = serde_json::to_value(&self.smallest.script[index]) else {
-                return;
-            };
-            let simpler_steps = values::simplify(&self.domain, "", &step);
-            candidate_bytes += simpler_steps.len() * step.to_string().len();
-
-            // A step that has become simpler gets another round.
-            let is_simpler = self.try_replacements(index, simpler_steps);
-            if !is_simpler {
-                index += 1;
-            }
-        }
-    }
-
-    /// Replaces the step at `index` by the first of `replacements` that is valid and keeps the
-    /// script failing. Returns whether there is one.
-    fn try_replacements(&mut self, index: usize, replacements: Vec<Value>) -> bool {
-        for replacement in replacements {
-            if !self.domain.allows(&replacement) {
-                continue;
-            }
-            let Ok(step) = serde_json::from_value(replacement) else {
-                continue;
-            };
-
-            let mut candidate = self.smallest.script.clone();
-            candidate[index] = step;
-            if self.try_candidate(&candidate) {
-                return true;
-            }
-        }
-        false
-    }
-
-    /// Renumbers integers consecutively from 0 where the script still fails. All occurrences of an
-    /// integer change together, so `put(7); get(7)` can become `put(0); get(0)`.
-    fn renumber(&mut self) {
-        let Ok(mut script) = serde_json::to_value(&self.smallest.script) else {
-            return;
-        };
-        let mut numbers = BTreeSet::new();
-        values::collect_numbers(&script, &mut numbers);
-
-        for (rank, number) in numbers.into_iter().take(MAX_RENUMBERED).enumerate() {
-            let new_number = rank as u64;
-            if new_number == number || self.runs_left == 0 {
-                continue;
-            }
-
-            let mut renumbered = script.clone();
-            values::replace_number(&mut renumbered, number, new_number);
-            if let Some(candidate) = self.decode_if_valid(&renumbered)
-                && self.try_candidate(&candidate)
-            {
-                script = renumbered;
-            }
-        }
-    }
-
-    /// Decodes a script from JSON. Returns `None` unless its steps have valid arguments and the
-    /// script ends with `self.suffix`, the final steps that shrinking must keep.
-    fn decode_if_valid(&self, script: &Value) -> Option<Vec<L::Step>> {
-        for step in script.as_array()?.iter().take(self.body_len()) {
-            if !self.domain.allows(step) {
-                return None;
-            }
-        }
-
-        let steps: Vec<L::Step> = serde_json::from_value(script.clone()).ok()?;
-        steps.ends_with(self.suffix).then_some(steps)
     }
 }

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
-use judge::wire::{Event, Request};
+use judge::wire::{Event, Request, Status};
 use judge::{Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
@@ -58,4 +58,18 @@ pub fn ask(request: &Request) -> Vec<Event> {
     text.lines()
         .map(|line| serde_json::from_str(line).unwrap())
         .collect()
+}
+
+/// Runs a check whose work can exceed [`TIMEOUTS`] on a slow host.
+pub fn assert_passes_within_default_limits(check: &str) {
+    let mut request = request(launcher(""), &[check]);
+    if let Request::Check { timeouts, .. } = &mut request {
+        *timeouts = Timeouts::default();
+    }
+
+    let events = ask(&request);
+    let Event::Check { verdict, .. } = &events[0] else {
+        panic!("{events:?}");
+    };
+    assert_eq!(*verdict, Status::Passed, "{events:?}");
 }

@@ -173,7 +173,7 @@ fn a_property_that_is_wrong(property: &mut PropertyRunner<'_, Script>) -> Verdic
 
 /// R1: a property that cannot be evaluated.
 fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    property.every(shrink::by_steps([vec![steps::add_carelessly(1)]]), |_| {
+    property.every([vec![steps::add_carelessly(1)]], |_| {
         Err(Violation::undecided(0, "too many orders"))
     })
 }
@@ -182,7 +182,7 @@ fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
 fn sums_after_examples(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     let script = vec![steps::add_carelessly(1)];
     property
-        .every(shrink::by_steps([script.clone()]), matches_reference)
+        .every([script.clone()], matches_reference)
         .and_then(|| property.every(shrink::never([&script]), matches_reference))
         .and_then(|| property.every(vec![script.clone(); 2], matches_reference))
         .and_then(|| sums(property))
@@ -191,16 +191,14 @@ fn sums_after_examples(property: &mut PropertyRunner<'_, Script>) -> Verdict {
 /// R1: uses a missing method.
 fn needs_forgotten(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     property.every(
-        shrink::by_steps([vec![steps::add_carelessly(1), steps::forgotten()]]),
+        [vec![steps::add_carelessly(1), steps::forgotten()]],
         matches_reference,
     )
 }
 
 /// R1: a vacuous property with a progress guard. The submission stops adding at 100.
 fn sums_never_fall(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    let verdict = property.every(shrink::by_steps([vec![steps::add_carelessly(1)]]), |_| {
-        Ok(())
-    });
+    let verdict = property.every([vec![steps::add_carelessly(1)]], |_| Ok(()));
     let script = [steps::add_carelessly(100), steps::add_carelessly(1)];
     let progress = Progress::new(&script, "no sum is above 100", |response| {
         matches!(response, Response::add_carelessly(101..))
@@ -256,17 +254,12 @@ const CHECKS: &[Check<Script>] = &[
         name: "dawdles_briefly",
         run: |property| {
             let script = vec![steps::spoil(Fault::Dawdle); 2];
-            property.every(shrink::by_steps([script]), matches_reference)
+            property.every([script], matches_reference)
         },
     },
     Check {
         name: "wakes_late",
-        run: |property| {
-            property.every(
-                shrink::by_steps([vec![steps::spoil(Fault::LateWakeUp)]]),
-                matches_reference,
-            )
-        },
+        run: |property| property.every([vec![steps::spoil(Fault::LateWakeUp)]], matches_reference),
     },
     Check {
         name: "sums",

@@ -34,6 +34,8 @@ mark-not-passed = not passed (pass mark { $threshold })
 mark-undecided = undecided (pass mark { $threshold })
 range = { $first } to { $last }
 card-written = wrote `{ $file }`
+card-has-students-view = wrote `{ $file }` with the student's view, unlike the report; `--output` writes the instructor's view
+card-is-earlier = `{ $file }` was not removed, and may have the mark of an earlier grading
 card-not-written = did not write `{ $file }`: { $reason }; choose a file with `--output`
 card-is-in-course = it would become a file of the course
 card-is-link = it is a link
@@ -47,12 +49,14 @@ warning = Warning: { $text }
 note = Note: { $text }
 ignored = Ignored (no graded exercise inside): { $names }
 voided = Does not count: { $exercise } { $check }: { $reason }
-scale-notice = Marks are out of { $scale }. The points of criteria, caps and deductions are out of 100 per exercise, and are then converted to that scale.
 without-hidden = without the withheld checks
 withheld = The results of hidden checks and secret tests are withheld until { $time }. This mark rescales the other checks to the maximum, and is not final.
 withheld-watch = hidden checks are left out until their due date
+provisional-cause = Provisional: { $text }
 provisional-notice = Provisional: the lower mark counts inconclusive checks as failed, the upper as passed; grade again to settle them
-completion-missing = add these declarations, which the course text lacks
+own-error = error: { $text }
+own-error-place = at { $place }
+completion-missing = add these declarations, which the checks need
 completion-cause = Cause: { $cause }
 completion-notice = Provisional: { $exercise } lacks declarations that its checks need; the lower mark counts those checks as failed, the upper as passed; add the declarations and grade again
 lacks-crate = Provisional: the course does not offer { $names }
@@ -111,15 +115,16 @@ summary-refused = refused, so no check was run
 summary-penalised = { $summary }, but { $points } lost for { $causes }
 cap-scales = Capped: marked out of { $limit } ({ $uncapped } scaled to { $scaled })
 cap-cuts = Capped at { $limit } ({ $uncapped } uncapped)
+before-cap = { $mark } before the cap
 capped =
     { $count ->
-        [one] { $effect } because { $count } critical check did not pass: { $names }
-       *[other] { $effect } because { $count } critical checks did not pass: { $names }
+        [one] { $effect } because { $count } critical check did not pass
+       *[other] { $effect } because { $count } critical checks did not pass
     }
 capped-undecided =
     { $count ->
-        [one] { $effect } if this inconclusive critical check fails: { $names }
-       *[other] { $effect } if one of these { $count } inconclusive critical checks fails: { $names }
+        [one] { $effect } if an inconclusive critical check fails
+       *[other] { $effect } if one of { $count } inconclusive critical checks fails
     }
 file-problems =
     { $count ->
@@ -231,6 +236,7 @@ budget-allocations =
     }
 budget-at-size = { $limit } (measured at size { $size })
 budget-at-sizes = { $limit } (growth exponent { $exponent }, measured from size { $first } to { $last })
+budget-limit-too-low = the limit of { $limit } is too low, since the reference solution measures { $value }; the instructor must raise `{ $check }` in the rubric of { $exercise }
 budget-count-limit = at most { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = expected -, actual +
@@ -251,16 +257,19 @@ hint-race = Hint: this is a race. The calls are right one after the other, and w
 hint-concepts = Course concepts to review: { $concepts }.
 
 # The sentences that judges, the sandbox and libtest report as English text; see phrases.rs. The
-# first match wins. A variable whose name ends in `phrase` must be empty, or a phrase of this list.
+# phrase with the most fixed text wins. A variable whose name ends in `phrase` must be empty, or a
+# phrase. `$count` is a number, and `$text` quotes the submission or the compiler. Any other variable
+# may be a phrase.
 runtime-phrases =
+    .todo-message = panicked: not yet implemented: { $text }
     .todo = panicked: not yet implemented{ $text }
     .unwrap = panicked: called `Option::unwrap()` on a `None` value{ $place }
     .unwrap-error = panicked: called `Result::unwrap()` on an `Err` value: { $text }
     .index = panicked: index out of bounds: the len is { $length } but the index is { $index }
     .overflow = panicked: attempt to { $operation } with overflow{ $place }
     .division = panicked: attempt to divide by zero{ $place }
-    .not-equal-because = assertion `left == right` failed: { $text }
-    .equal-because = assertion `left != right` failed: { $text }
+    .not-equal-because = assertion `left == right` failed: { $message }
+    .equal-because = assertion `left != right` failed: { $message }
     .panic = panicked: { $text }
     .unwritten = `{ $function }` is not written yet
     .unavailable = unavailable: { $text }
@@ -313,10 +322,39 @@ runtime-phrases =
     .optimised-build = the submission does not compile without debug assertions
     .missing = the exercise was not submitted
     .rejected = the submission was refused; see its findings
+    .unimplemented = panicked: not implemented{ $text }
+    .test-unwrap = called `Option::unwrap()` on a `None` value
+    .test-unwrap-error = called `Result::unwrap()` on an `Err` value: { $text }
+    .test-error = the test returned an error: { $text }
+    .test-absent = the test is not part of the compiled crate
+    .test-module = the test belongs in the module `{ $module }`, which is missing or made by a macro
+    .test-list = the test program cannot list its tests: it { $phrase }
+    .program-build = the program `{ $name }` does not compile: { $text }
+    .other-api = the checks do not compile with this API
+    .compiler = the compiler did not finish: { $cause }
+    .compiler-cause = it { $phrase }
+    .manifest = Cargo.toml is invalid: { $text }
+    .crate-cfg = a `#![cfg]` attribute in `{ $file }` removes the whole crate, with its tests; code for another target, or behind a feature that is off, cannot be graded
+    .proto = the grader generates code from the course's version of this file, which your work lacks; use the starter's file
+    .crate-version = `{ $package }` { $wanted } is requested, but the grader has { $version }; if cargo builds your code, write the version "={ $version }" and adapt the code
+    .no-edition = no edition is set, which means Rust 2015; add `edition = "{ $edition }"`
+    .not-loaded = this file was not loaded: { $cause }
+    .outside-file = the rule `{ $rule }` forbids a file outside the crate's folder; move the file, or share it as a crate
+    .build-script = build scripts are not run; remove this line and put the generated code in `src/`
+    .no-workspace = the workspace manifest was not found, so the course's edition was used; write the edition here
+    .crate-source = the grader uses `{ $package }` from crates.io; replace this source with `version = "={ $version }"`
+    .crate-features = the grader's `{ $package }` { $version } is built without { $phrase }
+    .default-features = its default features; write `default-features = false`
+    .named-features = the features { $names }; remove them
+    .crate-cycle = `{ $package }` depends on this crate in turn; remove the cycle
+    .crate-folder = `{ $package }` could not be read from a folder inside the submission
+    .crate-excluded = the rule `excluded_crates` of this exercise forbids `{ $package }`; use the crates that the statement lists
+    .crate-unavailable = `{ $package }` is not available in this exercise
+    .tolerance = { $value }, with a tolerance of { $tolerance }
     .no-verdict = the check gave no verdict
     .accepted = an answer that meets the requirement
     .consistent = values that agree with the earlier calls
-    .inconsistent = the returned values are inconsistent: { $text }
+    .inconsistent = the returned values are inconsistent
     .progress = progress, because no fault occurs
     .no-progress = An implementation that makes no progress fails this property.
     .one-leader = at most one leader per term
@@ -330,7 +368,7 @@ runtime-phrases =
     .replaced = { $value }, which a later write replaced
     .present = a value, because this replica has received a write that no removal overrides
     .any-order = { $value }, whichever thread runs first
-    .either = { $phrase }, or { $other_phrase }
+    .either = { $one } if thread 1 runs first, or { $other } if thread 2 runs first
     .order = { $value } if thread { $thread } runs first
     .preempted = thread { $thread }: runs until it is preempted{ $place_phrase }
     .waits = thread { $thread }: runs until it has to wait{ $place_phrase }
@@ -344,6 +382,42 @@ runtime-phrases =
     .coarse-clock = not measured: this host's CPU clock is too coarse; grade on another host
     .slow-setup = not measured: the calls that prepare the input reached the CPU time limit
     .still-clock = not measured: the CPU clock did not advance
+    .too-quick = not measured: the operation is too quick to time, compared with making its input; the budget should do more work on each input
+    .illegal-instruction = { $count } (illegal instruction)
+    .abort = { $count } (abort)
+    .killed = { $count } (killed)
+    .segmentation-fault = { $count } (segmentation fault)
+    .forbidden-call = { $count } (a forbidden system call)
+    .payload = (the panic payload is not a string)
+    .missed-deadline = a test case missed a deadline on the real clock in every repetition, because the host is busy or the code is very slow
+    .no-races = races cannot be checked, because this Rust toolchain failed to find a known race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/races.md lists
+    .stale = the stored counterexample does not apply to this check any more; grade again
+    .omitted-lines = { $count } lines omitted
+    .omitted-variant = { $count } characters, variant { $variant }
+    .omitted-characters = { $count } characters
+    .times = { $count } times
+    .must-return = Every call must return. In the counterexample: { $text }
+    .several-results = Several results are correct here, so the test rejects only the faulty ones below.
+    .client-call = client { $client }, from time { $start } to { $end }
+    .many-orders = a history of { $count } operations has too many possible orders to check
+    .some-order = an order of the { $count } operations that explains every result
+    .no-order = { $call } of client { $client } cannot return { $result }: the longest valid order ends in { $state }
+    .linearizable = Each operation takes effect at one instant between its call and its return (linearizability).
+    .different-entries = { $left } has { $left_entry }, but { $right } has { $right_entry }
+    .commutative = Merging is commutative: merging b into a gives the same state as merging a into b.
+    .delivery-order = The order of delivery does not matter: merging b and then c equals merging c and then b.
+    .associative = Merging is associative: merge(merge(a, b), c) equals merge(a, merge(b, c)).
+    .idempotent = Merging is idempotent: merging a state with itself changes nothing.
+    .delivered-twice = A state that is delivered twice changes nothing the second time.
+    .old-state = Merging an old state into a state that already includes it changes nothing.
+    .same-answers = Replicas that have received the same writes give the same answers.
+    .same-winner = Replicas that have received the same concurrent writes choose the same winner.
+    .observed-remove = A set contains a value exactly if it has received an insertion that no removal has seen.
+    .no-value = no value
+    .last-read = last read: { $value }
+    .read = read: { $value }
+    .replica = replica { $count }
+    .copy = copy { $count }
 
 ## Terminal summary and explain
 
@@ -364,15 +438,10 @@ other-findings =
         [one] { $count } other finding
        *[other] { $count } other findings
     }
-lines-omitted =
-    { $count ->
-        [one] { $count } line omitted
-       *[other] { $count } lines omitted
-    }
 other-undocumented = and { $count } more without documentation; `#![warn(missing_docs)]` lists them all
-calls-heading = the calls that lead there:
+earlier-steps = earlier steps: see `explain`
+unwritten-heading = next functions to write
 same-cause = Same cause: { $names }
-original-rule = In the author's words: { $text }
 one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }
 finding-note = note: { $text }
@@ -400,7 +469,6 @@ html-more-lines = Lines that are not shown: { $count }
 html-fix-first = Fix first
 html-calls = Calls and results
 diagram-title = Space-time diagram
-diagram-step = Step
 diagram-event = Event
 diagram-previous = Previous
 diagram-next = Next
@@ -413,7 +481,7 @@ diagram-lost = lost: { $message }
 diagram-sends = { $from } sends { $label } to { $to }
 diagram-partition = partition: { $groups }
 diagram-healed = the partition ends
-diagram-legend = Time runs down. Arrows are messages: × if lost, dotted if still in flight. ■ is a crash, amber a partition into lettered groups, and red the failing step.
+diagram-legend = Time runs down. Arrows are messages: × if lost, dotted if still in flight. A box is a node's new state. ■ is a crash, amber a partition into lettered groups, and red the failing step.
 diagram-keys = Select a row, or step with ↑ and ↓.
 timeline-title = Timeline of concurrent operations
 timeline-client = client { $number }
@@ -452,6 +520,7 @@ replay-inconclusive = ? The result is inconclusive.
 replay-now-fails = ✗ The check now fails.
 replay-still-fails = ✗ The check still fails.
 replay-rejected = ✗ The current sources cannot be run.
+replay-did-not-recur = the failure did not recur, but the code has not changed: look for a result that depends on chance, on time or on a `static`, then grade again
 replay-other-sources = These sources differ from the graded ones.
 replay-written =
     Wrote { $path }
@@ -491,18 +560,17 @@ watch-failing = fails
 watch-stopped = Stopped early, because several checks ran out of time. Checks not run: { $count }. Grading runs them all.
 watch-public = Public tests: { $passed } of { $total } pass.
 watch-replayed = Earlier counterexamples: { $passed } of { $total } pass.
-watch-all-fixed = Fixed { $count }: { $checks }
-watch-all-broke = Broke { $count }: { $checks }
-watch-more-errors = Errors not shown: { $count }
+watch-all-fixed = Fixed: { $count }.
+watch-all-broke = Broke: { $count }.
 watch-cancelled = Cancelled, because a file changed.
 watch-waiting = Waiting for you to save an exercise. Press Ctrl-C to stop.
-watch-keys = Waiting for you to save, or to press a key:
+watch-keys = Waiting for a save.
 watch-key-hint = hint
 watch-key-statement = statement
 watch-key-next = next exercise
 watch-key-quit = quit
 watch-overview = Exercises finished: { $done } of { $total }
-watch-current = Current exercise: { $path }
+watch-pager = Line { $last } of { $total }   ↑ ↓ scroll   Space next page   q back
 watch-finished = { $exercise } is finished. Go on to the next exercise.
 watch-all-finished = All finished. For your mark, run: { $command }
 watch-hint-pending = The hint will follow when the checks have run.
@@ -513,11 +581,13 @@ watch-hint-none = The course has no hint for this failure. Press s for the state
 ## Statements, list and show
 
 statement-requirements = Requirements
+statement-extensions-counted = The extensions count towards your mark.
+statement-extensions-uncounted = The extensions do not count towards your mark. You may leave them unwritten.
 statement-uncounted = does not count
-statement-cap = Unless all critical checks pass, the exercise is capped: its points are scaled from 100 to { $cap }.
+statement-cap = Unless all critical checks pass, the exercise is capped: its points are scaled from { $scale } to { $cap }.
 statement-by-hand = marked by hand
 cap-row = Maximum unless all critical checks pass
-cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from 100 to { $cap }:
+cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from { $scale } to { $cap }:
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = The core operations must be there and make progress, or the work is capped too: { $operations }.
 cap-side = Any other function may be absent, or have `todo!()` as its whole body. Such a function costs only the checks that need it, as long as your other code does not call it. Once written, the function must keep the invariants and reach no `todo!()`, so harmful code can earn less than no code.
@@ -597,7 +667,7 @@ init-separate =
        *[other] { $count } crates, such as `{ $first }`, are cargo workspaces of their own; run `cargo test` in their folders
     }
 init-next = next: `cargo test` in a crate runs its public tests, `{ $command }` runs all checks
-extension-not-graded = extension, not graded
+extension-not-graded = Extension, not graded. Delete this line to run the test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
 # translation must be valid at that place in the script.

@@ -38,6 +38,8 @@ mark-not-passed = non validé (seuil { $threshold })
 mark-undecided = indécis (seuil { $threshold })
 range = { $first } à { $last }
 card-written = fichier `{ $file }` écrit
+card-has-students-view = `{ $file }` contient la vue de l'étudiant, contrairement au rapport ; `--output` écrit celle de l'enseignant
+card-is-earlier = `{ $file }` n'a pas été supprimé, et peut contenir la note d'une correction précédente
 card-not-written = `{ $file }` n'a pas été écrit : { $reason } ; choisissez un fichier avec `--output`
 card-is-in-course = ce fichier ferait partie du cours
 card-is-link = c'est un lien
@@ -51,12 +53,14 @@ warning = Avertissement : { $text }
 note = Remarque : { $text }
 ignored = Ignoré (ne contient aucun exercice noté) : { $names }
 voided = Ne compte pas : { $exercise } { $check } : { $reason }
-scale-notice = Les notes sont sur { $scale }. Les points des critères, des plafonds et des pénalités sont comptés sur 100 par exercice, puis ramenés à cette échelle.
 without-hidden = sans les vérifications masquées
 withheld = Les résultats des vérifications cachées et des tests secrets sont masqués jusqu'au { $time }. Cette note ramène les autres vérifications au maximum, et n'est pas définitive.
 withheld-watch = les vérifications cachées sont omises jusqu'à leur date limite
+provisional-cause = Note provisoire : { $text }
 provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; relancez la correction pour trancher
-completion-missing = ajoutez ces déclarations, qui manquent au texte du cours
+own-error = erreur : { $text }
+own-error-place = dans { $place }
+completion-missing = ajoutez ces déclarations, dont les vérifications ont besoin
 completion-cause = Cause : { $cause }
 completion-notice = Note provisoire : il manque à { $exercise } des déclarations dont ses vérifications ont besoin ; la borne basse compte ces vérifications comme échouées, la borne haute comme réussies ; ajoutez les déclarations et relancez la correction
 lacks-crate = Note provisoire : le cours ne propose pas { $names }
@@ -117,17 +121,18 @@ summary-graded =
     }
 summary-refused = refusé, donc aucune vérification n'a été lancée
 summary-penalised = { $summary }, mais { $points } en moins pour { $causes }
-cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } sur 100, soit { $scaled })
+cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } sans plafond, soit { $scaled })
 cap-cuts = Plafonné à { $limit } ({ $uncapped } sans plafond)
+before-cap = { $mark } avant plafond
 capped =
     { $count ->
-        [one] { $effect } car { $count } vérification critique ne passe pas : { $names }
-       *[other] { $effect } car { $count } vérifications critiques ne passent pas : { $names }
+        [one] { $effect } car { $count } vérification critique ne passe pas
+       *[other] { $effect } car { $count } vérifications critiques ne passent pas
     }
 capped-undecided =
     { $count ->
-        [one] { $effect } si cette vérification critique indécise échoue : { $names }
-       *[other] { $effect } si l'une de ces { $count } vérifications critiques indécises échoue : { $names }
+        [one] { $effect } si une vérification critique indécise échoue
+       *[other] { $effect } si l'une des { $count } vérifications critiques indécises échoue
     }
 file-problems =
     { $count ->
@@ -239,6 +244,7 @@ budget-allocations =
     }
 budget-at-size = { $limit } (mesure à la taille { $size })
 budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesure de la taille { $first } à { $last })
+budget-limit-too-low = la limite de { $limit } est trop basse, car la solution de référence atteint { $value } ; l'enseignant doit relever `{ $check }` dans le barème de { $exercise }
 budget-count-limit = au plus { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = attendu -, obtenu +
@@ -259,14 +265,15 @@ hint-race = Indice : c'est une situation de compétition. Les appels sont justes
 hint-concepts = Notions du cours à revoir : { $concepts }.
 
 runtime-phrases =
+    .todo-message = panique : un `todo!()` reste à remplacer : { $text }
     .todo = panique : un `todo!()` reste à remplacer{ $text }
     .unwrap = panique : `unwrap()` appelé sur `None`{ $place }
     .unwrap-error = panique : `unwrap()` appelé sur une erreur : { $text }
     .index = panique : indice hors limites : la longueur est { $length }, mais l'indice est { $index }
     .overflow = panique : dépassement de capacité d'un entier ({ $operation }){ $place }
     .division = panique : division par zéro{ $place }
-    .not-equal-because = les deux valeurs diffèrent : { $text }
-    .equal-because = les deux valeurs sont égales : { $text }
+    .not-equal-because = les deux valeurs diffèrent : { $message }
+    .equal-because = les deux valeurs sont égales : { $message }
     .panic = panique : { $text }
     .unwritten = `{ $function }` reste à écrire
     .unavailable = indisponible : { $text }
@@ -319,10 +326,39 @@ runtime-phrases =
     .optimised-build = le rendu ne compile pas sans les assertions de débogage
     .missing = l'exercice n'a pas été rendu
     .rejected = le rendu a été refusé ; voyez les remarques
+    .unimplemented = panique : un `unimplemented!()` reste à remplacer{ $text }
+    .test-unwrap = `unwrap()` appelé sur `None`
+    .test-unwrap-error = `unwrap()` appelé sur une erreur : { $text }
+    .test-error = le test a rendu une erreur : { $text }
+    .test-absent = le test ne fait pas partie de la crate compilée
+    .test-module = le test appartient au module `{ $module }`, qui manque ou provient d'une macro
+    .test-list = le programme de test ne peut pas lister ses tests : il { $phrase }
+    .program-build = le programme `{ $name }` ne compile pas : { $text }
+    .other-api = les vérifications ne compilent pas avec cette API
+    .compiler = le compilateur n'a pas terminé : { $cause }
+    .compiler-cause = il { $phrase }
+    .manifest = Cargo.toml est invalide : { $text }
+    .crate-cfg = un attribut `#![cfg]` de `{ $file }` retire toute la crate, avec ses tests ; du code pour une autre cible, ou sous une feature désactivée, ne peut pas être corrigé
+    .proto = le correcteur génère du code à partir de la version du cours de ce fichier, absente de votre travail ; reprenez le fichier fourni
+    .crate-version = `{ $package }` { $wanted } est demandé, mais le correcteur a { $version } ; si cargo compile votre code, écrivez la version "={ $version }" et adaptez le code
+    .no-edition = aucune édition n'est indiquée, ce qui signifie Rust 2015 ; ajoutez `edition = "{ $edition }"`
+    .not-loaded = ce fichier n'a pas été chargé : { $cause }
+    .outside-file = la règle `{ $rule }` interdit un fichier hors du dossier de la crate ; déplacez le fichier, ou partagez-le sous forme de crate
+    .build-script = les scripts de build ne sont pas exécutés ; retirez cette ligne et placez le code généré dans `src/`
+    .no-workspace = le manifeste du workspace est introuvable, l'édition du cours a donc servi ; écrivez l'édition ici
+    .crate-source = le correcteur prend `{ $package }` sur crates.io ; remplacez cette source par `version = "={ $version }"`
+    .crate-features = le correcteur compile `{ $package }` { $version } sans { $phrase }
+    .default-features = ses features par défaut ; écrivez `default-features = false`
+    .named-features = les features { $names } ; retirez-les
+    .crate-cycle = `{ $package }` dépend à son tour de cette crate ; supprimez le cycle
+    .crate-folder = `{ $package }` n'a pas pu être lu dans un dossier du rendu
+    .crate-excluded = la règle `excluded_crates` de cet exercice interdit `{ $package }` ; utilisez les crates de l'énoncé
+    .crate-unavailable = `{ $package }` n'est pas disponible dans cet exercice
+    .tolerance = { $value }, à { $tolerance } près
     .no-verdict = la vérification n'a pas donné de verdict
     .accepted = une réponse conforme à l'exigence
     .consistent = des valeurs cohérentes avec les appels précédents
-    .inconsistent = les valeurs rendues sont incohérentes : { $text }
+    .inconsistent = les valeurs rendues sont incohérentes
     .progress = une progression, puisqu'il n'y a aucune panne
     .no-progress = Une implémentation qui ne progresse pas échoue à cette propriété.
     .one-leader = au plus un leader par mandat
@@ -336,7 +372,7 @@ runtime-phrases =
     .replaced = { $value }, qu'une écriture ultérieure a remplacé
     .present = une valeur, car cette réplique a reçu une écriture qu'aucune suppression n'annule
     .any-order = { $value }, quel que soit le thread qui commence
-    .either = { $phrase }, ou { $other_phrase }
+    .either = { $one } si le thread 1 commence, ou { $other } si le thread 2 commence
     .order = { $value } si le thread { $thread } commence
     .preempted = thread { $thread } : s'exécute, puis est interrompu{ $place_phrase }
     .waits = thread { $thread } : s'exécute, puis doit attendre{ $place_phrase }
@@ -350,6 +386,42 @@ runtime-phrases =
     .coarse-clock = pas de mesure : l'horloge de cette machine est trop imprécise ; corrigez sur une autre machine
     .slow-setup = pas de mesure : les appels qui préparent l'entrée ont atteint la limite de temps CPU
     .still-clock = pas de mesure : l'horloge du processeur n'a pas avancé
+    .too-quick = pas de mesure : l'opération est trop brève par rapport à la préparation de son entrée ; le budget devrait travailler davantage sur chaque entrée
+    .illegal-instruction = { $count } (instruction illégale)
+    .abort = { $count } (abandon)
+    .killed = { $count } (arrêt forcé)
+    .segmentation-fault = { $count } (erreur de segmentation)
+    .forbidden-call = { $count } (appel système interdit)
+    .payload = (la valeur de la panique n'est pas un texte)
+    .missed-deadline = un cas a manqué une échéance en temps réel à chaque répétition, car la machine est chargée ou le code est très lent
+    .no-races = les situations de compétition ne peuvent pas être vérifiées, car cette version de Rust en a manqué une connue à la construction du kit ; lancez `moulinette kit clean`, puis corrigez avec une version citée dans docs/races.md
+    .stale = le contre-exemple enregistré ne s'applique plus à cette vérification ; relancez la correction
+    .omitted-lines = { $count } lignes omises
+    .omitted-variant = { $count } caractères, variante { $variant }
+    .omitted-characters = { $count } caractères
+    .times = { $count } fois
+    .must-return = Chaque appel doit rendre la main. Dans le contre-exemple : { $text }
+    .several-results = Plusieurs résultats sont justes ici : le test ne rejette que les résultats faux ci-dessous.
+    .client-call = client { $client }, de l'instant { $start } à { $end }
+    .many-orders = un historique de { $count } opérations a trop d'ordres possibles pour être vérifié
+    .some-order = un ordre des { $count } opérations qui explique chaque résultat
+    .no-order = { $call } du client { $client } ne peut pas rendre { $result } : le plus long ordre valide mène à { $state }
+    .linearizable = Chaque opération prend effet à un instant entre son appel et son retour (linéarisabilité).
+    .different-entries = { $left } a { $left_entry }, mais { $right } a { $right_entry }
+    .commutative = La fusion est commutative : fusionner b dans a donne le même état que fusionner a dans b.
+    .delivery-order = L'ordre de livraison est sans effet : fusionner b puis c revient à fusionner c puis b.
+    .associative = La fusion est associative : merge(merge(a, b), c) égale merge(a, merge(b, c)).
+    .idempotent = La fusion est idempotente : fusionner un état avec lui-même ne change rien.
+    .delivered-twice = Un état livré deux fois ne change rien la seconde fois.
+    .old-state = Fusionner un ancien état dans un état qui l'inclut déjà ne change rien.
+    .same-answers = Des répliques qui ont reçu les mêmes écritures donnent les mêmes réponses.
+    .same-winner = Des répliques qui ont reçu les mêmes écritures concurrentes retiennent la même.
+    .observed-remove = Un ensemble contient une valeur si et seulement s'il en a reçu une insertion qu'aucune suppression n'a vue.
+    .no-value = aucune valeur
+    .last-read = dernière lecture : { $value }
+    .read = lecture : { $value }
+    .replica = réplique { $count }
+    .copy = copie { $count }
 
 ## Terminal summary and explain
 
@@ -370,15 +442,10 @@ other-findings =
         [one] { $count } autre remarque
        *[other] { $count } autres remarques
     }
-lines-omitted =
-    { $count ->
-        [one] { $count } ligne omise
-       *[other] { $count } lignes omises
-    }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
-calls-heading = les appels qui y mènent :
+earlier-steps = étapes précédentes : voir `explain`
+unwritten-heading = prochaines fonctions à écrire
 same-cause = Même cause : { $names }
-original-rule = Règle précise, en version originale : { $text }
 one-check-in-full = Le détail d'une vérification : { $command }
 run-public-test = À lancer dans votre crate : { $command }
 finding-note = remarque : { $text }
@@ -406,7 +473,6 @@ html-more-lines = Lignes non affichées : { $count }
 html-fix-first = À corriger d'abord
 html-calls = Appels et résultats
 diagram-title = Diagramme espace-temps
-diagram-step = Étape
 diagram-event = Événement
 diagram-previous = Précédent
 diagram-next = Suivant
@@ -419,7 +485,7 @@ diagram-lost = perdu : { $message }
 diagram-sends = { $from } envoie { $label } à { $to }
 diagram-partition = partition : { $groups }
 diagram-healed = fin de la partition
-diagram-legend = Le temps s'écoule vers le bas. Les flèches sont des messages : × si perdus, en pointillé si encore en transit. ■ marque une panne, l'ambre une partition (une lettre par groupe) et le rouge l'étape en échec.
+diagram-legend = Le temps s'écoule vers le bas. Les flèches sont des messages : × si perdus, en pointillé si encore en transit. Une case donne le nouvel état d'un nœud. ■ marque une panne, l'ambre une partition (une lettre par groupe) et le rouge l'étape en échec.
 diagram-keys = Choisissez une ligne, ou avancez avec ↑ et ↓.
 timeline-title = Chronologie des opérations concurrentes
 timeline-client = client { $number }
@@ -458,6 +524,7 @@ replay-inconclusive = ? Le résultat est indécis.
 replay-now-fails = ✗ La vérification échoue maintenant.
 replay-still-fails = ✗ La vérification échoue toujours.
 replay-rejected = ✗ Les sources actuelles ne peuvent pas être exécutées.
+replay-did-not-recur = l'échec ne s'est pas reproduit, mais le code n'a pas changé : cherchez un résultat qui dépend du hasard, du temps ou d'un `static`, puis relancez la correction
 replay-other-sources = Ces sources diffèrent de celles qui ont été notées.
 replay-written =
     Test écrit dans { $path }
@@ -497,18 +564,17 @@ watch-failing = échoue
 watch-stopped = Arrêt anticipé, car plusieurs vérifications ont dépassé leur délai. Vérifications non exécutées : { $count }. La notation les exécute toutes.
 watch-public = Tests publics réussis : { $passed } sur { $total }.
 watch-replayed = Contre-exemples précédents corrigés : { $passed } sur { $total }.
-watch-all-fixed = Corrections ({ $count }) : { $checks }
-watch-all-broke = Régressions ({ $count }) : { $checks }
-watch-more-errors = Erreurs non affichées : { $count }
+watch-all-fixed = Corrections : { $count }.
+watch-all-broke = Régressions : { $count }.
 watch-cancelled = Annulé, car un fichier a changé.
 watch-waiting = Enregistrez un exercice pour le vérifier. Ctrl-C pour quitter.
-watch-keys = Enregistrez votre travail, ou appuyez sur une touche :
+watch-keys = Enregistrez, ou tapez :
 watch-key-hint = indice
 watch-key-statement = énoncé
 watch-key-next = exercice suivant
 watch-key-quit = quitter
 watch-overview = Exercices terminés : { $done } sur { $total }
-watch-current = Exercice en cours : { $path }
+watch-pager = Ligne { $last } sur { $total }   ↑ ↓ défiler   Espace page suivante   q retour
 watch-finished = { $exercise } est terminé. Passez à l'exercice suivant.
 watch-all-finished = Tout est terminé. Pour votre note, lancez : { $command }
 watch-hint-pending = L'indice suivra dès la fin des vérifications.
@@ -519,11 +585,13 @@ watch-hint-none = Le cours n'a pas d'indice pour cet échec. Appuyez sur s pour 
 ## Statements, list and show
 
 statement-requirements = Exigences
+statement-extensions-counted = Les extensions comptent dans votre note.
+statement-extensions-uncounted = Les extensions ne comptent pas dans votre note. Vous pouvez ne pas les écrire.
 statement-uncounted = ne compte pas
-statement-cap = Si une vérification critique ne passe pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de 100.
+statement-cap = Si une vérification critique ne passe pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de { $scale }.
 statement-by-hand = corrigé à la main
 cap-row = Note maximale si une vérification critique ne passe pas
-cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de 100 :
+cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de { $scale } :
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
 cap-side = Toute autre fonction peut être absente, ou avoir `todo!()` pour seul corps. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. Une fois écrite, la fonction doit respecter les invariants et n'atteindre aucun `todo!()` : du code nuisible peut donc rapporter moins que pas de code.
@@ -603,7 +671,7 @@ init-separate =
        *[other] { $count } crates, dont `{ $first }`, sont des workspaces cargo à part ; lancez `cargo test` dans leurs dossiers
     }
 init-next = ensuite : `cargo test` dans une crate lance ses tests publics, `{ $command }` lance toutes les vérifications
-extension-not-graded = extension, non notée
+extension-not-graded = Extension, non notée. Supprimez cette ligne pour lancer le test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
 # translation must be valid at that place in the script.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::phrases::pattern::Template;
 use super::*;
 use crate::message::Message;
 
@@ -151,7 +152,9 @@ fn a_message_of_another_version_is_shown_in_english() {
 #[test]
 fn every_runtime_phrase_is_in_the_code() {
     let code = String::from_iter(code().split("\\\n").map(str::trim_start));
+    let code = code.replace("\\\"", "\"");
     let starts_of_rust = [
+        "called `",
         "panicked: ",
         "assertion ",
         "test did not panic",
@@ -161,8 +164,8 @@ fn every_runtime_phrase_is_in_the_code() {
     let mut missing = attributes("runtime-phrases", Language::English);
     missing.retain(|phrase| !starts_of_rust.iter().any(|it| phrase.starts_with(it)));
     missing.retain(|phrase| {
-        let (start, variables) = phrases::split(phrase);
-        !code.contains(start) || variables.iter().any(|(_, text)| !code.contains(text))
+        let Template { start, variables } = Template::parse(phrase);
+        !code.contains(&start) || variables.iter().any(|it| !code.contains(&it.following))
     });
     assert_eq!(missing, [""; 0]);
 }

@@ -50,7 +50,7 @@ static COURSE: LazyLock<Course> = LazyLock::new(|| {
         ("grader/runner/Cargo.toml", ""),
         (
             "rubrics/course.toml",
-            "scale = 20\ntime_zone = 'UTC'\npass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n\
+            "scale = 20\ntime_zone = 'UTC'\npass_mark = 50\n\
              [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 99\nfloor = 0\n\
              due = 2027-01-16T08:00:00Z\n",
         ),

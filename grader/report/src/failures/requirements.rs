@@ -77,20 +77,6 @@ pub(crate) fn likely_requirements<'c>(
     if likely.is_empty() { all } else { likely }
 }
 
-/// Returns whether the counterexample of `check` calls the function that `requirement` is about.
-/// That function is taken to be the first name in backticks in the requirement's text.
-pub(super) fn is_called_by(requirement: &RequirementScore, check: &CheckScore) -> bool {
-    let Some(name) = quoted_names(&requirement.text).next() else {
-        return false;
-    };
-    let Some(example) = &check.counterexample else {
-        return false;
-    };
-
-    let call = format!("{name}(");
-    example.steps.iter().any(|step| step.call.contains(&call))
-}
-
 /// Returns whether the judge named `requirement` as the violated rule, as in `R2: keys are
 /// sorted`.
 fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool {

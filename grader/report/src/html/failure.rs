@@ -53,7 +53,7 @@ pub(super) fn render(
 
     html! {
         summary.(title_class) { (escape::line(&failure.title())) }
-        (reason(&view::rows(card, exercise, check), code_link(exercise, check, options)))
+        (reason_with_diagram(card, exercise, check, max_rows, options))
         @for excerpt in failure.excerpts() {
             p { (excerpt.heading) }
             pre { (excerpt.lines.join("\n")) }
@@ -63,7 +63,7 @@ pub(super) fn render(
             (plot::render(measurement))
         }
         @if let Some(example) = &check.counterexample {
-            (counterexample(example, max_rows))
+            (calls(example))
         }
 
         // These lines state the requirement and the invariant that the failure is about.
@@ -77,6 +77,36 @@ pub(super) fn render(
             p { (prose(&tr!("run-public-test", command = format!("`{command}`")))) }
         }
         @if !others.is_empty() { p.faint { (prose(&tr!("same-cause", names = others.join(", ")))) } }
+    }
+}
+
+/// Renders the reason why `check` failed. If the check has a diagram, the reason and the key to the
+/// notation are part of that figure, so that the figure can be understood alone.
+fn reason_with_diagram(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    max_rows: usize,
+    options: &Options,
+) -> Markup {
+    let rows = view::rows(card, exercise, check);
+    let reason = reason(&rows, code_link(exercise, check, options));
+    let example = check.counterexample.as_ref();
+    let Some(diagram) = example.and_then(|it| it.diagram.as_ref()) else {
+        return reason;
+    };
+
+    let has_rule = rows.iter().any(|row| row.label == Label::Rule);
+    let header = html! {
+        header {
+            (reason)
+            @if !has_rule { p { (prose(&view::on_one_line(&view::rule(exercise, check)))) } }
+            @if !exercise.notation.is_empty() { p.notation { (prose(&exercise.notation)) } }
+        }
+    };
+    match diagram {
+        Diagram::SpaceTime(diagram) => space_time::render(diagram, &header, max_rows),
+        Diagram::History(operations) => timeline::render(operations, &header),
     }
 }
 
@@ -122,20 +152,14 @@ fn lint_finding(finding: &LintFinding) -> Markup {
     }
 }
 
-/// Renders a counterexample's diagram and its calls. The calls are folded if there is a diagram.
-/// `max_rows` limits the rows of a space-time diagram.
-fn counterexample(example: &Counterexample, max_rows: usize) -> Markup {
+/// Renders a counterexample's calls, which are folded if there is a diagram.
+fn calls(example: &Counterexample) -> Markup {
     if example.steps.is_empty() {
         return html! {};
     }
 
     let lines: Vec<String> = view::steps(example).collect();
     html! {
-        @match &example.diagram {
-            Some(Diagram::SpaceTime(diagram)) => (space_time::render(diagram, max_rows)),
-            Some(Diagram::History(operations)) => (timeline::render(operations)),
-            None => {},
-        }
         details open[example.diagram.is_none()] {
             summary { (tr!("html-calls")) }
             pre { (lines.join("\n")) }

@@ -11,7 +11,7 @@ function reveal(row) {
 
 function addStepping(figure) {
   const all = selector => [...figure.querySelectorAll(selector)];
-  const [rows, drawings, states] = [all("li"), all(".lanes > g").reverse(), all("dd")];
+  const [rows, drawings, states] = [all("li"), all(".event"), all(".states dd")];
   const [previous, slider, next, status] = all(".controls > *");
 
   function select(wanted) {
@@ -33,7 +33,7 @@ function addStepping(figure) {
       state.textContent = changes[node]?.textContent ?? "";
       state.parentNode.classList.toggle("changed", rows[at].contains(changes[node] ?? null));
     });
-    status.replaceChildren(...call, rows[at].querySelector("span").textContent);
+    status.replaceChildren(...call, rows[at].querySelector("p:last-of-type").textContent);
     reveal(rows[at]);
   }
 

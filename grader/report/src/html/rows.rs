@@ -7,10 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_model::diagram::{Event, SpaceTime, Step};
 
-/// The most characters of a *badge*, the short form of a node's state that is drawn on the node's
-/// line. A state up to this length is drawn in full.
-const MAX_BADGE_CHARS: usize = 14;
-
 /// A message between two nodes, and the index of the diagram's row in which it was sent.
 pub struct Message<'d> {
     pub(super) row: usize,
@@ -34,9 +30,6 @@ pub struct Row<'d> {
     pub(super) node: Option<usize>,
     /// The IDs of the messages that are sent in this row.
     pub(super) sent: Vec<u32>,
-    /// The badges to draw in this row, by node index. A badge is a short form of a node's state.
-    /// Only the nodes whose badge changed in this row are listed.
-    pub(super) badges: BTreeMap<usize, &'d str>,
     pub(super) states_after: Snapshot<'d>,
 }
 
@@ -173,7 +166,9 @@ impl<'d> Run<'d> {
             }
 
             Event::Deliver { id } | Event::Lose { id } => self.record_delivery_or_loss(event, id),
-            Event::State { node, ref text } => self.set_state(node, text),
+            Event::State { node, ref text } => {
+                self.last_row().states_after.states.insert(node, text);
+            }
             Event::Local { node, .. } => {
                 self.place(event, Some(node));
             }
@@ -211,20 +206,6 @@ impl<'d> Run<'d> {
         self.place(event, receiver);
     }
 
-    /// Records the state of `node` in the last row. If the state's short form changed, the row also
-    /// gets that short form as a *badge* to draw. A node's first state gets a badge only if the
-    /// row's event happens at that node.
-    fn set_state(&mut self, node: usize, state: &'d str) {
-        let row = self.last_row();
-        let needs_badge = match row.states_after.states.insert(node, state) {
-            Some(previous) => badge(previous) != badge(state),
-            None => row.node == Some(node),
-        };
-        if needs_badge && let Some(badge) = badge(state) {
-            row.badges.insert(node, badge);
-        }
-    }
-
     /// Replaces the rows up to and including the index `first` with one row, which has no event and
     /// only holds the resulting states.
     fn merge_rows_through(&mut self, first: usize) {
@@ -244,28 +225,4 @@ impl<'d> Run<'d> {
             message.row = message.row.saturating_sub(first);
         }
     }
-}
-
-/// Returns the short form of a node's `state`, to draw on the node's line. This is the whole state
-/// if it is short. Otherwise it is the text before the first comma or bracket, such as `Leader`, if
-/// that text is short and plain.
-fn badge(state: &str) -> Option<&str> {
-    if fits_badge(state) {
-        return Some(state);
-    }
-
-    let (start, _) = state.split_once([',', '[', '(', '{'])?;
-    let role = start.trim();
-    let is_plain = role
-        .chars()
-        .all(|c| c.is_alphanumeric() || " -".contains(c));
-    if is_plain && fits_badge(role) {
-        Some(role)
-    } else {
-        None
-    }
-}
-
-fn fits_badge(text: &str) -> bool {
-    (1..=MAX_BADGE_CHARS).contains(&text.chars().count())
 }

@@ -1,34 +1,38 @@
-//! A space-time diagram: the list of events beside their picture, and the state of each node.
+//! A space-time diagram: the calls, labels and states as a list, over the lines and arrows.
 //!
-//! The list says everything that the picture shows, so it also serves screen readers. `report.js`
-//! reads the states from it.
+//! Text wraps and is never cut. Each row also has a description for screen readers. `report.js`
+//! reads the states and the descriptions from the list.
 
 use maud::{Markup, html};
 
-use super::lanes;
-use super::rows::{Row, Run, Snapshot};
+use super::lanes::Lanes;
+use super::rows::{Message, Row, Run, Snapshot};
 use crate::escape;
 use moulinette_model::diagram::{Event, SpaceTime};
 use moulinette_model::locale::tr;
 
 /// Renders a space-time diagram, which shows the messages between nodes with one row per event. The
-/// last `max_rows` rows are shown both as a list and as a picture, followed by the final state of
-/// each node. The controls for stepping through the rows are hidden until the page's JavaScript
-/// enables them.
-pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
+/// last `max_rows` rows are shown, followed by the final state of each node. The controls for
+/// stepping through the rows are hidden until the page's JavaScript enables them.
+///
+/// The figure starts with `header`.
+pub(super) fn render(diagram: &SpaceTime, header: &Markup, max_rows: usize) -> Markup {
     let run = Run::new(diagram, max_rows);
+    let lanes = Lanes::new(&run);
     let last = run.rows.len() - 1;
     html! {
         figure.space-time style={ "--nodes:" (run.nodes.len()) } {
+            (header)
             div.scroll tabindex="0" role="group" aria-label=(tr!("diagram-title")) {
                 div.sheet {
                     div.names aria-hidden="true" {
-                        span { (tr!("diagram-step")) }
                         @for name in run.nodes { b { (escape::line(name)) } }
                     }
 
-                    ol { @for at in 0..=last { (row_item(&run, at)) } }
-                    (lanes::render(&run))
+                    div.lanes {
+                        ol { @for at in 0..=last { (row_item(&run, &lanes, at)) } }
+                        (lanes.render())
+                    }
                 }
             }
             div.controls hidden {
@@ -52,7 +56,7 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
 /// diagram.
 ///
 /// Row 0 has no event. It stands for the start of the run, or for the events that were omitted.
-fn row_item(run: &Run<'_>, at: usize) -> Markup {
+fn row_item(run: &Run<'_>, lanes: &Lanes<'_>, at: usize) -> Markup {
     let row = &run.rows[at];
     let mut changed_states = Vec::new();
     for node in 0..run.nodes.len() {
@@ -75,17 +79,36 @@ fn row_item(run: &Run<'_>, at: usize) -> Markup {
     html! {
         li class=[row.violates_property.then_some("violates")] data-step=[row.step.map(|step| step.number)] {
             @if let Some(step) = row.step {
-                code { @if row.violates_property { strong { (tr!("diagram-violation")) } " " } (escape::line(&step.call)) }
+                code data-number=(step.number) { @if row.violates_property { strong { (tr!("diagram-violation")) } " " } (escape::line(&step.call)) }
             }
-            p {
-                span { (escape::line(&description)) }
-                @for (index, (node, state)) in changed_states.into_iter().enumerate() {
-                    @if index > 0 || !description.is_empty() { " · " }
-                    (escape::line(run.name(node))) ": " span data-node=(node) { (state) }
-                }
+            @if let Some(label) = label(run, row) {
+                (lanes.label(row, &escape::line(&label)))
+                p.spoken { (escape::line(&description)) }
+            } @else {
+                p { span { (escape::line(&description)) } }
+            }
+            @for (node, state) in changed_states {
+                span data-node=(node) title=(escape::line(run.name(node))) style={ "grid-column:" (node + 1) } { (state) }
             }
         }
     }
+}
+
+/// Returns the text beside the event of `row`. Returns `None` if the row has no event, or if the
+/// event concerns all nodes.
+fn label(run: &Run<'_>, row: &Row<'_>) -> Option<String> {
+    let mut parts = match row.event? {
+        Event::Deliver { id } | Event::Lose { id } => vec![run.messages[id].label.to_owned()],
+        Event::Local { label, .. } => vec![label.clone()],
+        Event::Restart { .. } => vec![tr!("diagram-restarted")],
+        // The node's state tells of a crash.
+        Event::Crash { .. } | Event::Send { .. } | Event::State { .. } => Vec::new(),
+        Event::Partition { .. } | Event::Heal | Event::Note { .. } => return None,
+    };
+
+    // Any other message has its label where it arrives or is lost.
+    parts.extend(describe_sent(run, row, |message| message.in_flight));
+    Some(parts.join(" · "))
 }
 
 /// Returns the escaped state of a node.
@@ -98,15 +121,20 @@ fn state(snapshot: &Snapshot<'_>, node: usize) -> String {
     }
 }
 
-/// Describes the event of a diagram's row and the messages sent in that row. A message that is sent
-/// to several nodes is named only once.
+/// Describes the event of a diagram's row and the messages sent in that row.
 fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
-    let mut parts = Vec::new();
-    if let Some(description) = describe_event(run, row) {
-        parts.push(description);
-    }
+    let mut parts = Vec::from_iter(describe_event(run, row));
+    parts.extend(describe_sent(run, row, |_| true));
+    parts.join(" · ")
+}
 
-    let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
+/// Describes the `selected` messages that are sent in `row`. A message that is sent to several
+/// nodes is named only once.
+fn describe_sent(run: &Run<'_>, row: &Row<'_>, selected: fn(&Message<'_>) -> bool) -> Vec<String> {
+    let mut sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
+    sent.retain(|message| selected(message));
+
+    let mut parts = Vec::new();
     for broadcast in sent.chunk_by(|a, b| a.label == b.label) {
         let receivers: Vec<&str> = broadcast
             .iter()
@@ -119,7 +147,7 @@ fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
             to = receivers.join(", ")
         ));
     }
-    parts.join(" · ")
+    parts
 }
 
 /// Describes the event of a row, unless it only sends a message or changes a state.

@@ -69,7 +69,7 @@ fn unknown_indices_are_tolerated_and_labels_escaped() {
         send(1, 7, usize::MAX),
         Event::Deliver { id: 1 },
     ];
-    let html = space_time::render(&diagram(vec![events]), 10).into_string();
+    let html = space_time::render(&diagram(vec![events]), &maud::html! {}, 10).into_string();
 
     assert!(
         html.contains("? → ? &lt;i&gt;") && !html.contains("<i>") && !html.contains('\u{202e}')

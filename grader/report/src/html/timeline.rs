@@ -10,8 +10,8 @@ use moulinette_model::locale::tr;
 
 /// Renders the timeline of concurrent `operations`, for a history that is not linearizable. The
 /// timeline is a grid with a column per client, a row per call or return, and a box per operation.
-/// Boxes share a row only if their operations are concurrent.
-pub(super) fn render(operations: &[Operation]) -> Markup {
+/// Boxes share a row only if their operations are concurrent. The figure starts with `header`.
+pub(super) fn render(operations: &[Operation], header: &Markup) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);
 
@@ -39,6 +39,7 @@ pub(super) fn render(operations: &[Operation]) -> Markup {
 
     html! {
         figure.timeline style={ "--nodes:" (clients.len()) } {
+            (header)
             div.scroll tabindex="0" role="group" aria-label=(tr!("timeline-title")) {
                 div.grid {
                     @for client in &clients { b { (tr!("timeline-client", number = client)) } }

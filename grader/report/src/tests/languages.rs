@@ -80,16 +80,21 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
         "{text}"
     );
     assert!(
-        text.contains("appel :   c0.known_nodes()\n    attendu : 12 nodes\n    obtenu :  a node"),
+        text.contains("> c0.known_nodes()\n    attendu : 12 nodes\n    obtenu :  a node"),
         "{text}"
     );
 }
 
 #[test]
-fn a_translated_requirement_replaces_the_sentence_of_a_check() {
+fn the_rule_of_a_check_is_shown_in_its_translation() {
     let mut card = student();
-    for requirement in &mut card.exercises[0].requirements {
-        requirement.text_translations = [(Language::French, "Tout est listé".to_owned())].into();
+    for check in &mut card.exercises[0].checks {
+        let rule = crate::reason::sentence(check.reason.as_deref(), &check.summary).to_owned();
+        if rule.is_empty() {
+            continue;
+        }
+        let entries = [(rule, "Tout est listé".to_owned())].into();
+        check.translations = [(Language::French, entries)].into();
     }
 
     for format in FORMATS.into_iter().filter(|it| *it != Format::Json) {

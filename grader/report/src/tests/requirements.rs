@@ -4,7 +4,7 @@
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
-use moulinette_model::reason::Reason;
+use moulinette_model::reason::{Location, Reason};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CapScore, CheckScore, InvariantScore, Scorecard};
 
@@ -15,7 +15,7 @@ const NODES: usize = 4;
 const THREADS: usize = 6;
 
 /// Returns a scorecard of one solved exercise. The hint of R1 is `hint-R1`, and so on.
-fn solved() -> Scorecard {
+pub(super) fn solved() -> Scorecard {
     let mut card = student();
     card.exercises = vec![card.exercises.remove(1)];
     for requirement in &mut card.exercises[0].requirements {
@@ -25,7 +25,11 @@ fn solved() -> Scorecard {
 }
 
 /// Lets the check at `index` test `requirements`, and fail with a message of its own.
-fn fail<'c>(card: &'c mut Scorecard, index: usize, requirements: &[&str]) -> &'c mut CheckScore {
+pub(super) fn fail<'c>(
+    card: &'c mut Scorecard,
+    index: usize,
+    requirements: &[&str],
+) -> &'c mut CheckScore {
     let check = &mut card.exercises[0].checks[index];
     check.requirements = requirements.iter().map(|id| (*id).to_owned()).collect();
     check.verdict = Verdict::Failed;
@@ -34,7 +38,7 @@ fn fail<'c>(card: &'c mut Scorecard, index: usize, requirements: &[&str]) -> &'c
 }
 
 /// Makes the check at `index` critical, as the only one of the invariant I1.
-fn cap_by(card: &mut Scorecard, index: usize) {
+pub(super) fn cap_by(card: &mut Scorecard, index: usize) {
     let exercise = &mut card.exercises[0];
     exercise.checks[index].critical = true;
     let checks = vec![exercise.checks[index].id.clone()];
@@ -101,22 +105,8 @@ fn a_check_of_many_requirements_is_filed_under_its_invariant() {
             "{text}"
         );
         assert!(text.contains("tested together: R1, R2, R3"), "{text}");
-        assert!(!text.contains("ajoute 1"), "{text}");
     }
-}
-
-#[test]
-fn the_summary_states_the_invariant_behind_a_cap() {
-    let mut card = solved();
-    fail(&mut card, LEARNS, &["R1", "R2", "R3"]);
-    cap_by(&mut card, LEARNS);
-    fail(&mut card, NODES, &["R3"]);
-
-    let summary = render(&card, Format::Terminal);
-    assert!(summary.contains("Invariant I1: Nothing is lost."));
-
-    card.exercises[0].cap = None;
-    assert!(!render(&card, Format::Terminal).contains("Invariant"));
+    assert!(!render(&card, Format::Markdown).contains("ajoute 1"));
 }
 
 #[test]
@@ -139,20 +129,19 @@ fn a_rule_that_names_a_requirement_decides() {
 }
 
 #[test]
-fn a_specific_failure_leads_the_critical_one_that_it_may_explain() {
+fn a_failure_that_caps_leads_a_more_specific_failure() {
     let mut card = solved();
     fail(&mut card, LEARNS, &["R1", "R2", "R3"]);
     cap_by(&mut card, LEARNS);
     fail(&mut card, NODES, &["R3"]);
 
-    assert_leads(&card, NODES);
+    assert_leads(&card, LEARNS);
     assert_hints(&card, &["R3"]);
     assert!(explained(&card).contains("other failures point to R3"));
 }
 
 #[test]
-fn a_shorter_failure_of_an_operation_leads_the_critical_one_that_calls_it() {
-    // This counterexample calls `merge`, the subject of R2.
+fn the_most_local_failure_that_caps_leads() {
     let short = student().exercises[0].checks[MERGE].counterexample.clone();
     let mut long = short.clone().unwrap();
     long.steps.extend(long.steps.clone());
@@ -161,28 +150,38 @@ fn a_shorter_failure_of_an_operation_leads_the_critical_one_that_calls_it() {
     fail(&mut card, MERGE, &["R2"]).counterexample = short;
     fail(&mut card, THREADS, &["R3"]).counterexample = Some(long);
     cap_by(&mut card, THREADS);
-    assert_leads(&card, MERGE);
-}
+    assert_leads(&card, THREADS);
 
-#[test]
-fn an_unrelated_slip_does_not_lead_a_critical_failure() {
-    let mut card = solved();
-    fail(&mut card, MERGE, &["R2"]);
-    fail(&mut card, THREADS, &["R1", "R3"]);
-    cap_by(&mut card, THREADS);
+    card.exercises[0].checks[MERGE].critical = true;
+    assert_leads(&card, MERGE);
+
+    fail(&mut card, MERGE, &["R1", "R2"]);
     assert_leads(&card, THREADS);
 }
 
 #[test]
-fn a_wrong_answer_leads_only_the_hangs_of_unrelated_requirements() {
+fn explain_shows_one_failure_for_each_requirement() {
+    let mut card = solved();
+    fail(&mut card, MERGE, &["R2"]);
+    fail(&mut card, LEARNS, &["R2"]);
+    fail(&mut card, NODES, &["R3"]);
+    fail(&mut card, THREADS, &["R2", "R3"]);
+
+    let text = explained(&card);
+
+    assert_eq!(text.matches('✗').count(), 2, "{text}");
+    assert!(text.contains("2 other failures"), "{text}");
+}
+
+#[test]
+fn a_wrong_answer_leads_a_hang_unless_only_the_hang_caps() {
     let mut card = solved();
     fail(&mut card, NODES, &["R3"]);
     fail(&mut card, MERGE, &["R2"]).verdict = Verdict::TimedOut;
+    assert_leads(&card, NODES);
+
     cap_by(&mut card, MERGE);
     assert_leads(&card, MERGE);
-
-    fail(&mut card, LEARNS, &["R1"]).verdict = Verdict::TimedOut;
-    assert_leads(&card, NODES);
     assert!(!explained(&card).contains("Invariant"));
 }
 
@@ -253,4 +252,23 @@ fn the_summary_keeps_the_difference_between_long_values() {
             assert!(text.lines().all(|line| line.chars().count() <= width));
         }
     }
+}
+
+#[test]
+fn a_check_that_could_not_run_names_its_function_in_place_of_values() {
+    let mut card = solved();
+    let file = "src/lib.rs".to_owned();
+    let check = fail(&mut card, MERGE, &["R2"]);
+    check.verdict = Verdict::Unwritten;
+    check.reason = Some(Box::new(Reason {
+        location: Some(Location { file, line: 3 }),
+        unwritten: Some("merge".to_owned()),
+        ..Reason::from_panic("not yet implemented")
+    }));
+
+    let text = explained(&card);
+
+    assert!(text.contains("\n    merge (src/lib.rs:3)\n"), "{text}");
+    assert!(text.contains("hint-R2"), "{text}");
+    assert!(!text.contains("expected:"), "{text}");
 }

@@ -6,7 +6,7 @@ use super::{Audience, FORMATS, Format, Options, Points, Scorecard, render};
 use moulinette_model::adjustment::{Adjustment, Change};
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::rubric::Critical;
-use moulinette_model::rules::{CourseRules, HiddenResults};
+use moulinette_model::rules::{CourseRules, HiddenResults, Letters};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::testing::{check_id, criterion, points, session, subject};
 use moulinette_score::{self as score, gates};
@@ -53,7 +53,7 @@ fn marks_are_shown_and_judged_on_the_scale() {
     for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
         let text = render(&card, format).replace('\\', "");
         assert!(
-            text.contains("Mark 10.00 / 20, letter P, passed (pass mark 10)"),
+            text.contains("Mark 10.00 / 20") && text.contains("letter P, passed (pass mark 10)"),
             "{text}"
         );
         assert!(!text.contains("/ 100"), "{text}");
@@ -76,6 +76,49 @@ fn marks_are_shown_and_judged_on_the_scale() {
     score::adjust(&mut card, &[adjustment], &rules);
 
     assert!(render(&card, Format::Terminal).contains("Adjusted the mark from 10 to 11.5"));
+}
+
+#[test]
+fn criteria_and_caps_are_shown_on_the_scale_and_stored_out_of_100() {
+    let rules = CourseRules {
+        scale: 20.0.try_into().unwrap(),
+        ..CourseRules::default()
+    };
+    let card = card(&rules, Verdict::Failed, "2027-01-01T00:00Z");
+
+    for format in [Format::Markdown, Format::Html, Format::Github] {
+        let text = render(&card, format);
+        assert!(text.contains("19.99") && !text.contains("99.96"), "{text}");
+    }
+    assert!(render(&card, Format::Markdown).contains("10 of 20 points"));
+    assert!(render(&card, Format::Terminal).contains("10.00 before the cap"));
+
+    assert!(render(&card, Format::Json).contains(r#""limit": 99.96"#));
+    assert!(render(&card, Format::Junit).contains(r#"name="uncapped" value="50""#));
+}
+
+#[test]
+fn deductions_are_shown_on_the_scale() {
+    let mut card = super::student();
+    card.scale = 20.0.try_into().unwrap();
+
+    let text = render(&card, Format::Markdown);
+    for line in ["warnings: 0.2 points lost", "0.54 points lost, 80 %"] {
+        assert!(text.contains(line), "{text}");
+    }
+}
+
+#[test]
+fn a_course_without_letters_still_gives_a_pass() {
+    let rules = CourseRules {
+        letters: Letters::new(Vec::new()).unwrap(),
+        ..CourseRules::default()
+    };
+    let card = card(&rules, Verdict::Passed, "2027-01-01T00:00Z");
+
+    assert_eq!(card.letter, None);
+    assert_eq!(gates::fail_under(&card, 50.0).outcome, GateOutcome::Met);
+    assert!(render(&card, Format::Markdown).contains("Mark 100.00 / 100, passed"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Wording about one check: its failure, requirements, measurement and counterexample.
 
 use moulinette_model::advise;
-use moulinette_model::locale::{self, tr, translate_phrase};
+use moulinette_model::locale::tr;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurement};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
@@ -135,24 +135,11 @@ pub fn hint(
 
 /// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
-    let is_subject =
-        is_translated(exercise, check) && possible_requirements(exercise, check).len() == 1;
-    let rule = if is_subject || sentence(check).is_empty() {
-        String::new()
-    } else {
-        rule(exercise, check)
-    };
-    Facts::of_score(check, &rule, measurement(card, exercise, check)).rows()
+    Facts::of_score(check, sentence(check), measurement(card, exercise, check)).rows()
 }
 
-/// Returns the rule that `check` tests: the sentence of its author, or else its requirements, one
-/// on each line. That sentence exists in one language only, so translated requirements replace it.
+/// Returns the rule that `check` tests: the sentence of its author, or else its only requirement.
 pub(crate) fn rule(exercise: &ExerciseScore, check: &CheckScore) -> String {
-    let likely = likely_requirements(exercise, check);
-    if is_translated(exercise, check) {
-        return Vec::from_iter(likely.into_iter().map(requirement)).join("\n");
-    }
-
     match (
         sentence(check),
         possible_requirements(exercise, check).as_slice(),
@@ -163,14 +150,8 @@ pub(crate) fn rule(exercise: &ExerciseScore, check: &CheckScore) -> String {
 }
 
 /// Returns the author's sentence on the outcome of `check`, which may be empty.
-pub(crate) fn sentence(check: &CheckScore) -> &str {
+fn sentence(check: &CheckScore) -> &str {
     reason::sentence(check.reason.as_deref(), &check.summary)
-}
-
-/// Returns whether the reader gets a translation of the requirements of `check`.
-pub(crate) fn is_translated(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let mut tested = possible_requirements(exercise, check).into_iter();
-    tested.any(|it| it.text_translations.contains_key(&locale::current()))
 }
 
 /// Returns the figures of `check`, if it is a budget that was measured.
@@ -192,16 +173,15 @@ pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
 /// actual values as Rust comments.
 pub fn step(step: &CounterexampleStep) -> Vec<String> {
     let call = escape::line(&step.call);
-    let actual = escape::line(&translate_phrase(&step.actual));
+    let actual = escape::line(&step.actual);
     let expected = match &step.expected {
-        Some(expected) => escape::line(&translate_phrase(expected)),
+        Some(expected) => escape::line(expected),
         None if actual.is_empty() => return vec![call],
-        None => return vec![format!("{call}  // {actual}")],
+        None => return vec![format!("{call} => {actual}")],
     };
 
     let mut lines = vec![call];
-    let longest = expected.chars().count().max(actual.chars().count());
-    if longest <= MAX_INLINE_CHARS {
+    if !needs_diff(step) {
         lines.push(value_comment(&tr!("label-expected"), &expected));
         lines.push(value_comment(&tr!("label-actual"), &actual));
     } else {
@@ -210,6 +190,13 @@ pub fn step(step: &CounterexampleStep) -> Vec<String> {
     }
 
     lines
+}
+
+/// Returns whether `step` has an expected and an actual value that are too long to compare by eye.
+pub fn needs_diff(step: &CounterexampleStep) -> bool {
+    let is_long = |value: &str| value.chars().count() > MAX_INLINE_CHARS;
+    let expected = step.expected.as_deref();
+    expected.is_some_and(|expected| is_long(expected) || is_long(&step.actual))
 }
 
 /// Formats a comment such as `// expected: 3`, with a placeholder for a call that returns no value.

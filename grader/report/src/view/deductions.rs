@@ -10,7 +10,7 @@ use moulinette_score::scorecard::{
     CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State,
 };
 
-use super::{first_checks, points};
+use super::points;
 use crate::escape;
 
 /// Returns lines that explain the points that a graded exercise lost: the automatic criteria that
@@ -56,7 +56,7 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
 }
 
 /// Returns a sentence that states the cap on an exercise's points, the points without the cap, and
-/// the critical checks that caused it. Returns `None` if the exercise is not capped.
+/// the number of critical checks behind the cap. Returns `None` if there is no cap.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
     Some(tr!(
@@ -66,13 +66,12 @@ pub fn cap(exercise: &ExerciseScore) -> Option<String> {
             "capped"
         },
         effect = cap_effect(exercise)?,
-        count = cap.checks.len(),
-        names = first_checks(cap.checks.iter())
+        count = cap.checks.len()
     ))
 }
 
 /// Returns the start of the sentence of [`cap`], which has the points but not the checks.
-pub fn cap_effect(exercise: &ExerciseScore) -> Option<String> {
+fn cap_effect(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
     let uncapped = points(cap.uncapped);
     let effect = match cap.scaled {
@@ -191,14 +190,17 @@ pub fn compile_error(error: &CompileError) -> Vec<String> {
     }
 
     let heading = match error.code.as_str() {
-        "" => format!("error: {}", error.message),
+        "" => tr!("own-error", text = error.message),
         code => format!("error[{code}]: {}", error.message),
     };
     let mut lines = vec![escape::line(&heading)];
     match (error.file.as_str(), error.line) {
         ("", _) => {}
-        (file, 0) => lines.push(escape::line(&format!("at {file}"))),
-        (file, line) => lines.push(escape::line(&format!("at {file}:{line}"))),
+        (file, 0) => lines.push(escape::line(&tr!("own-error-place", place = file))),
+        (file, line) => {
+            let place = format!("{file}:{line}");
+            lines.push(escape::line(&tr!("own-error-place", place = place)));
+        }
     }
     lines
 }

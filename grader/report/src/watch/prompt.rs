@@ -5,11 +5,11 @@ use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::update::Overview;
-use crate::page::{BOLD, DIM, PASSED, PLAIN, Page};
+use crate::page::{self, BOLD, DIM, PASSED, PLAIN, Page};
 use crate::{failures, view};
 
-/// The greatest width of the progress bar, in columns.
-const MAX_BAR_CELLS: usize = 30;
+/// The width of the progress bar, in columns.
+const BAR_CELLS: usize = 10;
 
 /// Writes a progress bar, and the next thing to do.
 pub(super) fn write_overview(page: &mut Page, overview: Overview<'_>) {
@@ -20,18 +20,19 @@ pub(super) fn write_overview(page: &mut Page, overview: Overview<'_>) {
         total,
     } = overview;
     let count = tr!("watch-overview", done = finished.len(), total = total) + "  ";
-    let room = page.width.saturating_sub(count.chars().count());
-    let cells = room.min(MAX_BAR_CELLS);
-    let full = cells * finished.len() / total.max(1);
+    let full = BAR_CELLS * finished.len() / total.max(1);
+    let room = page.width.saturating_sub(count.chars().count() + BAR_CELLS);
     page.row(&[
         (BOLD, &count),
         (PASSED, &"█".repeat(full)),
-        (DIM, &"░".repeat(cells.saturating_sub(full))),
+        (DIM, &"░".repeat(BAR_CELLS.saturating_sub(full))),
+        (PLAIN, &page::clip(&format!("  {}", file.display()), room)),
     ]);
 
     if !finished.contains(current) {
-        page.text(0, PLAIN, &tr!("watch-current", path = file.display()));
-    } else if finished.len() < total {
+        return;
+    }
+    if finished.len() < total {
         page.text(0, PASSED, &tr!("watch-finished", exercise = current));
     } else {
         let command = command_line::grade_again();
@@ -41,8 +42,8 @@ pub(super) fn write_overview(page: &mut Page, overview: Overview<'_>) {
 
 /// Writes the keys and their meanings.
 pub(super) fn write_keys(page: &mut Page) {
-    page.text(0, DIM, &tr!("watch-keys"));
     page.row(&[
+        (DIM, &tr!("watch-keys")),
         (BOLD, "  h "),
         (PLAIN, &tr!("watch-key-hint")),
         (BOLD, "   s "),

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::run_results::{CheckRecord, CompileError};
+use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::Scorecard;
 
@@ -15,8 +15,6 @@ use moulinette_score::scorecard::Scorecard;
 pub enum Update<'a> {
     /// The grading of an exercise has started. The number is the count of its checks.
     Started(&'a ExerciseId, usize),
-    /// The submission does not compile.
-    Errors(&'a [CompileError]),
     /// A check has a result.
     Checked(&'a CheckRecord, Change),
     /// The public checks and the stored counterexamples have all been run.

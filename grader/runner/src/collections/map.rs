@@ -1,13 +1,14 @@
 //! A map in sorted vectors.
 
 use std::borrow::Borrow;
+use std::fmt;
 use std::ops::Index;
 use std::{slice, vec};
 
 use super::search;
 
 /// A map that iterates in the order of its keys.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct VecMap<K, V> {
     /// The sorted keys. They are stored apart from the values, so that maps with the same key type
     /// share the code that handles keys.
@@ -256,5 +257,13 @@ impl<'a, K, V> IntoIterator for &'a mut VecMap<K, V> {
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter_mut()
+    }
+}
+
+impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for VecMap<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_map()
+            .entries(self.keys.iter().zip(&self.values))
+            .finish()
     }
 }

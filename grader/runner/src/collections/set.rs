@@ -1,12 +1,13 @@
 //! A set in a sorted vector.
 
 use std::borrow::Borrow;
+use std::fmt;
 use std::{slice, vec};
 
 use super::search;
 
 /// A set that iterates in ascending order.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct VecSet<T>(Vec<T>);
 
 impl<T> VecSet<T> {
@@ -119,5 +120,11 @@ impl<'a, T> IntoIterator for &'a VecSet<T> {
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
+    }
+}
+
+impl<T: fmt::Debug> fmt::Debug for VecSet<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_set().entries(&self.0).finish()
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{ExerciseScore, Scorecard};
 use moulinette_model::crates::CrateRequest;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::Verdict;
 
@@ -10,6 +11,16 @@ impl Scorecard {
     pub fn has_inconclusive_check(&self) -> bool {
         let mut checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
         checks.any(|check| check.verdict == Verdict::Inconclusive)
+    }
+
+    /// Returns a message for each budget that is inconclusive because the reference misses its
+    /// limit. Grading again does not settle such a budget.
+    pub fn list_low_limits(&self) -> Vec<&Message> {
+        let checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
+        let messages = checks.filter_map(|check| check.reason.as_ref()?.actual.as_ref());
+        messages
+            .filter(|message| message.id.as_deref() == Some("budget-limit-too-low"))
+            .collect()
     }
 
     /// Returns whether the range of a provisional mark contains both passing and failing marks.

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{CheckScore, CheckTiming, ExerciseTiming, Timing, Trust};
 use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
+use moulinette_model::locale::Phrases;
 use moulinette_model::run_results::{Measurement, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
 
@@ -16,6 +17,7 @@ pub(super) struct SecretCheck {
     id: CheckId,
     requirements: Vec<String>,
     summary: String,
+    summary_translations: Phrases,
     critical: bool,
     trust: Trust,
     criterion: Option<CriterionId>,
@@ -24,10 +26,17 @@ pub(super) struct SecretCheck {
 
 impl SecretCheck {
     pub(super) fn of(check: &CheckScore) -> Self {
+        let mut summary_translations = check.translations.clone();
+        for entries in summary_translations.values_mut() {
+            entries.retain(|original, _| *original == check.summary);
+        }
+        summary_translations.retain(|_, entries| !entries.is_empty());
+
         Self {
             id: check.id.clone(),
             requirements: check.requirements.clone(),
             summary: check.summary.clone(),
+            summary_translations,
             critical: check.critical,
             trust: check.trust,
             criterion: check.criterion.clone(),
@@ -47,6 +56,7 @@ impl From<SecretCheck> for CheckScore {
         Self {
             requirements: check.requirements,
             summary: check.summary,
+            translations: check.summary_translations,
             critical: check.critical,
             secret: true,
             trust: check.trust,

@@ -22,6 +22,7 @@ use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::StudentManifest;
 use crate::targets::Targets;
 use moulinette_host::workdir::Workdir;
+use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -32,7 +33,7 @@ const MAX_REPORTED: usize = 5;
 /// Maximum number of directory entries that are listed below one folder.
 const MAX_ENTRIES: usize = 5_000;
 /// Folders whose files are not expected to be part of the library.
-const OTHER_TARGETS: [&str; 5] = ["benches", "bin", "examples", "target", "tests"];
+const OTHER_TARGETS: [&str; 4] = ["benches", "bin", "examples", "tests"];
 
 /// The texts of files, by path. A file that is an archive has an empty text.
 type Files = BTreeMap<String, String>;
@@ -395,7 +396,7 @@ fn read_files(
         .max_depth(depth)
         .sort_by_file_name()
         .into_iter()
-        .filter_entry(move |entry| is_searched(entry, package.as_deref()))
+        .filter_entry(move |entry| is_searched(folder, entry, package.as_deref()))
         .take(MAX_ENTRIES)
         .flatten()
         .filter_map(move |entry| read_entry(folder, &entry, limits))
@@ -405,13 +406,14 @@ fn read_files(
 /// source files. Hidden files and the folders of [`OTHER_TARGETS`], such as `tests`, are skipped.
 /// If `package` gives the name of the student's Cargo package, the folders of other Cargo packages
 /// are skipped too.
-fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
+fn is_searched(root: &Path, entry: &DirEntry, package: Option<&str>) -> bool {
     if entry.depth() == 0 {
         return true;
     }
 
     let name = entry.file_name().to_string_lossy();
-    let is_skipped = name.starts_with('.') || OTHER_TARGETS.contains(&&*name);
+    let is_skipped =
+        clutter::is_hidden_or_generated(root, entry.path()) || OTHER_TARGETS.contains(&&*name);
     let is_other_package = entry.file_type().is_dir()
         && package.is_some_and(|own| package_name(entry.path()).is_some_and(|name| name != own));
     !is_skipped && !is_other_package

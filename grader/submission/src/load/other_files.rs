@@ -10,6 +10,7 @@ use super::file::{normalize_text, read_inside};
 use super::{LoadOutcome, Submission};
 use crate::locate::{Folder, Layout};
 use crate::sources::Sources;
+use moulinette_model::clutter;
 use moulinette_model::ids::ExerciseId;
 
 /// The maximum size of one file, in bytes.
@@ -18,8 +19,6 @@ const MAX_FILE_BYTES: u64 = 256 << 10;
 const MAX_TOTAL_BYTES: usize = 2 << 20;
 /// The maximum number of files in a [`FileSet`], including the files that are only named.
 const MAX_FILES: usize = 300;
-/// The files and folders that tools create.
-const GENERATED: [&str; 4] = ["target", "Cargo.lock", "__MACOSX", "node_modules"];
 
 /// The files of an upload besides its graded Rust sources. They affect no verdict.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -178,7 +177,7 @@ impl FileSet {
 
             let text = match &entry {
                 Err(_) => Err("it cannot be read".to_owned()),
-                Ok(entry) if is_generated(entry) => {
+                Ok(entry) if is_generated(&real_folder, entry) => {
                     if entry.file_type().is_dir() {
                         entries.skip_current_dir();
                         path.push('/');
@@ -213,10 +212,9 @@ impl FileSet {
     }
 }
 
-/// Returns whether a file or folder is hidden, or was created by a tool.
-fn is_generated(entry: &DirEntry) -> bool {
-    let name = entry.file_name().to_string_lossy();
-    name.starts_with('.') || GENERATED.contains(&&*name)
+/// Returns whether a file or folder below `root` is hidden, or was created by a tool.
+fn is_generated(root: &Path, entry: &DirEntry) -> bool {
+    clutter::is_hidden_or_generated(root, entry.path()) || entry.file_name() == "Cargo.lock"
 }
 
 #[cfg(test)]

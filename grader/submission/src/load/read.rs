@@ -16,6 +16,7 @@ use crate::student_manifest::{self, StudentManifest};
 use crate::targets::{self, PROGRAMS_FOLDER, Targets};
 use crate::{is_host_fault, modules};
 use moulinette_course::manifest::BUILD_SCRIPT;
+use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -351,7 +352,9 @@ impl<'a> Reader<'a> {
     /// A file that cannot be a module, such as `data.txt`, is only looked for in the lines of code
     /// that have a string literal.
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
-        if path == "target" {
+        // Deeper in the crate, the code may include a file from a folder of any name.
+        let is_at_top = !path.contains('/');
+        if is_at_top && clutter::is_generated(&self.folder, &self.folder.join(path)) {
             return false;
         }
 

@@ -11,6 +11,7 @@ use super::identify::{self, Contents, Match};
 use crate::archive::{self, ArchiveError, Budget};
 use crate::is_host_fault;
 use moulinette_host::workdir::Workdir;
+use moulinette_model::clutter;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -21,9 +22,6 @@ const MAX_DEPTH: usize = 10;
 const MAX_FOLDERS: usize = 10_000;
 /// Maximum number of archives that are opened in one upload.
 const MAX_ARCHIVES: usize = 100;
-
-/// Folders that tools create.
-const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 
 /// A search of an upload for the folders of exercises. The search is breadth-first and in name
 /// order, so that the result is deterministic.
@@ -152,7 +150,7 @@ impl Search {
         let mut children = Vec::new();
         for entry in entries {
             let name = entry.file_name().to_string_lossy().into_owned();
-            if name.starts_with('.') || GENERATED.contains(&name.as_str()) {
+            if clutter::is_hidden_or_generated(&parent.path, &entry.path()) {
                 continue;
             }
 

@@ -3,48 +3,27 @@
 use std::path::Path;
 
 use semver::{Version, VersionReq};
-use serde::Deserialize;
 
+use moulinette_course::lockfile::Lockfile;
 use moulinette_course::manifest::CargoManifest;
 
 /// The most dependencies whose releases are read.
 const MAX_LOCKED: usize = 200;
-
-#[derive(Deserialize)]
-struct Lockfile {
-    package: Vec<Locked>,
-}
-
-#[derive(Deserialize)]
-struct Locked {
-    name: String,
-    version: String,
-    /// `None` for a path crate.
-    source: Option<String>,
-    /// Each is `NAME`, or `NAME VERSION` if several versions are locked.
-    #[serde(default)]
-    dependencies: Vec<String>,
-}
 
 /// Returns the name and the release of each direct dependency that `lockfile` has for the package
 /// with this `manifest`. Returns `None` if a file is invalid, or if the package is not locked.
 pub(crate) fn read_locked(lockfile: &[u8], manifest: &str) -> Option<Vec<(String, String)>> {
     let manifest = CargoManifest::parse(manifest).ok()?;
     let own_name = &manifest.package.as_ref()?.name;
-    let Lockfile { package: all } = toml::from_slice(lockfile).ok()?;
-    let own = all
+    let lockfile: Lockfile = toml::from_slice(lockfile).ok()?;
+    let own = lockfile
+        .package
         .iter()
         .find(|it| it.source.is_none() && it.name == *own_name)?;
 
     let mut releases = Vec::new();
     for dependency in own.dependencies.iter().take(MAX_LOCKED) {
-        let mut words = dependency.split(' ');
-        let name = words.next()?;
-        let version = words.next();
-
-        let is_meant =
-            |it: &&Locked| it.name == name && version.is_none_or(|version| version == it.version);
-        if let Some(locked) = all.iter().find(is_meant)
+        if let Some(locked) = lockfile.resolve(dependency).next()
             && locked.source.is_some()
         {
             releases.push((locked.name.clone(), locked.version.clone()));

@@ -84,6 +84,6 @@ fn extensions_count_only_if_they_are_switched_on() {
         let read = |name| fs::read_to_string(work.path().join(name)).unwrap();
         assert_eq!(read("ex26/STATEMENT.md").contains("*(extension)*"), is_on);
         let tests = read("ex26/tests/spec.rs");
-        assert_eq!(tests.contains("not graded\"]"), !is_on);
+        assert_eq!(tests.contains("#[cfg(false)]"), !is_on);
     }
 }

@@ -34,8 +34,8 @@ fn the_default_scorecard_has_the_students_view() {
     }
 
     site.run(GRADE).expect(0);
-    site.run(&format!("{GRADE} --audience instructor --seed 7"))
-        .expect(0);
+    let outcome = site.run(&format!("{GRADE} --audience instructor --seed 7"));
+    assert_contains(&outcome.expect(0).stderr, "with the student's view");
     assert_eq!(site.json(CARD)["audience"], "student");
     assert!(site.json(CARD)["seed"].is_null());
 }
@@ -67,6 +67,32 @@ fn the_default_scorecard_replaces_only_a_plain_scorecard() {
         .args([site.path("course"), site.path("work")])
         .current_dir("/proc");
     assert_contains(&finish(command).expect(0).stderr, "warning: did not write");
+}
+
+#[test]
+fn a_run_without_a_mark_leaves_no_earlier_scorecard() {
+    let site = new_course();
+    site.run(GRADE).expect(0);
+    let earlier = site.read(CARD);
+
+    for (arguments, is_kept) in [
+        ("grade nobody", false),
+        ("grade work --submitted-at never", false),
+        ("grade work --baseline missing.json", false),
+        ("grade nobody --baseline scorecard.json", true),
+        ("grade work --seed x --baseline=./scorecard.json", true),
+        ("grade nobody --output other.json", true),
+        ("grade --help", true),
+        ("list --unknown", true),
+    ] {
+        site.write(CARD, &earlier);
+        site.run(&format!("{arguments} --course course"));
+        assert_eq!(site.path(CARD).exists(), is_kept, "{arguments}");
+    }
+
+    fs::hard_link(site.path(CARD), site.path("ada.json")).unwrap();
+    let outcome = site.run("grade nobody --course course");
+    assert_contains(&outcome.stderr, "the mark of an earlier grading");
 }
 
 #[test]
@@ -163,6 +189,7 @@ fn any_edit_makes_a_copy_differ_from_the_built_in_course() {
     let difference = || moulinette::embedded().first_difference(&site.path(""));
     site.write("reference/ex00/target/output", "");
     site.write("rubrics/.ex00.toml.swp", "");
+    site.write("rubrics/ex00.toml~", "");
     assert_eq!(difference(), None);
 
     fs::remove_file(site.path("rubrics/ex02.toml")).unwrap();

@@ -51,12 +51,10 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
     assert_contains_all(
         &checked.stdout,
         &[
-            "Read:\n  r/course.toml, r/ex00.toml\nRead, built in:\n  concepts.toml, ex01.toml,",
-            "Ignored:\n  r/ex01.toml.txt\n",
-            "Assignment `sample`:\n  ex00, ex01, ex02, ex03, ex09: no dates\n",
-            "release: 2027-01-18 00:00:00 +01:00, from assignment `hw`",
-            "due:     2027-06-30 12:00:00 +02:00, from assignment `resit`",
-            "due:     differs between `hw`, `resit`",
+            "Read: r/course.toml, r/ex00.toml\nIgnored: r/ex01.toml.txt\n",
+            "`hw`: release 2027-01-18 00:00:00 +01:00; due 2027-01-31",
+            "`resit`: due 2027-06-30 12:00:00 +02:00",
+            "depends on `--assignment` in ex00",
         ],
     );
 
@@ -122,6 +120,9 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     )
     .unwrap();
 
+    let shown = run(root, "rubric show ex00 --rubrics r").expect(0).stdout;
+    assert_contains_all(&shown, &["Marked out of 15.62 if"]);
+
     let grade = "grade in/ada -e ex00 --rubrics r --fail-on-critical --format json --report gradescope=results.json";
     let shown = run(root, grade).expect(0).stdout;
     assert!(shown.contains("\"withheld_until\"") && !shown.contains("hidden/"));
@@ -170,14 +171,22 @@ fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
     let folder = scratch();
     let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
     let rubric = rubric.replace(r#"merge-growth" = ["I1"]"#, r#"merge-growth" = []"#);
+    let rubric = rubric.replace(
+        r#""spec/test_causal_chain" = 3"#,
+        r#""hidden/happened_before_follows*" = 0"#,
+    );
     let edited = format!("critical_cap = 40\n{rubric}");
     fs::write(folder.path().join("ex00.toml"), edited).unwrap();
 
     let checked = run(folder.path(), "rubric check .").expect(0);
     assert_contains_all(
         &checked.stderr,
-        &["`budget/merge-growth` of ex00 needs no check"],
+        &[
+            "`budget/merge-growth` of ex00 needs no check",
+            "caps nothing: hidden/happened_before_follows_the_causal_history",
+        ],
     );
+    assert!(checked.stdout.lines().count() <= 6, "{}", checked.stdout);
     assert_contains_all(
         &checked.stdout,
         &[

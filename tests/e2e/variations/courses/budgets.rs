@@ -164,7 +164,9 @@ fn budget_counts_only_if_the_checks_that_it_needs_pass() {
         budget/sort=not_run budget/unique=not_run budget/find=not_run",
     );
     example.write("", &[("card.json", &graded.0.to_string())]);
-    let report = example.run("explain --scorecard card.json").stdout;
+    let report = example
+        .run("explain --scorecard card.json budget/sort")
+        .stdout;
     assert_contains(&report, "this budget needs `spec/reversed`");
 
     // A voided test counts for nobody.
@@ -210,4 +212,9 @@ fn new_limit_is_previewed_applied_and_taken_back() {
     example.set_limits("steps=1");
     assert_contains(&run("cohort --output class"), "mean 50.0");
     assert_contains(&run("history class --restore 1"), "mean 75.0");
+
+    example.set_limits("steps=0");
+    let card = example.card("uploads/ada").0;
+    assert_eq!(card["provisional"], true);
+    assert_contains(&card.to_string(), "the reference solution measures 1;");
 }

@@ -253,7 +253,7 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
     let solution = "pub fn double(n: u32) -> u32 { n * 2 }\n";
     let test = "#[test] fn doubles() { assert_eq!(lists::double(2), 4); }";
     let example = course("", &[("src/lib.rs", solution), ("tests/a.rs", test)]);
-    example.write("course/templates/lists", &[("src/lib.rs.orig", solution)]);
+    example.write("course/templates/lists", &[("src/lib.rs.done", solution)]);
 
     let documented = format!("//! ```\n//! {solution}//! ```\n{solution}");
     example.write("course/reference/lists", &[("src/lib.rs", &documented)]);
@@ -266,7 +266,7 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
     ] {
         let outcome = example.run(arguments);
         let printed = format!("{}{}", outcome.stdout, outcome.stderr);
-        let message = "templates/lists/src/lib.rs.orig: students would get this";
+        let message = "templates/lists/src/lib.rs.done: students would get this";
         assert!(printed.contains(message), "{printed}");
         assert!(printed.contains("may_publish = [\"spec/doc::"), "{printed}");
         assert_ne!(outcome.code, 0);
@@ -278,7 +278,7 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
     let text = fs::read_to_string(&settings).unwrap();
     fs::write(
         settings,
-        text + "may_publish = ['src/lib.rs.orig', 'spec']\n",
+        text + "may_publish = ['src/lib.rs.done', 'spec']\n",
     )
     .unwrap();
     example.run("init work").expect(0);

@@ -115,9 +115,15 @@ pub fn  compare(a: u8) {
         ("junit", "src/lib.rs:5:5"),
         ("github", "src/lib.rs,line=5,col=5,endColumn=32"),
     ] {
-        let report = course
+        let mut report = course
             .run(&format!("grade student --format {format}"))
             .stdout;
+        // The findings of three lints do not fit on one screen.
+        if format == "terminal" {
+            course.run("grade student --output card.json").expect(0);
+            report += &course.run("explain lists --scorecard card.json").stdout;
+        }
+
         for text in [
             place,
             "+    all.first().copied()",
@@ -460,13 +466,14 @@ fn a_new_lint_in_course_toml_leaves_the_course_valid() {
 #[test]
 fn rubric_check_shows_the_shares_and_warns_of_lints_under_star() {
     let example = course(LINTS, &[("src/lib.rs", SOLUTION), ("tests/all.rs", TEST)]);
-    let shares = |checked: &str| {
-        let row = checked.lines().rfind(|line| line.starts_with("  lists "));
+    let shares = || {
+        let shown = example.run("rubric show").expect(0).stdout;
+        let row = shown.lines().rfind(|line| line.starts_with("  lists "));
         Vec::from_iter(row.unwrap().split_whitespace()).join(" ")
     };
 
     let checked = example.run("rubric check").expect(0);
-    assert_eq!(shares(&checked.stdout), "lists 25.0 - - 75.0 -");
+    assert_eq!(shares(), "lists 25.0 - - 75.0 -");
     assert!(
         checked.stderr.contains("`*` gives lints 75.0 %"),
         "{}",
@@ -477,7 +484,7 @@ fn rubric_check_shows_the_shares_and_warns_of_lints_under_star() {
     let rubric = RUBRIC.replace("\n]", by_hand);
     example.write("course/rubrics", &[("lists.toml", &rubric)]);
     let checked = example.run("rubric check").expect(0);
-    assert_eq!(shares(&checked.stdout), "lists 56.0 - - 24.0 20.0");
+    assert_eq!(shares(), "lists 56.0 - - 24.0 20.0");
     assert!(
         !checked.stderr.contains("gives lints"),
         "{}",

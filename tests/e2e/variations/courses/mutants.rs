@@ -115,7 +115,7 @@ fn edits_of_the_rubrics_leave_the_course_valid() {
     verify_with("lists.toml", &voided, &["lazy-work/full-marks"]);
 
     let reweighted = format!(
-        "critical = ['spec/more']\ncritical_cap = 5\n{RUBRIC}weights.'spec/zero' = 3\n\
+        "critical = ['spec/more']\ncritical_cap = '5%'\n{RUBRIC}weights.'spec/zero' = 3\n\
          [[criterion]]\nid = 'design'\ntitle.en = 'Design'\npoints = 7\nmanual = true"
     );
     verify_with("lists.toml", &reweighted, &[]);
@@ -129,7 +129,7 @@ fn edits_of_the_rubrics_leave_the_course_valid() {
         release = 2999-01-01T00:00:00Z";
     let warnings = [
         "reference/penalties",
-        "translation/*",
+        "so the exercise has one language",
         "the template passes 1",
     ];
     verify_with("course.toml", rules, &warnings);

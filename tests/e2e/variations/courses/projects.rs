@@ -192,6 +192,12 @@ fn a_lab_is_graded_with_the_students_own_earlier_lab() {
     );
     let card = student(&example, "grade copy scan --format json").json();
     assert_eq!(card["exercises"][0]["percentage"], 100.0, "{card}");
+
+    // This starter fails only as long as the earlier lab is unsolved.
+    let solution = example.text("course/reference/scan/src/lib.rs");
+    example.write("course/templates/scan", &[("src/lib.rs", &solution)]);
+    let report = example.run("verify scan --case template").expect(1).stdout;
+    assert_has(&report, &["the template passes 2"]);
 }
 
 #[test]

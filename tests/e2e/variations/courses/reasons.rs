@@ -89,7 +89,7 @@ fn failures_have_a_sentence_two_outcomes_and_a_line() {
             "cheap_length",
             "per call\n    rule:     the list is never copied.",
         ),
-        ("no_place", "\n    call:     fn no_place()"),
+        ("no_place", "\n    > fn no_place()"),
         ("no_place", "is empty.\n"),
         (
             "no_place",

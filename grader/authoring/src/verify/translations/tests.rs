@@ -6,7 +6,7 @@ use moulinette_course::catalog::Catalog;
 #[test]
 fn the_shipped_course_is_fully_translated() {
     let course = moulinette_course::testing::built_in_course();
-    let Catalog { packages, rules } = Catalog::read(&course, &[]).unwrap();
+    let Catalog { packages, rules } = Catalog::read_with_extensions(&course, &[]).unwrap();
     assert_eq!(rules.languages, Language::ALL);
 
     let found: Vec<String> = packages
@@ -26,18 +26,34 @@ fn the_shipped_course_is_fully_translated() {
 
 #[test]
 fn missing_translations_are_reported_only_for_the_languages_of_the_course() {
-    let course = moulinette_course::testing::built_in_course();
+    let mut course = moulinette_course::testing::built_in_course();
     let Catalog {
         mut packages,
         mut rules,
     } = Catalog::read(&course, &["ex00".parse().unwrap()]).unwrap();
     let (_, mut package) = packages.pop_first().unwrap();
     package.exercise.id = "untranslated".parse().unwrap();
+    package.exercise.notation = Some("`t2` is term 2.".into());
     package.exercise.requirements[0].text = "Counters start at 0.".into();
     package.exercise.requirements[1].title = Some(Text::Translated(
         [(Language::English, "Merge".into())].into(),
     ));
 
+    package.checks.truncate(1);
+    package.checks[0].summary = "ticks count.".to_owned();
+    let entries = [("old words", "anciens mots"), ("{n} ticks", "{m} tics")];
+    let entries = entries.map(|(english, french)| (english.to_owned(), french.to_owned()));
+    package.exercise.phrases = [(Language::French, entries.into())].into();
+
+    let found = find_missing(&course, &package, &rules);
+    assert!(matches!(&found[..], [only] if only.message.contains("has one language")));
+
+    for (file, text) in [
+        ("statement.fr.md", ""),
+        ("judge.rs", r#"f("{n} ticks", "no tick")"#),
+    ] {
+        course.insert(format!("exercises/untranslated/{file}"), text.to_owned());
+    }
     let found = find_missing(&course, &package, &rules);
     assert_eq!(
         found
@@ -45,11 +61,24 @@ fn missing_translations_are_reported_only_for_the_languages_of_the_course() {
             .map(|problem| &problem.message)
             .collect::<Vec<_>>(),
         [
+            "the notation of `untranslated` has no `fr` version; translate it",
             "the text of `R1` has no `fr` version; translate it",
             "the title of `R2` has no `fr` version; translate it",
-            "is missing; translate statement.md"
+            "translate or correct these entries:\n\
+             \"no tick\" = \"\"\n\
+             \"ticks count.\" = \"\"\n\
+             # No check says \"old words\"; update or remove that entry.\n\
+             # Give the translation of \"{n} ticks\" the same variables."
         ]
     );
+
+    rules.languages = vec![Language::French, Language::English];
+    course.insert(
+        "exercises/untranslated/statement.en.md".to_owned(),
+        String::new(),
+    );
+    let found = find_missing(&course, &package, &rules);
+    assert!(found.iter().all(|it| !it.location.contains("phrases")));
 
     rules.languages = vec![Language::English];
     assert!(find_missing(&course, &package, &rules).is_empty());

@@ -73,7 +73,11 @@ pub(super) fn put_in(files: &mut Files, course: &Course, package: &Package) {
         }
     }
     complete_manifest(files, course, id, package);
+    solve_earlier_labs(files, course, package);
+}
 
+/// Puts the solutions of the crates that `package` builds on into the repository's `files`.
+pub(super) fn solve_earlier_labs(files: &mut Files, course: &Course, package: &Package) {
     for id in package.exercise.earlier.iter().map(|it| &it.id) {
         files.retain(|path, _| !path.starts_with(&format!("{id}/src/")));
         for (path, bytes) in course.below(&format!("reference/{id}")) {

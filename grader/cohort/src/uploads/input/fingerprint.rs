@@ -12,6 +12,7 @@ use fs_err::File;
 use walkdir::{DirEntry, WalkDir};
 
 use crate::disk::storage;
+use moulinette_model::clutter;
 
 /// The endings of source files, and of archives that may hold some.
 const EXTENSIONS: [&str; 6] = ["rs", "toml", "zip", "tar", "gz", "tgz"];
@@ -24,7 +25,7 @@ const MAX_BYTES: u64 = 64 << 20;
 /// order of the files do not matter.
 pub(super) fn compute(folder: &Path) -> String {
     let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
-    let entries = walk.filter_entry(|entry| !is_clutter(entry));
+    let entries = walk.filter_entry(|entry| !clutter::is_hidden_or_generated(folder, entry.path()));
 
     // The set sorts the digests, so that moving a file does not change the fingerprint.
     let mut digests = BTreeSet::new();
@@ -39,17 +40,6 @@ pub(super) fn compute(folder: &Path) -> String {
         }
     }
     storage::digest(String::from_iter(digests).as_bytes())
-}
-
-/// Returns whether `entry` is hidden or is cargo's build folder. Below `src/`, a folder named
-/// `target` is a module.
-fn is_clutter(entry: &DirEntry) -> bool {
-    let mut path_in_upload = entry.path().iter().rev().take(entry.depth());
-    let is_source = path_in_upload.any(|part| part == "src");
-
-    let name = entry.file_name().to_string_lossy();
-    let is_build_folder = name == "target" && !is_source;
-    entry.depth() > 0 && (name.starts_with('.') || is_build_folder)
 }
 
 fn may_hold_code(entry: &DirEntry) -> bool {
@@ -77,7 +67,7 @@ mod tests {
         let add_file_in = |folder: &str| {
             let path = upload.path().join(folder);
             fs_err::create_dir_all(&path).unwrap();
-            fs_err::write(path.join("mod.rs"), folder).unwrap();
+            fs_err::write(path.join("code.rs"), folder).unwrap();
             compute(upload.path())
         };
 

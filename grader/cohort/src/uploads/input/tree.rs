@@ -15,6 +15,7 @@ use zip::ZipArchive;
 
 use super::Part;
 use moulinette_host::workdir::Workdir;
+use moulinette_model::clutter;
 use moulinette_submission::archive::{self, ArchiveError, Budget};
 
 /// The limits for extracting a tar archive. They are for the whole class, because a tar archive
@@ -26,8 +27,8 @@ const CLASS_BUDGET: Budget = Budget {
     read_bytes: 64 << 30,
 };
 
-/// The names of files and folders that tools create, and that are never uploads.
-const CLUTTER: [&str; 5] = [".git", ".github", ".gitignore", ".DS_Store", "__MACOSX"];
+/// The settings of a repository of uploads, which are no uploads themselves.
+const GIT_SETTINGS: [&str; 2] = [".github", ".gitignore"];
 
 /// The entries of a folder. The key is a name, and the value is `true` for a subfolder.
 pub(super) type Entries = BTreeMap<String, bool>;
@@ -123,7 +124,9 @@ impl Tree {
             Some(zip) => zip.list(&folder),
             None => self.list_on_disk(&folder)?,
         };
-        entries.retain(|name, _| !CLUTTER.contains(&name.as_str()) && !name.starts_with("._"));
+        entries.retain(|name, _| {
+            !GIT_SETTINGS.contains(&name.as_str()) && !clutter::is_metadata(name)
+        });
         Ok(entries)
     }
 

@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 
 use super::{AssignmentTable, DateValue, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
 use crate::config::dates::{self, Bound};
+use crate::config::percentages::PercentageReader;
 use crate::config::source::{Source, suggest};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy};
@@ -131,26 +132,31 @@ impl Resolver<'_, '_> {
     /// Validates the table `[late]` of `course.toml`, and returns the late policy with its dates as
     /// timestamps. Problems are reported to `self.source`, each under the dotted path of its TOML
     /// key.
-    pub(super) fn resolve_late(&mut self, table: LateTable) -> LatePolicy {
+    pub(super) fn resolve_late(
+        &mut self,
+        table: LateTable,
+        percentages: PercentageReader,
+    ) -> LatePolicy {
         let source = &mut *self.source;
         source.require_range(
             "late.grace_minutes",
             table.grace_minutes,
             0..=MAX_GRACE_MINUTES,
         );
-        source.require_range("late.percent_per_day", table.percent_per_day, 0.0..=100.0);
         if let Some(days) = table.max_days {
             source.require_range("late.max_days", days, 0..=MAX_DAYS);
         }
 
-        source.require_range("late.floor", table.floor, 0.0..=100.0);
+        let percent_per_day =
+            percentages.read_rate("late.percent_per_day", table.percent_per_day, source);
+        let floor = percentages.read_rate("late.floor", table.floor, source);
 
         LatePolicy {
             personal_dues: BTreeMap::new(),
             grace_minutes: table.grace_minutes,
-            percent_per_day: table.percent_per_day,
+            percent_per_day,
             max_days: table.max_days.unwrap_or(u32::MAX),
-            floor: table.floor,
+            floor,
             due: self.resolve_due("late.due", table.due),
         }
     }

@@ -35,8 +35,12 @@ impl Known<'_> {
         if self.is_skipped(selector) {
             return SKIPPED_REMEDY.to_owned();
         }
+
         let ids = self.checks.iter().map(|check| &check.id);
-        suggest(selector, ids, fallback)
+        match ids.clone().find(|id| id.name() == selector) {
+            Some(id) => format!("did you mean `{id}`?"),
+            None => suggest(selector, ids, fallback),
+        }
     }
 }
 
@@ -100,6 +104,18 @@ pub fn left_to_star(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
         }
     }
     left_over
+}
+
+/// Returns the `checks` that `critical` selects in the rubric with the given `text`, including the
+/// checks that do not count. An invalid rubric selects nothing.
+pub fn list_critical(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
+    let Ok(file) = toml::from_str::<RubricFile>(text) else {
+        return Vec::new();
+    };
+
+    let is_critical = |check: &&CheckInfo| file.critical.iter().any(|it| selects(it, check));
+    let critical = checks.iter().filter(is_critical);
+    critical.map(|check| check.id.clone()).collect()
 }
 
 /// Each of `selectors` is a selector, such as `budget/*`, paired with a value. Returns the value of
@@ -242,12 +258,12 @@ pub(super) fn assign_weights(
     for selector in table.weights.keys() {
         if !members.iter().any(|check| selects(selector, check)) {
             let message = format!("`{selector}` matches no check of this criterion");
-            let remedy = if known.is_skipped(selector) {
-                SKIPPED_REMEDY
+            let remedy = if known.checks.iter().any(|check| selects(selector, check)) {
+                "add it to `checks`, or move the weight to the check's criterion".to_owned()
             } else {
-                "add it to `checks`, or remove the weight"
+                known.remedy_for(selector, "write the ID of a check, or remove the weight")
             };
-            source.report(&format!("{path}.{selector}"), message, remedy);
+            source.report(&format!("{path}.{selector}"), message, &remedy);
         }
     }
 

@@ -74,7 +74,9 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
             // A copy into a slot that is never read or changed is a message in flight. It is drawn
             // later, by the step that delivers it to a replica.
             Action::Copy { to, .. } if is_message(actions, *to) => {}
-            Action::Copy { from, to } => add_message(&mut trace, actions, step, *from, *to, "copy"),
+            Action::Copy { from, to } => {
+                add_message(&mut trace, actions, step, *from, *to, "clone")
+            }
             Action::Merge { into, from } => {
                 add_message(&mut trace, actions, step, *from, *into, "merge")
             }
@@ -88,7 +90,7 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
                 read_values.push(value);
 
                 let state = format!("last read: {}", read_values.join(", "));
-                trace[step].push(Event::Local(name(*slot), format!("read {value}")));
+                trace[step].push(Event::Local(name(*slot), format!("read: {value}")));
                 trace[step].push(Event::State(name(*slot), state));
             }
             Action::Write(slot) => {
@@ -154,7 +156,11 @@ fn origin(actions: &[Action], slot: Slot, step: usize) -> (Slot, usize) {
 }
 
 fn name(slot: Slot) -> String {
-    format!("{} {slot}", if slot < COPIES { "replica" } else { "copy" })
+    if slot < COPIES {
+        format!("replica {slot}")
+    } else {
+        format!("copy {slot}")
+    }
 }
 
 #[cfg(test)]

@@ -107,7 +107,7 @@ where
 
 /// Returns whether `steps` keep replicas and messages apart. A script keeps states in numbered
 /// slots, each of which stands for a replica or for a message in flight. A copy must go into a
-/// message's slot, and any other change into a replica's slot. Shrinking can break this rule.
+/// message's slot, and any other change into a replica's slot.
 ///
 /// `written` returns the slot that a step changes, if any, and whether the step is a copy.
 pub fn plays_by_the_rules<'s, T: 's>(

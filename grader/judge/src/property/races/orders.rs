@@ -82,21 +82,21 @@ impl Orders {
 /// Returns the results that `orders` have at an index, such as "1 if thread 1 runs first, or 2 if
 /// thread 2 runs first".
 fn describe_expected(orders: &[&Order], index: usize) -> String {
-    if let [one, other] = orders
-        && let Some(result) = one.expected(index)
-        && other.expected(index) == Some(result)
-    {
-        return format!("{result}, whichever thread runs first");
-    }
-
     let mut alternatives = Vec::new();
     for order in orders {
         if let Some(result) = order.expected(index) {
-            let thread = order.first_thread;
-            alternatives.push(format!("{result} if thread {thread} runs first"));
+            alternatives.push((result, order.first_thread));
         }
     }
-    alternatives.join(", or ")
+
+    match alternatives[..] {
+        [(one, _), (other, _)] if one == other => format!("{one}, whichever thread runs first"),
+        [(one, _), (other, _)] => {
+            format!("{one} if thread 1 runs first, or {other} if thread 2 runs first")
+        }
+        [(result, thread)] => format!("{result} if thread {thread} runs first"),
+        _ => String::new(),
+    }
 }
 
 #[cfg(test)]

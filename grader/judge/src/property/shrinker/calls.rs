@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use runner::Protocol;
 
-use super::{ArgumentDomain, Failure, RunScript, Shrinker, allowed_runs};
+use super::{Failure, RunScript, Shrinker, allowed_runs};
 use crate::calls::{Call, Signatures};
 
 /// The most simpler values that shrinking tries for one argument. The limit on runs is not enough
@@ -26,14 +26,12 @@ pub(in crate::property) fn shrink_calls<L: Protocol>(
     script: Vec<Call>,
     cases: u32,
 ) -> Failure<L> {
-    // The domain stays empty, because generators give only valid arguments.
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, cases),
         smallest: failure,
         fixed_prefix_len: 1,
         suffix: &[],
-        domain: ArgumentDomain::default(),
         tried: HashSet::new(),
     };
 

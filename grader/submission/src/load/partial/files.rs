@@ -14,6 +14,7 @@ use crate::load::file::{FileError, read_inside};
 use crate::locate::{Folder, LoadError};
 use crate::sources::file_name;
 use crate::targets;
+use moulinette_model::clutter;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::message::Message;
 
@@ -22,8 +23,6 @@ const MAX_ENTRIES: usize = 50_000;
 /// At most this many times [`LoadLimits::files`] files of an upload are listed. The files beyond
 /// `LoadLimits::files` are not read, but a message can name them.
 const FILES_FACTOR: usize = 2;
-/// Folders that tools create.
-const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 
 /// One file of the upload.
 pub(super) struct File {
@@ -197,6 +196,7 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
         .min_depth(1)
         .max_depth(limits.depth + 2)
         .sort_by_file_name();
+    let is_listed = |entry: &DirEntry| !clutter::is_hidden_or_generated(folder, entry.path());
 
     let mut paths = Vec::new();
     for result in walk.into_iter().filter_entry(is_listed).take(MAX_ENTRIES) {
@@ -225,15 +225,6 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
         }
     }
     Ok(paths)
-}
-
-/// Returns whether a directory entry may hold a student's work: the entry is not hidden, and no
-/// tool created it.
-fn is_listed(entry: &DirEntry) -> bool {
-    let name = entry.file_name().to_string_lossy();
-    // A module may be named `target`.
-    let is_generated = entry.depth() == 1 && GENERATED.contains(&&*name);
-    !name.starts_with('.') && !is_generated
 }
 
 /// Reads the file at `path` below `folder`. The outer error is a fault of the host. The inner error

@@ -1,0 +1,55 @@
+//! Validates the percentages of `course.toml` and of rubrics.
+
+use super::source::Source;
+use moulinette_model::percentage::{Percentage, PercentageError};
+use moulinette_model::points::Points;
+use moulinette_model::scale::Scale;
+
+/// The facts that decide whether a percentage in a file is ambiguous.
+#[derive(Clone, Copy)]
+pub(super) struct PercentageReader {
+    pub(super) scale: Scale,
+    /// Whether the file is a class's record. Its bare numbers were applied as percentages.
+    pub(super) is_recorded: bool,
+}
+
+impl PercentageReader {
+    /// Returns the threshold or cap at the key `path` in percent, or reports why it is invalid.
+    pub(super) fn read_threshold(
+        self,
+        path: &str,
+        value: Percentage,
+        source: &mut Source<'_>,
+    ) -> Option<Points> {
+        let result = self.add_known_unit(value).to_threshold(self.scale);
+        result.map_err(|error| report(path, &error, source)).ok()
+    }
+
+    /// Returns the rate at the key `path` in percent, or reports why it is invalid. An absent or
+    /// invalid rate is 0.
+    pub(super) fn read_rate(
+        self,
+        path: &str,
+        value: Option<Percentage>,
+        source: &mut Source<'_>,
+    ) -> f64 {
+        let Some(value) = value else {
+            return 0.0;
+        };
+        let result = self.add_known_unit(value).to_rate();
+        let rate = result.map_err(|error| report(path, &error, source));
+        rate.unwrap_or_default().number()
+    }
+
+    fn add_known_unit(self, value: Percentage) -> Percentage {
+        if self.is_recorded {
+            value.with_unit()
+        } else {
+            value
+        }
+    }
+}
+
+fn report(path: &str, error: &PercentageError, source: &mut Source<'_>) {
+    source.report(path, &error.message, &error.remedy);
+}

@@ -1,0 +1,50 @@
+//! Percentages in every key, and the advice for names that lack their first part.
+
+use super::{COURSE, RUBRIC, read_course, read_rubric};
+use crate::config::parse_course;
+
+#[test]
+fn every_percentage_takes_a_unit_and_refuses_a_fraction() {
+    for (key, percent) in [
+        ("pass_mark", 50),
+        ("critical_cap", 55),
+        ("from", 60),
+        ("percent_per_day", 10),
+        ("floor", 30),
+    ] {
+        let old = format!("{key} = {percent}");
+        let read = |value: &str| read_course(&COURSE.replace(&old, &format!("{key} = {value}")));
+
+        for value in [format!("'{percent}%'"), format!("'{}/20'", percent / 5)] {
+            assert_eq!(read(&value).unwrap(), read_course(COURSE).unwrap());
+        }
+
+        let problems = read("0.5").unwrap_err();
+        assert_eq!(problems.len(), 1, "{problems:?}");
+        assert!(problems[0].remedy.contains("50%"), "{problems:?}");
+    }
+    assert!(read_rubric(&format!("critical_cap = 0.5\n{RUBRIC}")).is_err());
+}
+
+#[test]
+fn only_a_record_may_have_an_ambiguous_number() {
+    let text = COURSE.replace("critical_cap = 55", "scale = 20\ncritical_cap = 12");
+    assert!(read_course(&text).unwrap_err()[0].remedy.contains("12/20"));
+
+    let recorded = parse_course("", &text, &["ex07".to_owned()], true).unwrap();
+    assert_eq!(recorded.critical_cap.number(), 12.0);
+}
+
+#[test]
+fn shortened_names_are_completed() {
+    let criterion = "[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 1\nchecks = ['*']";
+    for (top, bottom, expected) in [
+        ("cap = 40", "", "`critical_cap` at the top"),
+        ("", "[penalties]\ncap = 4", "in `[penalties.policy]`"),
+        ("", "weights.test_ids = 0", "did you mean `spec/test_ids`"),
+    ] {
+        let text = format!("exercise = 'ex07'\n{top}\n{criterion}\n{bottom}");
+        let problems = read_rubric(&text).unwrap_err();
+        assert!(problems[0].remedy.contains(expected), "{problems:?}");
+    }
+}

@@ -1,0 +1,222 @@
+//! Tests that a failure of any shape fits a screen of 80 by 24, in `grade` and in `watch`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use textwrap::core::display_width;
+
+use super::requirements::{cap_by, fail, solved};
+use super::{Format, Options, render, student};
+use crate::watch::{Log, Overview, Update};
+use moulinette_model::locale::{self, Language, tr};
+use moulinette_model::reason::{Location, Reason};
+use moulinette_model::run_results::{Counterexample, CounterexampleStep};
+use moulinette_score::scorecard::Scorecard;
+
+/// The position of a hidden check in the sample.
+const HIDDEN: usize = 2;
+
+/// Returns the sample's solved exercise alone, without notices.
+fn one_exercise() -> Scorecard {
+    let mut card = solved();
+    card.notes.clear();
+    card.ignored.clear();
+    card.provisional = false;
+    card.mark_at_most = None;
+    card
+}
+
+fn at_line(line: u32) -> Option<Location> {
+    let file = "src/lib.rs".to_owned();
+    Some(Location { file, line })
+}
+
+fn trace(calls: &[(&str, &str)]) -> Option<Counterexample> {
+    let steps = calls.iter().map(|&(call, actual)| CounterexampleStep {
+        call: call.to_owned(),
+        actual: actual.to_owned(),
+        expected: None,
+    });
+    Some(Counterexample {
+        steps: steps.collect(),
+        violation: String::new(),
+        found_after: 1,
+        diagram: None,
+        script: None,
+        test: None,
+    })
+}
+
+/// Returns all that `watch` prints from the end of a grading until the next save.
+fn watch(card: &Scorecard) -> String {
+    let id = &card.exercises[0].id;
+    let overview = Overview {
+        current: id,
+        file: Path::new("ex01/src/lib.rs"),
+        finished: &BTreeSet::new(),
+        total: 30,
+    };
+
+    let mut log = Log::new(true);
+    let updates = [Update::Finished(id, card), Update::Waiting(overview)];
+    updates
+        .map(|update| log.render(update, &Options::default()))
+        .concat()
+}
+
+/// Asserts that both screens fit, and that each screen has `parts` in this order.
+#[track_caller]
+fn assert_fits(card: &Scorecard, parts: &[&str]) {
+    // The cursor takes a row, and `grade` prints two lines of progress.
+    for (text, rows) in [(render(card, Format::Terminal), 21), (watch(card), 23)] {
+        assert!(text.trim_start().lines().count() <= rows, "{text}");
+        assert!(text.lines().all(|it| display_width(it) <= 80), "{text}");
+
+        let mut rest = text.as_str();
+        for part in parts {
+            let start = rest
+                .find(part)
+                .unwrap_or_else(|| panic!("no `{part}` in:\n{text}"));
+            rest = &rest[start..];
+        }
+    }
+}
+
+/// Returns a wrong answer, a race, a panic and an assertion, in which every part has `text`.
+fn reasons(text: &str) -> [Reason; 4] {
+    let wrong = Reason::new(format!("{text}1").into(), format!("{text}2").into());
+    let race = Reason {
+        turns: vec![text.to_owned(); 9],
+        is_race: true,
+        ..wrong.clone()
+    };
+
+    let message = format!("{text}\n  left: {text}1\n right: {text}2");
+    let panic = Reason {
+        location: at_line(7),
+        test_location: at_line(9),
+        ..Reason::from_panic(&message)
+    };
+    [wrong, race, panic, Reason::from_assertion(&message)]
+}
+
+/// Lets `card` fail for `reason` after `earlier_steps` calls. All parts of the failure have `text`.
+fn add_failure(card: &mut Scorecard, reason: &Reason, earlier_steps: usize, text: &str) {
+    let call = format!("failing({text})");
+    let mut calls = vec![(text, text); earlier_steps];
+    calls.push((&call, text));
+
+    let check = fail(card, HIDDEN, &["R2"]);
+    check.summary = text.to_owned();
+    check.printed = text.to_owned();
+    check.counterexample = trace(&calls).filter(|_| earlier_steps > 0);
+    check.reason = Some(Box::new(Reason {
+        call,
+        ..reason.clone()
+    }));
+}
+
+#[test]
+fn every_shape_of_failure_fits_and_keeps_its_parts_in_order() {
+    let mut card = one_exercise();
+    card.exercises[0].penalties = student().exercises[0].penalties.clone();
+    cap_by(&mut card, HIDDEN);
+
+    let units = ["x", "a word, ", "line\n", "漢", "::a ##[\u{1b}"];
+    let texts = units
+        .iter()
+        .flat_map(|unit| [1, 17, 150].map(|count| unit.repeat(count)));
+    for text in texts {
+        for reason in reasons(&text) {
+            for earlier_steps in [0, 2, 20] {
+                add_failure(&mut card, &reason, earlier_steps, &text);
+                assert_fits(
+                    &card,
+                    &["> failing(", "expected:", "actual:", "rule:", "the cap"],
+                );
+                locale::with(Language::French, || {
+                    assert_fits(
+                        &card,
+                        &["> failing(", "attendu", "obtenu", "règle", "plafond"],
+                    );
+                });
+            }
+        }
+    }
+}
+
+#[test]
+fn budgets_limits_errors_and_refusals_fit() {
+    let mut exercises = student().exercises[..4].to_vec();
+    exercises[2].errors[0].rendered = "  | a long error\n".repeat(90);
+    for check in exercises[0].checks.clone() {
+        let mut alone = exercises[0].clone();
+        alone.checks = vec![check];
+        exercises.push(alone);
+    }
+
+    let mut card = one_exercise();
+    for exercise in exercises {
+        card.exercises = vec![exercise];
+        for language in [Language::English, Language::French] {
+            locale::with(language, || assert_fits(&card, &[]));
+        }
+    }
+}
+
+#[test]
+fn long_notices_do_not_push_the_failure_off_the_screen() {
+    let mut card = one_exercise();
+    card.notes = vec!["a note".into(); 40];
+    add_failure(&mut card, &reasons("x")[0], 40, "x");
+
+    let text = render(&card, Format::Terminal);
+    let (_, failure) = text.rsplit_once("a note\n").unwrap();
+
+    assert!(
+        failure.lines().count() <= 21 && failure.contains("> failing(x)"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_calls_have_their_responses_and_end_at_the_failure() {
+    let mut card = one_exercise();
+    let check = fail(&mut card, HIDDEN, &["R2"]);
+    check.counterexample = trace(&[("pop()", "7"), ("pop()", "panicked: empty"), ("pop()", "")]);
+    check.reason = Some(Box::new(Reason {
+        call: "pop()".to_owned(),
+        ..Reason::from_panic("empty")
+    }));
+
+    assert_fits(
+        &card,
+        &["failed\n  | pop() => 7\n  > pop()\n  expected: no panic\n"],
+    );
+}
+
+#[test]
+fn each_unwritten_function_has_its_name_and_its_line() {
+    let mut card = one_exercise();
+    for (index, name, line) in [(0, "twice", 12), (1, "next", 3), (2, "twice", 12)] {
+        fail(&mut card, index, &["R1"]).reason = Some(Box::new(Reason {
+            location: at_line(line),
+            unwritten: Some(name.to_owned()),
+            ..Reason::from_panic("not implemented")
+        }));
+    }
+    assert_fits(
+        &card,
+        &["\n  next (src/lib.rs:3)\n  twice (src/lib.rs:12)\n\n"],
+    );
+
+    fail(&mut card, 3, &["R2"]);
+    assert_fits(
+        &card,
+        &[
+            "wrong answer",
+            &tr!("unwritten-heading"),
+            "next (src/lib.rs:3), twice",
+        ],
+    );
+}
