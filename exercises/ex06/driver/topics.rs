@@ -1,5 +1,6 @@
 //! Creating, describing and deleting topics.
 
+use super::polling::read_dead_letters;
 use super::{Driver, topic_refusal};
 use ex06::{BrokerError, TopicConfig};
 use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, dead_letter_name, topic_name};
@@ -42,6 +43,9 @@ pub(super) fn create_dead_letters(driver: &mut Driver, topic: Slot) -> bool {
     let is_created = driver.broker.create_topic(config).is_ok();
     if is_created {
         driver.unread_dead_letters.insert(topic);
+
+        // A new group may skip earlier messages, so the reader joins while the topic is empty.
+        read_dead_letters(driver, topic);
     }
     is_created
 }

@@ -1,7 +1,5 @@
 //! Checks of how scenarios are built, and of which steps they run.
 
-use std::cell::Cell;
-
 use ex10_protocol::{Plan, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*};
@@ -85,14 +83,10 @@ pub fn if_step_branches_on_its_invariant(property: &mut PropertyRunner<Script>) 
     let generated = (named(&[HOLDS, FAILS]), branch(), branch())
         .prop_map(|(name, then, else_)| vec![holding(HOLDS), failing(FAILS), run(vec![Plan::If(name, then, else_)])]);
 
-    // An unknown name is unspecified, so shrinking must keep the registrations. Scripts lack them
-    // from the start if `register_invariant` is not written, and must not then pass unchecked.
-    let longest = Cell::new(0);
-    let is_whole = |steps: &[&Step]| {
-        longest.set(steps.len().max(longest.get()));
-        steps.len() == longest.get()
-    };
+    // An unknown name is unspecified, so shrinking must keep the registrations.
+    let registrations = [holding(HOLDS), failing(FAILS)];
+    let knows_both = |steps: &[&Step]| steps.starts_with(&registrations.each_ref());
     property
         .cases(48)
-        .forall(generated, assuming(is_whole, injects_as_often))
+        .forall(generated, assuming(knows_both, injects_as_often))
 }

@@ -161,11 +161,12 @@ fn check_read(at: usize, network: &Model, key: &Id, result: &Read) -> Result<(),
     Err(Violation::new(at, expected, format!("{result:?}")).rule(VALUE_RULE))
 }
 
-/// Returns a script in which the node farthest from a key is the only survivor, and writes the key.
+/// Returns a script in which the node closest to a key is the only survivor, and writes the key.
+/// The writer is a live replica, so `put` must fail or keep the value.
 fn put_succeeds_without_any_copy() -> Vec<Step> {
     let key = fixed_key();
     let mut others = ranked(0..INITIAL_SIZE, &key);
-    let writer = others.pop().expect("the network has nodes");
+    let writer = others.remove(0);
 
     let mut script = vec![network(INITIAL_SIZE)];
     script.extend(others.into_iter().map(kill));

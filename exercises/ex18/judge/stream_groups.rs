@@ -1,5 +1,7 @@
 //! Checks of the creation and the reads of consumer groups in Redis Streams.
 
+use std::collections::BTreeSet;
+
 use ex18_protocol::{Script, Step, StreamId, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
@@ -90,7 +92,16 @@ pub fn xinfo_group_returns_the_last_delivered_id(property: &mut PropertyRunner<S
         1 => one_of_three().prop_map(|group| described(STREAM, group)),
     ];
 
-    property
-        .cases(72)
-        .forall(after(stream_with_group(), step, 12), matches_reference)
+    let histories = after(stream_with_group(), step, 12).prop_map(drop_repeated_creations);
+    property.cases(72).forall(histories, matches_reference)
+}
+
+/// Keeps only the first creation of each group, because the result of a second is unspecified.
+fn drop_repeated_creations(mut script: Vec<Step>) -> Vec<Step> {
+    let mut created = BTreeSet::new();
+    script.retain(|step| match step {
+        Step::group { stream, group, .. } => created.insert((*stream, *group)),
+        _ => true,
+    });
+    script
 }
