@@ -37,8 +37,12 @@ fn grade_prints_the_report_of_the_readme() {
     let (_, rest) = readme.split_once("```text\n").unwrap();
     let (report, _) = rest.split_once("```").unwrap();
 
+    let mut program = crate::support::command();
+    program.env_remove("COLUMNS");
+
     let student = repository().join("tests/submissions/student");
     let printed = grade(&student, "--exercise ex00 --no-cache")
+        .with_program(program)
         .run()
         .expect(0)
         .stdout;

@@ -46,9 +46,11 @@ impl Grading {
     }
 
     fn ignores(&self, signal: Signal) -> bool {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap();
+        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id()))
+            .expect("it is not waited for yet");
         let field = status.lines().find_map(|it| it.strip_prefix("SigIgn:"));
-        let mask = u64::from_str_radix(field.unwrap().trim(), 16).unwrap();
+        let digits = field.expect("Linux has it").trim();
+        let mask = u64::from_str_radix(digits, 16).expect("it is hexadecimal");
         mask & (1 << (signal as i32 - 1)) != 0
     }
 

@@ -157,12 +157,6 @@ impl<'ast> Visit<'ast> for Remover<'_> {
                 self.origin != Origin::Driver
                     && self.text[bytes(&import.tree)].starts_with("serde::")
             }
-            // The copy of a protocol has no type `Step`. Functions that take `&[Step]` only
-            // describe a script's set-up in reports, so tests do not need them.
-            syn::Item::Fn(function) => {
-                self.origin == Origin::Protocol
-                    && self.text[bytes(&function.sig)].contains("&[Step]")
-            }
             _ => false,
         };
 
@@ -170,6 +164,18 @@ impl<'ast> Visit<'ast> for Remover<'_> {
             self.patches.push((bytes(item), String::new()));
         } else {
             visit::visit_item(self, item);
+        }
+    }
+
+    /// Empties a function of the protocol that takes `&[Step]`. Such a function only describes a
+    /// script's set-up in reports, but another module may import its name.
+    fn visit_item_fn(&mut self, function: &'ast syn::ItemFn) {
+        let takes_script = self.text[bytes(&function.sig)].contains("&[Step]");
+        if self.origin == Origin::Protocol && takes_script {
+            let body = "{ unreachable!() }".to_owned();
+            self.patches.push((bytes(&*function.block), body));
+        } else {
+            visit::visit_item_fn(self, function);
         }
     }
 
@@ -221,7 +227,8 @@ mod tests {
         assert_eq!(
             rewriter.rewrite(source, Origin::Protocol),
             "use crate::replay_support::runner::{aio, trace};\n#[derive(Debug)] pub(crate) struct A \
-             { runner: crate::replay_support::protocol::B, c: c::runner::C } // runner::x\n"
+             { runner: crate::replay_support::protocol::B, c: c::runner::C } // runner::x\n \
+             fn setup(script: &[Step]) { unreachable!() }\n"
         );
         assert!(rewriter.runner_items.iter().eq(["aio", "trace"]));
     }
