@@ -136,7 +136,7 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
     assert!(student.handout.join("README.fr.md").is_file());
     Watcher::piped(student.command(&["watch", "work"])).expect(&[
         "Public tests: 0 of",
-        "todo!()",
+        "VectorClock::new (src/lib.rs:",
         "Waiting",
     ]);
     let listed = finish(student.command(&["list"])).expect(0).stdout;
