@@ -162,7 +162,7 @@ class Pages(unittest.TestCase):
 
     def test_copies_rank_first_and_no_mark_changes(self):
         def results():
-            return {path: path.read_bytes() for path in self.out.rglob("*.*") if path.parent.name != "similarity"}
+            return {path: path.read_bytes() for path in self.out.rglob("*.*") if "similarity" not in path.parts}
 
         before = results()
         moulinette("similarity", self.out, "-e", "ex26")
