@@ -6,6 +6,7 @@
     reason = "each test target uses only some of the helpers"
 )]
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::os::unix::fs::PermissionsExt;
@@ -92,10 +93,17 @@ pub fn command_with_cache(cache: &Path) -> Command {
     command
 }
 
-/// Returns a folder outside the repository's course, in which `grade` can write its scorecard.
+/// Returns a new folder outside the repository's course, which lasts as long as this thread.
+///
+/// The program's output depends on the `scorecard.json` in its folder, so commands share no folder.
 fn working_directory() -> PathBuf {
-    let path = env::temp_dir().join(format!("moulinette-tests-{}", nix::unistd::geteuid()));
-    fs::create_dir_all(&path).expect("a temporary directory can be made");
+    thread_local! {
+        static FOLDERS: RefCell<Vec<TempDir>> = const { RefCell::new(Vec::new()) };
+    }
+
+    let folder = scratch();
+    let path = folder.path().to_owned();
+    FOLDERS.with_borrow_mut(|folders| folders.push(folder));
     path
 }
 
