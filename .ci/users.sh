@@ -55,7 +55,7 @@ EOS
 give_to_user() {
   # The toolchain's mirror consists of hard links to root's files, whose owner must not change.
   # Clippy may be writing its folder.
-  find "$@" \( -path "$home/cache/toolchain" -o -path "$home/checkout/target/clippy" \) -prune \
+  find "$@" \( -path '*cache/toolchain' -o -path "$home/checkout/target/clippy" \) -prune \
     -o ! -user "$user" -exec chown -h "$user:" {} +
 }
 

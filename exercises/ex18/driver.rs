@@ -11,7 +11,7 @@ mod redis;
 mod stream_groups;
 
 use ex18_protocol::{
-    Accepted, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot, StreamId,
+    Called, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot, StreamId,
     Waited,
 };
 use runner::aio::{Flavor, Runtime};
@@ -133,12 +133,12 @@ impl Queues for Driver {
         kafka::leave(self, consumer);
     }
 
-    fn poll_meanwhile(&mut self, consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Option<Waited> {
-        kafka::poll_meanwhile(self, consumer, topic, delay_ms, timeout_ms)
+    fn poll_meanwhile(&mut self, consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Called<Waited> {
+        Called(kafka::poll_meanwhile(self, consumer, topic, delay_ms, timeout_ms))
     }
 
-    fn timed_poll(&mut self, consumer: Slot, timeout_us: u32) -> Option<Waited> {
-        kafka::timed_poll(self, consumer, timeout_us)
+    fn timed_poll(&mut self, consumer: Slot, timeout_us: u32) -> Called<Waited> {
+        Called(kafka::timed_poll(self, consumer, timeout_us))
     }
 
     fn listen(&mut self, subscriber: Slot, subject: Slot) -> bool {
@@ -157,20 +157,20 @@ impl Queues for Driver {
         nats::publish_payload(self, subject, payload)
     }
 
-    fn receive(&mut self, subscriber: Slot) -> Option<Received> {
-        nats::receive(self, subscriber)
+    fn receive(&mut self, subscriber: Slot) -> Called<Received> {
+        Called(nats::receive(self, subscriber))
     }
 
-    fn receive_all(&mut self, subscriber: Slot) -> Option<Drained> {
-        nats::receive_all(self, subscriber)
+    fn receive_all(&mut self, subscriber: Slot) -> Called<Drained> {
+        Called(nats::receive_all(self, subscriber))
     }
 
     fn receive_payload(&mut self, subscriber: Slot) -> Option<Vec<u8>> {
         nats::receive_payload(self, subscriber)
     }
 
-    fn receive_meanwhile(&mut self, subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> {
-        nats::receive_meanwhile(self, subscriber, subject, delay_ms)
+    fn receive_meanwhile(&mut self, subscriber: Slot, subject: Slot, delay_ms: u16) -> Called<Received> {
+        Called(nats::receive_meanwhile(self, subscriber, subject, delay_ms))
     }
 
     fn declare(&mut self, queue: Slot) -> bool {
@@ -241,8 +241,8 @@ impl Queues for Driver {
         redis::read_several(self, streams, count)
     }
 
-    fn group(&mut self, stream: Slot, group: Slot, start: StreamId) -> Accepted {
-        Accepted(stream_groups::group(self, stream, group, start))
+    fn group(&mut self, stream: Slot, group: Slot, start: StreamId) -> Called<bool> {
+        Called(stream_groups::group(self, stream, group, start))
     }
 
     fn group_read(&mut self, stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> {

@@ -93,18 +93,9 @@ pub enum StreamId {
     Last,
 }
 
-/// Whether a call returned `Ok`, or `None` if it was skipped. Printed as the result of `is_ok()`.
+/// The result of a call, or `None` if the driver skipped the call.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Accepted(pub Option<bool>);
-
-impl std::fmt::Debug for Accepted {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self.0 {
-            Some(is_ok) => write!(f, "{is_ok}"),
-            None => f.write_str("/* not called */"),
-        }
-    }
-}
+pub struct Called<T>(pub Option<T>);
 
 /// The virtual time that passes in the step `idle`.
 pub const IDLE_SECONDS: u64 = 61;
@@ -342,13 +333,13 @@ runner::protocol! {
         /// Drops a consumer.
         fn leave(consumer: Slot) => "drop(c{consumer});";
         /// Polls while the next message is sent after a delay.
-        fn poll_meanwhile(consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Option<Waited> => {
+        fn poll_meanwhile(consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Called<Waited> => {
             let poll = format!("c{consumer}.poll(Duration::from_millis({timeout_ms}))");
             let send = format!("producer.send({}, None, payload).await", quoted('t', topic));
             meanwhile_code(&poll, *delay_ms, &send)
         };
         /// Polls with a timeout in microseconds.
-        fn timed_poll(consumer: Slot, timeout_us: u32) -> Option<Waited>
+        fn timed_poll(consumer: Slot, timeout_us: u32) -> Called<Waited>
             => "c{consumer}.poll(Duration::from_micros({timeout_us})).await";
 
         /// Subscribes to a subject. An earlier subscription in this slot is dropped first.
@@ -367,16 +358,16 @@ runner::protocol! {
             format!("client.publish({}, &{payload:?}).await.is_ok()", quoted('s', subject))
         };
         /// Receives the next message.
-        fn receive(subscriber: Slot) -> Option<Received>
+        fn receive(subscriber: Slot) -> Called<Received>
             => "timeout(.., l{subscriber}.next()).await";
         /// Receives all waiting messages.
-        fn receive_all(subscriber: Slot) -> Option<Drained> =>
+        fn receive_all(subscriber: Slot) -> Called<Drained> =>
             "timeout(.., l{subscriber}.next()).await // until nothing comes";
         /// Receives a message and returns its payload.
         fn receive_payload(subscriber: Slot) -> Option<Vec<u8>> =>
             "timeout(.., l{subscriber}.next()).await // the bytes received";
         /// Waits for a message that is published after a delay.
-        fn receive_meanwhile(subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> => {
+        fn receive_meanwhile(subscriber: Slot, subject: Slot, delay_ms: u16) -> Called<Received> => {
             let publish = format!("client.publish({}, payload).await", quoted('s', subject));
             meanwhile_code(&format!("l{subscriber}.next()"), *delay_ms, &publish)
         };
@@ -437,7 +428,7 @@ runner::protocol! {
             read_code(streams, *count)
         };
         /// Creates a group. The step is skipped if the stream has no entries.
-        fn group(stream: Slot, group: Slot, start: StreamId) -> Accepted => {
+        fn group(stream: Slot, group: Slot, start: StreamId) -> Called<bool> => {
             format!("redis.xgroup_create({}, {}).await.is_ok()", group_code(stream, group), id_code(start))
         };
         /// Returns the numbers of the delivered entries, or `None` on error.
@@ -463,16 +454,17 @@ runner::protocol! {
         };
         /// Returns the sorted pending entries, omitting consumers that have none.
         fn pending(stream: Slot, group: Slot) -> Option<Pending> => {
-            format!("redis.xinfo_group({}).await?.pending // indices in `ids`", group_code(stream, group))
+            let group = group_code(stream, group);
+            format!("redis.xinfo_group({group}).await.ok().map(|g| g.pending) // indices in `ids`")
         };
         /// Counts the entries up to and including `last_delivered`.
         fn delivered(stream: Slot, group: Slot) -> Option<u32> => {
             let group = group_code(stream, group);
-            format!("redis.xinfo_group({group}).await?.last_delivered // how many entries up to this ID")
+            format!("redis.xinfo_group({group}).await.ok().map(|g| g.last_delivered) // how many entries up to this ID")
         };
         /// Returns the stream and name of a group.
         fn described(stream: Slot, group: Slot) -> Option<(String, String)> => {
-            format!("redis.xinfo_group({}).await? // stream and name", group_code(stream, group))
+            format!("redis.xinfo_group({}).await.ok() // stream and name", group_code(stream, group))
         };
 
         /// Sends many messages before a consumer reads any. Returns the number of the first

@@ -1,4 +1,4 @@
-//! Experiments on the checks of a course. See `docs/check-strength.md`.
+//! Experiments on the checks of a course. See `docs/testing.md`.
 //!
 //! They grade in this process, and never use cached results.
 

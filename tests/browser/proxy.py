@@ -11,7 +11,7 @@ import subprocess
 import time
 from pathlib import Path
 
-MANUAL = Path(__file__).parents[2] / "docs/assistants.md"
+MANUAL = Path(__file__).parents[2] / "docs/marking.md"
 HOST = "marks.example.edu"
 PATH = "/rust/"
 

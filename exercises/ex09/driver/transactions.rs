@@ -51,6 +51,10 @@ fn to_branch(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
     for operation in specified_operations(operations, &|key| keys::exists(driver, key)) {
         match operation {
             Operation::Put(key, value) => branch.push(put_operation(&key, vec![value])),
+            Operation::PutTwice(key, first, second) => {
+                branch.push(put_operation(&key, vec![first]));
+                branch.push(put_operation(&key, vec![second]));
+            }
             Operation::PutGet(key, value) => {
                 branch.push(put_operation(&key, vec![value]));
                 branch.push(get_operation(&key));

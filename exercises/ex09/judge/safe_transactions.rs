@@ -1,6 +1,6 @@
 //! The critical check of transactions.
 
-use ex09_protocol::Operation::{Delete, GetAbsent, GetPrefix, GetPrefixAt, Put, PutLeased};
+use ex09_protocol::Operation::{Delete, GetAbsent, GetPrefix, GetPrefixAt, Put, PutLeased, PutTwice};
 use ex09_protocol::{Relation, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
@@ -99,12 +99,16 @@ fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
     let mut reads_a_compacted_revision = reads_its_writes.clone();
     reads_a_compacted_revision.push(GetPrefixAt("/a".into(), 1));
 
+    // A rollback must restore the value from before the first write.
+    let fails_after_two_writes = vec![PutTwice("/a0".into(), 7, 8), PutLeased("/c".into(), L0)];
+
     let mut scripts = Vec::new();
     for operations in [
         reads_its_writes,
         uses_an_unknown_lease,
         reads_a_compacted_revision,
         reads_an_absent_key,
+        fails_after_two_writes,
     ] {
         for holds in [true, false] {
             let transaction = branch(holds, operations.clone(), operations.clone());

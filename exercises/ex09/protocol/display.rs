@@ -68,6 +68,7 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Put(key, value) => write!(f, "Put({key:?}, [{value}])"),
+            Self::PutTwice(key, first, second) => write!(f, "Put({key:?}, [{first}]), Put({key:?}, [{second}])"),
             Self::PutGet(key, value) => write!(f, "Put({key:?}, [{value}]), Get({key:?})"),
             Self::PutLeased(key, slot) => write!(f, "Put({key:?}, [1], lease: l{slot})"),
             Self::Get(key) => write!(f, "Get({key:?})"),

@@ -72,6 +72,8 @@ pub enum Relation {
 pub enum Operation {
     /// Writes a key.
     Put(String, u8),
+    /// Writes two values to a key. A transaction may refuse the second write, as etcd does.
+    PutTwice(String, u8, u8),
     /// Writes a key and reads it.
     PutGet(String, u8),
     /// Reads a key.
@@ -179,6 +181,7 @@ pub fn specified_operations(operations: Vec<Operation>, exists: &dyn Fn(&str) ->
             Operation::Get(key) if !exists(key) => continue,
             Operation::DeletePrefix(prefix) => KeyRange::prefix(prefix),
             Operation::Put(key, _)
+            | Operation::PutTwice(key, ..)
             | Operation::PutGet(key, _)
             | Operation::PutLeased(key, _)
             | Operation::Get(key)

@@ -13,6 +13,10 @@ use super::replies::set_up;
 /// Small enough that a snapshot is sent in several chunks.
 const CHUNK_BYTES: u64 = 128;
 
+/// The election timeouts of the nodes, in milliseconds. The leader's lease is as long again, so a
+/// follower waits 450 to 600 ms in all, as with openraft's defaults.
+const ELECTION_TIMEOUTS: [u64; 5] = [260, 290, 230, 275, 245];
+
 /// The nodes of a cluster, their storages and their network.
 pub(super) struct Cluster {
     pub(super) router: Router,
@@ -39,7 +43,18 @@ pub(super) enum Away {
     Stopped(u64),
 }
 
-/// Returns a configuration with openraft's default timeouts, in which each snapshot purges the log.
+/// Returns `config` with only one possible election timeout for node `id`. openraft draws the
+/// timeout from the system's randomness, which no seed controls.
+pub(super) fn with_fixed_timeout(config: &Config, id: u64) -> Config {
+    let timeout = ELECTION_TIMEOUTS[id as usize % ELECTION_TIMEOUTS.len()];
+    Config {
+        election_timeout_min: timeout,
+        election_timeout_max: timeout + 1,
+        ..config.clone()
+    }
+}
+
+/// Returns a configuration in which each snapshot purges the log.
 fn config(snapshot_interval: u8) -> Config {
     let snapshot_policy = match snapshot_interval {
         NO_SNAPSHOTS => SnapshotPolicy::Never,
@@ -83,7 +98,7 @@ impl Cluster {
     pub(super) async fn start_node(&mut self, id: u64) {
         #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
         let storage = self.storages.entry(id).or_insert_with(MemStorage::new).clone();
-        let starting = RaftNode::start(id, self.config.clone(), &self.router, storage);
+        let starting = RaftNode::start(id, with_fixed_timeout(&self.config, id), &self.router, storage);
         let node = set_up("start", starting).await;
         self.nodes.insert(id, Arc::new(node));
     }

@@ -13,6 +13,7 @@ use runner::trace;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::TIMEOUT;
+use super::cluster::with_fixed_timeout;
 use super::entries::to_openraft_entry;
 use super::leader::stored_leader;
 use super::replies::{read_once, set_up};
@@ -91,9 +92,12 @@ pub(super) async fn get_at_new_leader(writes: u8) -> Reply {
         max_payload_entries: 1,
         ..Config::default()
     };
-    let starting = RaftNode::start(LAGGING_NODE, config.clone(), &router, MemStorage::new());
+    let lagging_config = with_fixed_timeout(&config, LAGGING_NODE);
+    let starting = RaftNode::start(LAGGING_NODE, lagging_config, &router, MemStorage::new());
     let _lagging_node = set_up("start", starting).await;
-    let starting = RaftNode::start(NEW_LEADER, config, &router, storage.clone());
+
+    let leader_config = with_fixed_timeout(&config, NEW_LEADER);
+    let starting = RaftNode::start(NEW_LEADER, leader_config, &router, storage.clone());
     let new_leader = set_up("start", starting).await;
 
     if !wait_for_election(&storage).await {

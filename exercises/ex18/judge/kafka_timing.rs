@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ex18_protocol::{Op, Outcome, Reset::Earliest, Response, Script, Slot, Step, Waited, steps::*};
+use ex18_protocol::{Called, Op, Outcome, Reset::Earliest, Response, Script, Slot, Step, Waited, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::scripts::{OTHER, TOPIC, lone_consumer, member};
@@ -204,7 +204,7 @@ fn returns_on_time(case: &Case<'_>) -> Result<(), Violation> {
         match (step, response) {
             (Step::join { topics, .. } | Step::subscribe { topics, .. }, _) => inbox.subscribed.clone_from(topics),
             (Step::send { topic, .. }, _) => inbox.unread.push(*topic),
-            (&Step::timed_poll { timeout_us, .. }, Response::timed_poll(Some(waited))) => {
+            (&Step::timed_poll { timeout_us, .. }, Response::timed_poll(Called(Some(waited)))) => {
                 let expected = inbox.poll(Duration::from_micros(timeout_us.into()));
                 expected.check(waited).map_err(|mismatch| mismatch.at(at))?;
             }
@@ -215,7 +215,7 @@ fn returns_on_time(case: &Case<'_>) -> Result<(), Violation> {
                     timeout_ms,
                     ..
                 },
-                Response::poll_meanwhile(Some(waited)),
+                Response::poll_meanwhile(Called(Some(waited))),
             ) => {
                 let delay = Duration::from_millis(delay_ms.into());
                 let timeout = Duration::from_millis(timeout_ms.into());

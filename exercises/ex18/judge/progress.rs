@@ -1,6 +1,6 @@
 //! Drains consumers, and requires that some message is delivered.
 
-use ex18_protocol::{Response, Script, Step};
+use ex18_protocol::{Called, Response, Script, Step};
 use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::scripts::drain_all;
@@ -9,7 +9,7 @@ use crate::judge::scripts::drain_all;
 pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     let progress = Progress::new(script, "no message is delivered", |response| match response {
         Response::poll_all(records) => !records.is_empty(),
-        Response::receive_all(Some(drained)) => !drained.payloads.is_empty(),
+        Response::receive_all(Called(Some(drained))) => !drained.payloads.is_empty(),
         Response::take_all(payloads) => !payloads.is_empty(),
         Response::group_read_all(entries) | Response::read(Some(entries)) => !entries.is_empty(),
         _ => false,

@@ -2,7 +2,16 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use crate::{Drained, Envelope, Received, Record, Waited};
+use crate::{Called, Drained, Envelope, Received, Record, Waited};
+
+impl<T: Debug> Debug for Called<T> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            Some(result) => result.fmt(f),
+            None => f.write_str("/* not called */"),
+        }
+    }
+}
 
 impl Debug for Record {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -27,8 +36,8 @@ impl Debug for Waited {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let elapsed = std::time::Duration::from_micros(self.microseconds);
         match &self.message {
-            Some(payload) => write!(f, "/* {payload:?} after {elapsed:?} */"),
-            None => write!(f, "/* None after {elapsed:?} */"),
+            Some(payload) => write!(f, "Some({payload:?}) /* after {elapsed:?} */"),
+            None => write!(f, "None /* after {elapsed:?} */"),
         }
     }
 }

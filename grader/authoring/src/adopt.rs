@@ -1,4 +1,4 @@
-//! Turns starter and solution crates into a course. See `docs/adoption.md`.
+//! Turns starter and solution crates into a course. See `docs/courses.md`.
 //!
 //! 1. `candidates` finds the crates, and `pairing` gives each solution its starter and its tests.
 //!    `ids` names the pairs.
@@ -120,8 +120,7 @@ impl Adoption {
 
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
 
-        let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
-        summary.has_assignments = existing.has_assignments;
+        let existing = Existing::read(inputs.course, inputs.runtimes)?;
 
         // Give each pair an ID. An exercise that the course already has keeps its ID.
         let names = existing.keep_names(&pairs, ids::assign(&pairs));

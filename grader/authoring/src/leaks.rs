@@ -8,7 +8,7 @@
 //! `passages` cuts a solution into the texts to search for. The solutions of the course's other
 //! exercises are searched for too.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::Path;
 
@@ -171,27 +171,6 @@ pub(crate) fn find(
         }
     }
     leaks
-}
-
-/// Returns whether `text` has a passage of the Rust files of a `solution` that none of the
-/// `starter`'s files has. Both maps are by path in the crate.
-pub(crate) fn quotes_solution(
-    text: &[u8],
-    solution: &BTreeMap<String, String>,
-    starter: &BTreeMap<String, Vec<u8>>,
-) -> bool {
-    let mut passages = Passages::default();
-    for (path, code) in solution {
-        if path.starts_with("src/") || starter.contains_key(path) {
-            passages.add_code(path, code);
-        }
-    }
-
-    let mut found = passages.find(&strip_whitespace(text));
-    for bytes in starter.values() {
-        found = &found - &passages.find(&strip_whitespace(bytes));
-    }
-    !found.is_empty()
 }
 
 /// Returns the exercises other than `package` whose solution has a piece of text in common with

@@ -4,8 +4,8 @@
 //! - `{{requirements}}`: all requirements, as a list.
 //! - `{{requirements R3-R7}}` or `{{requirements R3}}`: some of them.
 //! - `{{points}}`: one table row per public criterion. The statement supplies the header row, so
-//!   that it is in the language of the course. A last row states the cap for critical checks;
-//!   `{{points TITLE}}` replaces its default title.
+//!   that it is in the language of the course. The last rows state the cap and the penalties;
+//!   `{{points TITLE}}` replaces the default title of the cap's row.
 //! - `{{invariants}}`: the invariants and the core operations. Without this placeholder, they follow
 //!   the table of points.
 //! - `{{completion}}`: the declarations that the course text lacks, with their explanation.
@@ -23,6 +23,7 @@ use moulinette_model::exercise::{Budget, Requirement};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::{self, Language, tr};
+use moulinette_model::points::Points;
 
 mod placeholder;
 mod validate;
@@ -82,6 +83,7 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
             }
             Line::Points(cap_title) => {
                 lines.extend(point_rows(package, &cap_title));
+                lines.extend(penalty_rows(package));
                 if !places_invariants && !package.exercise.invariants.is_empty() {
                     lines.push(String::new());
                     lines.push(describe_invariants(package));
@@ -343,9 +345,29 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     let critical = package.rubric.critical();
     if !critical.checks.is_empty() {
         let title = format!("*{cap_title}*");
-        let points = format!("≤ {}", show(critical.cap));
+        let points = format!("× {}/{}", show(critical.cap), show(Points::FULL));
         let checks: Vec<&CheckId> = critical.checks.iter().collect();
         rows.push(table_row(&title, &points, &checks, package));
+    }
+    rows
+}
+
+/// Returns a row of the table of points for each kind of finding that costs points.
+fn penalty_rows(package: &Package) -> Vec<String> {
+    let penalties = package.rubric.penalties();
+    let mut rows = Vec::new();
+    for (message, penalty) in [
+        ("warning-row", penalties.warning),
+        ("missing-docs-row", penalties.missing_docs),
+        ("policy-row", penalties.policy),
+    ] {
+        let each = penalty.each.min(penalty.cap);
+        if each > Points::ZERO {
+            let cap = tr!("points", count = package.scale.points(penalty.cap));
+            let title = format!("*{}*", tr!(message, cap = cap));
+            let cost = format!("−{}", tr!("number", value = package.scale.points(each)));
+            rows.push(table_row(&title, &cost, &[], package));
+        }
     }
     rows
 }
@@ -435,7 +457,7 @@ mod tests {
                         requirement.id
                     );
                 }
-                assert!(text.contains("* | ≤ 70 | R"), "{id}");
+                assert!(text.contains("* | × 70/100 | R"), "{id}");
                 assert_eq!(
                     text.contains("ne passe pas* |"),
                     language == Language::French,
@@ -465,7 +487,9 @@ mod tests {
         let package = &catalog.packages[&id];
 
         let text = render(&course, package, Language::English);
-        assert!(text.contains("| ≤ 14 |"), "{text}");
+        assert!(text.contains("| × 14/20 |"), "{text}");
+        assert!(text.contains("at most 4 points in all)* | −1 |"), "{text}");
+        assert!(!text.contains("Each compiler warning"), "{text}");
         assert!(text.contains("from 20 to 14"), "{text}");
 
         let cells = text.split(" | ");

@@ -1,7 +1,7 @@
 //! Shows progress on standard error: a bar on a terminal, plain lines elsewhere, nothing with
 //! `--quiet`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, IsTerminal, Write};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
             open: Mutex::default(),
         })
     } else {
-        Box::new(Lines::default())
+        Box::new(Lines)
     }
 }
 
@@ -33,43 +33,18 @@ const CASES_PER_LINE: usize = 10;
 
 /// The progress display for logs. It prints a line when a long step begins, and when an exercise is
 /// done.
-#[derive(Default)]
-pub(super) struct Lines {
-    /// The exercises whose kits are still to be built.
-    queued: Mutex<BTreeSet<ExerciseId>>,
-}
+pub(super) struct Lines;
 
-impl Lines {
-    /// Returns the exercise that the progress `event` is about, and the line to print for the
-    /// event. Returns `None` if the event is too minor for a log. Also updates `self.queued`, the
-    /// exercises whose kits are still to be built.
-    fn describe(&self, event: Event) -> Option<(ExerciseId, String)> {
-        let mut queued = self.queued.lock().unwrap_or_else(PoisonError::into_inner);
-
-        let line = match event {
-            Event::KitQueued { exercise } => {
-                queued.insert(exercise);
-                return None;
-            }
-            // Grading has started, so the kit exists, even if another process built it.
-            Event::Entered { exercise, .. } => {
-                queued.remove(&exercise);
-                return None;
-            }
-
+impl Observer for Lines {
+    fn on(&self, event: Event) {
+        let (exercise, text) = match event {
             Event::KitStarted { exercise, packages } => {
                 (exercise, tr!("kit-started", count = packages))
             }
             Event::KitDamaged { exercise, file } => {
                 (exercise, tr!("kit-damaged", file = file.display()))
             }
-            Event::KitFinished { exercise } => {
-                queued.remove(&exercise);
-                match queued.len() {
-                    0 => (exercise, tr!("kit-ready")),
-                    count => (exercise, tr!("kit-ready-with-more", count = count)),
-                }
-            }
+            Event::KitFinished { exercise } => (exercise, tr!("kit-ready")),
             Event::Graded {
                 exercise,
                 cached: true,
@@ -81,16 +56,10 @@ impl Lines {
                 done,
                 total,
             } if done % CASES_PER_LINE == 0 => (exercise, format!("{done} of {total} cases run")),
-            Event::KitCompiled { .. } | Event::Verified { .. } => return None,
-        };
-        Some(line)
-    }
-}
-
-impl Observer for Lines {
-    fn on(&self, event: Event) {
-        let Some((exercise, text)) = self.describe(event) else {
-            return;
+            Event::KitQueued { .. }
+            | Event::KitCompiled { .. }
+            | Event::Entered { .. }
+            | Event::Verified { .. } => return,
         };
 
         // A closed standard error must not stop grading.
@@ -141,9 +110,9 @@ impl Observer for Bars {
             Event::KitStarted { exercise, packages } => {
                 let bar = self.bar(&exercise);
                 bar.set_length(packages as u64);
-                if let Ok(style) =
-                    ProgressStyle::with_template("{prefix} kit {wide_bar} {pos}/{len} {msg}")
-                {
+                let label = tr!("stage-kit");
+                let template = format!("{{prefix}} {label} {{wide_bar}} {{pos}}/{{len}} {{msg}}");
+                if let Ok(style) = ProgressStyle::with_template(&template) {
                     bar.set_style(style);
                 }
             }
@@ -178,28 +147,5 @@ impl Observer for Bars {
             }
             Event::Graded { exercise, .. } => self.close(&exercise),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_finished_kit_says_how_many_are_left() {
-        let lines = Lines::default();
-        let id = |name: &str| name.parse::<ExerciseId>().unwrap();
-        // The students of a class each queue the same kit.
-        for name in ["a", "b", "b", "c"] {
-            lines.on(Event::KitQueued { exercise: id(name) });
-        }
-        let finish = |name| {
-            let event = Event::KitFinished { exercise: id(name) };
-            lines.describe(event).unwrap().1
-        };
-
-        assert_eq!(finish("a"), "kit ready, 2 more to build");
-        assert_eq!(finish("b"), "kit ready, 1 more to build");
-        assert_eq!(finish("c"), "kit ready");
     }
 }

@@ -92,18 +92,14 @@ pub(super) fn remember_course(
             .map_err(CliError::failed)?;
     }
 
-    let materials = collect_materials(&update.class, course, catalog)?;
+    let materials = collect_materials(&update.class, course, catalog);
     Ok(update.remember_materials(&materials)?)
 }
 
 /// Returns the materials for marking `class`, with the statements in the language of its reports.
-pub(super) fn collect_materials(
-    class: &Class,
-    course: &Course,
-    catalog: &Catalog,
-) -> Result<Materials, CliError> {
+pub(super) fn collect_materials(class: &Class, course: &Course, catalog: &Catalog) -> Materials {
     let render = |package: &Package| statement::render(course, package, class.state.language);
-    Ok(Materials::new(class, course, catalog, render)?)
+    Materials::new(course, catalog, render)
 }
 
 /// Tells the user that another run has locked the class in `dir`.

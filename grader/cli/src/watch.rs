@@ -316,8 +316,7 @@ impl Observer for Status {
     fn on(&self, event: Event) {
         let deferred = self.lock_deferred();
         if deferred.is_none() {
-            self.spinner
-                .suspend(|| progress::Lines::default().on(event));
+            self.spinner.suspend(|| progress::Lines.on(event));
         }
     }
 }

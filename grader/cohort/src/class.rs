@@ -36,7 +36,6 @@ pub(crate) mod marker_files;
 pub(crate) mod materials;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
-mod same_checks;
 mod scoring_version;
 pub(crate) mod setting_change;
 pub(crate) mod state;

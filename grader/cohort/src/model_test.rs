@@ -1,11 +1,11 @@
 //! Compares a class with a simple model, over random sequences of commands and kills.
 //!
-//! `MOULINETTE_TESTS_SEQUENCES=0..10000` selects the seeds. Grading is stubbed out; matching,
-//! scoring and the files are real. [`fresh`] has the changes of teams, exercises and hand marks.
+//! Grading is stubbed out; matching, scoring and the files are real. [`fresh`] has the changes of
+//! teams, exercises and hand marks.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::{env, io};
+use std::io;
 
 use super::CohortError;
 
@@ -389,10 +389,8 @@ impl Drop for Sequence {
 
 #[test]
 fn random_sequences_lose_and_misplace_no_grade() {
-    let range = env::var("MOULINETTE_TESTS_SEQUENCES").unwrap_or_else(|_| "0..60".to_owned());
-    let (from, to) = range.split_once("..").expect("a range such as 0..10000");
     let mut tally = Tally::new();
-    for seed in from.parse().unwrap()..to.parse().unwrap() {
+    for seed in moulinette_course::testing::seeds(60) {
         Sequence::new(seed).play(&mut tally);
         *tally.entry("sequences").or_default() += 1;
     }

@@ -1,4 +1,4 @@
-//! Finds similar submissions in a class directory, using copydetect. See `docs/class-page.md`.
+//! Finds similar submissions in a class directory, using copydetect. See `docs/cohort.md`.
 //!
 //! This module writes only below [`SIMILARITY_FOLDER`], so it cannot change a mark.
 
@@ -16,7 +16,6 @@ mod copydetect;
 mod corpus;
 mod pages;
 
-pub use copydetect::ScriptError;
 use copydetect::{Comparison, Copydetect};
 use corpus::{Author, Corpus};
 
@@ -33,7 +32,7 @@ pub enum SimilarityError {
         /// The interpreter that was tried.
         python: PathBuf,
         /// The error from running the interpreter.
-        error: ScriptError,
+        error: io::Error,
     },
     /// Copydetect failed on one exercise.
     #[error("cannot compare the submissions: copydetect failed on {exercise}: {error}")]
@@ -41,7 +40,7 @@ pub enum SimilarityError {
         /// The exercise on which copydetect failed.
         exercise: ExerciseId,
         /// The error from running copydetect.
-        error: ScriptError,
+        error: io::Error,
     },
     /// A translation of the starter code is invalid.
     #[error("cannot compare the submissions: {0}")]

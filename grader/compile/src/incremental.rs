@@ -6,7 +6,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{fs, io};
 
-use judge::disk::remove_tree;
+use judge_shared::disk::remove_tree;
 
 use super::context::{Context, PrepareError};
 use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir};

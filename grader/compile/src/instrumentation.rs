@@ -1,6 +1,6 @@
 //! The compiler flags that let the runner control thread schedules, and their test.
 //!
-//! The flags are LLVM's, which Rust does not promise to keep. See `docs/races.md`.
+//! The flags are LLVM's, which Rust does not promise to keep. See `docs/checks.md`.
 
 use std::io;
 use std::os::unix::process::ExitStatusExt;

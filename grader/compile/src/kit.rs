@@ -96,8 +96,14 @@ impl Kit {
         hasher.update(toolchain.version().as_bytes());
         hasher.update(PROFILE.as_bytes());
         hasher.update(workspace::LAYOUT.as_bytes());
+
+        // Caches may share their kits through a link. A kit stores absolute paths, which must
+        // outlast that link.
+        let kits = cache.join("kit");
+        let kits = kits.canonicalize().unwrap_or(kits);
+
         // Versions of a course share a directory, so that cargo reuses third-party crates.
-        let directory = cache.join("kit").join(&hasher.finalize().to_hex()[..16]);
+        let directory = kits.join(&hasher.finalize().to_hex()[..16]);
         let key = Self::key_of(hasher, course);
         Self { directory, key }
     }
@@ -132,8 +138,8 @@ impl Kit {
             return published::read(handout, exercise, &handout.root).ok();
         }
 
-        let text = fs::read_to_string(self.stamp(course, exercise)).ok()?;
-        let kit: ExerciseKit = serde_json::from_str(&text).ok()?;
+        let json = fs::read(self.stamp(course, exercise)).ok()?;
+        let kit: ExerciseKit = serde_json::from_slice(&json).ok()?;
         kit.is_complete().then_some(kit)
     }
 

@@ -30,7 +30,7 @@ use moulinette_host::scheduler::Stage;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::ids::CheckKind;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{RunResults, UnwrittenFunction};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
@@ -57,8 +57,8 @@ pub struct Programs {
     pub own_files: Arc<BTreeSet<String>>,
     /// The functions whose whole body is a placeholder. Empty if the exercise has no side functions.
     pub placeholders: Arc<BTreeSet<String>>,
-    /// Each `todo!()` in the student's files, for reports.
-    pub todos: Arc<Vec<placeholders::Todo>>,
+    /// The unwritten functions in the exercise's own files, for reports.
+    pub unwritten: Arc<Vec<UnwrittenFunction>>,
     /// The compiler calls that have built the student's code, for the lints.
     pub compilations: Compilations,
 }
@@ -372,7 +372,7 @@ pub(super) fn build_checks(
         findings,
         own_files: own_files(admitted),
         placeholders: find_placeholders(&package.exercise, admitted.sources()),
-        todos: Arc::new(placeholders::locate(&admitted.sources().files)),
+        unwritten: Arc::new(placeholders::locate(&admitted.sources().files)),
         compilations,
     }))
 }

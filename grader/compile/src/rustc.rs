@@ -54,7 +54,7 @@ pub use known_tests::{KnownTest, build_known_tests, known_tests, known_tests_dig
 pub use library::{Compiled, Emit};
 pub(crate) use lint_tools::{CRATE, ClippyOptions};
 pub use program::{Executable, Program};
-pub use self_test::{SelfTestError, self_test};
+pub use self_test::{ControlProgram, SelfTestError, self_test};
 pub(crate) use test_program::is_test_data;
 pub use test_program::{Crates, TestProgram, test_files};
 

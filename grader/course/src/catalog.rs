@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::thread;
 
 use crate::diagnostic::Diagnostic;
 use crate::{Course, config};
@@ -140,20 +141,18 @@ fn read_packages(
     rules: &CourseRules,
 ) -> Vec<Result<Package, Vec<Diagnostic>>> {
     let batch_size = ids.len().div_ceil(scheduler::available_cpus()).max(1);
-    let batches = ids.chunks(batch_size).map(Vec::from).collect();
+    let read = |id| Package::read(course, id, crates, rules);
 
-    // The scheduler's threads cannot borrow.
-    let course = course.clone();
-    let crates = crates.clone();
-    let rules = rules.clone();
-    let results = scheduler::parallel_map(batches, move |batch: Vec<ExerciseId>| {
-        batch
-            .iter()
-            .map(|id| Package::read(&course, id, &crates, &rules))
-            .collect::<Vec<_>>()
-    });
-
-    results.into_iter().flatten().collect()
+    thread::scope(|scope| {
+        let mut threads = Vec::new();
+        for batch in ids.chunks(batch_size) {
+            threads.push(scope.spawn(move || Vec::from_iter(batch.iter().map(read))));
+        }
+        threads
+            .into_iter()
+            .flat_map(|thread| thread.join().expect("reading does not panic"))
+            .collect()
+    })
 }
 
 /// Reports each exercise whose setting `folder` equals that of another exercise. The grader could

@@ -18,7 +18,7 @@
 //!    `declarations`. `convert` uses that structure to send values between the judge and the
 //!    runner.
 //! 3. `protocol`, `driver`, `judge` and `workload` each write one file, as [`code::Code`]. That
-//!    type remembers where each piece came from, so that [`CompilerError`] can point at the
+//!    type remembers where each piece came from, so that [`Expansion::origin`] can point at the
 //!    author's line.
 
 use std::collections::BTreeMap;
@@ -40,7 +40,6 @@ mod budget;
 mod call_text;
 mod check;
 mod code;
-mod compiler_error;
 mod convert;
 mod declarations;
 pub mod discovery;
@@ -57,14 +56,9 @@ mod shape;
 mod syntax;
 mod workload;
 
-pub use compiler_error::{CompilerError, Highlight};
 pub use placement::MODULE;
 use placement::Placement;
 pub(crate) use placement::{DRIVER_MODULE_FILE, ROOT_FILES};
-
-/// The version of the generated code. Raise it in a release that generates other code from the
-/// same `checks.rs`, so that the classes of earlier releases can still be scored again.
-pub const EXPANSION_VERSION: u32 = 2;
 
 /// Returns the path of an exercise's `checks.rs`, relative to the root of the course.
 pub fn path(id: &ExerciseId) -> String {
@@ -100,7 +94,7 @@ fn expand(course: &Course, id: &ExerciseId, text: &str) -> Result<Expansion, Dia
 }
 
 /// Expands the exercise's own `checks.rs`, if it has one.
-pub(crate) fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>, Diagnostic> {
+pub fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>, Diagnostic> {
     let text = course.text(&path(id));
     text.map(|text| expand(course, id, &text)).transpose()
 }
@@ -166,6 +160,13 @@ pub(crate) fn add_budgets(course: &Course, exercise: &mut Exercise) -> Result<()
 }
 
 impl Expansion {
+    /// Returns the bytes of `checks.rs` from which the `bytes` of the file `name` in `exercises/ID/`
+    /// were generated, and the advice for an error there. Returns `None` if there is no such origin.
+    pub fn origin(&self, name: &str, bytes: &Range<usize>) -> Option<(Range<usize>, &str)> {
+        let (_, code) = self.files.iter().find(|(file, _)| *file == name)?;
+        code.origin(bytes)
+    }
+
     /// Parses `text`, the `checks.rs` of the exercise `id`, and generates the protocol, the driver,
     /// the judge and the workloads from it. `files` are the course's files, in which the starter
     /// and the reference declare the types that the checks use.

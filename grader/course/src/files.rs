@@ -13,7 +13,7 @@ use super::Tree;
 use super::file_path::join;
 use super::manifest::{self, CargoManifest, Manifest};
 use handout::{Damaged, Handout};
-use layout::is_ignored;
+use moulinette_model::clutter::is_clutter;
 
 pub(crate) mod assignment_part;
 pub mod embedded;
@@ -327,19 +327,19 @@ fn relative_to<'a>(folder: &str, path: &'a str) -> &'a str {
 }
 
 /// Reads the files at or below `path`, keyed by their path relative to `root`. Skips the files
-/// that [`is_ignored`] names. Fails if a file exceeds the size limit.
+/// that [`is_clutter`] names. Fails if a file exceeds the size limit.
 pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
     // Unlike a submission, a course is trusted, and is often assembled from links.
     let entries = WalkDir::new(path)
         .follow_links(true)
         .into_iter()
-        .filter_entry(|entry| !is_ignored(path, entry.path()));
+        .filter_entry(|entry| !is_clutter(path, entry.path()));
 
     let mut files = Tree::new();
     for entry in entries {
         let entry = match entry {
             // Emacs locks a file with a hidden link that points nowhere.
-            Err(error) if error.path().is_some_and(|it| is_ignored(path, it)) => continue,
+            Err(error) if error.path().is_some_and(|it| is_clutter(path, it)) => continue,
             other => other.map_err(io::Error::from)?,
         };
         if !entry.file_type().is_file() {

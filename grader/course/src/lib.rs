@@ -42,7 +42,6 @@ pub mod starters;
 pub mod suite;
 pub mod testing;
 
-pub use files::layout::is_ignored;
 pub use files::{Course, CourseError, MAX_FILE_BYTES, Origin, SAMPLES, hash_file, read_tree};
 
 /// The contents of a course's files, by path.

@@ -34,7 +34,6 @@ pub mod self_test;
 pub mod streaming;
 pub mod study;
 pub mod trace;
-mod unwritten;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;
@@ -101,6 +100,7 @@ pub(crate) async fn run_checks(
     Ok(RunResults::Graded {
         checks,
         findings: programs.findings.clone(),
+        unwritten: programs.unwritten.to_vec(),
     })
 }
 

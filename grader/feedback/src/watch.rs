@@ -69,8 +69,6 @@ enum Action {
 
 /// The state of watch mode that lasts from one save to the next.
 struct Progress<'a> {
-    /// The submission as it was when watching began.
-    initial: Submission,
     /// The state of the submission's files that is being graded.
     current: Submission,
     /// The exercises that wait to be graded. The exercise that changed last comes first.
@@ -173,8 +171,7 @@ impl<'a> Watch<'a> {
             finished,
             shown: first,
             is_seeking_unfinished: true,
-            current: initial.clone(),
-            initial,
+            current: initial,
             watched: BTreeMap::new(),
             results: BTreeMap::new(),
         };
@@ -227,13 +224,10 @@ impl<'a> Watch<'a> {
             let package = &self.catalog.packages[&id];
             progress.shown = id.clone();
 
-            // A new state starts from any cached results for the sources as they were when watching
-            // began.
-            let initial = progress.initial.exercises.get(&id);
             let exercise = progress
                 .watched
                 .entry(id.clone())
-                .or_insert_with(|| Watched::new(self.grader, package, initial, self.show));
+                .or_insert_with(|| Watched::new(self.grader, package, self.show));
 
             (self.show)(Update::Started(&id, package.checks.len()));
             let current_sources = progress.current.exercises.get(&id).cloned();

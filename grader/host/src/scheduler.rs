@@ -12,11 +12,13 @@
 //! A job starts and reaps its processes on one thread. This is required: Linux sends the
 //! parent-death signal when the spawning *thread* exits.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::panic::resume_unwind;
+use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::{Builder, Runtime};
@@ -52,32 +54,12 @@ static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
 
 /// Runs a future to completion on the scheduler's runtime. Must not be called from async code.
 pub fn block_on<T>(future: impl Future<Output = T>) -> T {
-    RUNTIME.block_on(future)
-}
-
-/// Applies `work` to all `items` in parallel, and returns the results in order.
-///
-/// The work takes no job slots. This is for short start-up work, which must not wait for other
-/// graders.
-pub fn parallel_map<T: Send + 'static, R: Send + 'static>(
-    items: Vec<T>,
-    work: impl Fn(T) -> R + Send + Sync + 'static,
-) -> Vec<R> {
-    let work = Arc::new(work);
-
-    // Channels, unlike tasks, can be waited for inside and outside of async code.
-    let mut receivers = Vec::new();
-    for item in items {
-        let work = Arc::clone(&work);
-        let (sender, receiver) = mpsc::channel();
-        RUNTIME.spawn_blocking(move || sender.send(work(item)));
-        receivers.push(receiver);
-    }
-
-    receivers
-        .iter()
-        .map(|receiver| receiver.recv().expect("a parallel job panicked"))
-        .collect()
+    // With `dyn`, tokio's executor is compiled once, and not for each caller.
+    let mut output = None;
+    let future = Box::pin(future);
+    let task: Pin<Box<dyn Future<Output = ()>>> = Box::pin(async { output = Some(future.await) });
+    RUNTIME.block_on(task);
+    output.expect("the task has finished")
 }
 
 /// Returns the number of CPUs that this process may use, given its affinity and cgroup quota.
@@ -237,15 +219,16 @@ impl Queue {
         self.started.get_or_init(|| started);
 
         // `running` is dropped after the result, so `drain` also waits for an unused result's
-        // files.
-        let task = RUNTIME.spawn_blocking(move || (job.enter(work), running));
-        let (result, _running) = match task.await {
+        // files. With `dyn`, tokio's task is compiled once, and not for each caller.
+        let task: Box<dyn FnOnce() -> (Box<dyn Any + Send>, _) + Send> =
+            Box::new(move || (Box::new(job.enter(work)), running));
+        let (result, _running) = match RUNTIME.spawn_blocking(task).await {
             Ok(finished) => finished,
             Err(error) => resume_unwind(error.into_panic()),
         };
 
         *lock(&self.stages_ms).entry(stage.name()).or_default() += milliseconds_since(started);
-        result
+        *result.downcast().expect("`work` returns a `T`")
     }
 
     /// Holds `slot` for a running job, and never returns. A job that runs checks gives up the slot

@@ -80,19 +80,16 @@ pub enum ToolchainError {
 
 impl Toolchain {
     /// Finds the toolchain of `rustc`, which is a path or a name in `PATH`. The compiler is asked
-    /// for its sysroot and its version, and its answers are kept in the cache directory `cache`.
+    /// for its sysroot and its version, and the version is kept in the cache directory `cache`.
     ///
     /// Jobs call the real compiler, because rustup's proxy adds 8 ms per call and needs the user's
     /// home. The compiler is asked in the folder `/`, so that a submission's `rust-toolchain.toml`
     /// has no effect.
     pub fn locate(rustc: &OsStr, cache: &Path) -> Result<Self, ToolchainError> {
-        let probes = ProbeCache::new(cache);
-
-        let sysroot_key = Key::of_command("sysroot", rustc);
-        let sysroot = probes.get(sysroot_key, || ask(rustc, &["--print", "sysroot"]))?;
-
+        let sysroot = ask(rustc, &["--print", "sysroot"])?;
         let trusted_rustc = Path::new(sysroot.trim_end()).join("bin/rustc");
 
+        let probes = ProbeCache::new(cache);
         let version_key = Key::of_compiler("version", &trusted_rustc);
         let version = probes.get(version_key, || ask(trusted_rustc.as_os_str(), &["-vV"]))?;
         let Some(host) = version.lines().find_map(|line| line.strip_prefix("host: ")) else {

@@ -5,7 +5,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use judge::disk::remove_tree;
+use judge_shared::disk::remove_tree;
 use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 

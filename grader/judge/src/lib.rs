@@ -65,32 +65,26 @@
 
 pub mod calls;
 mod checkers;
-mod contrast;
 mod counterexample;
 pub mod diagram;
-pub mod disk;
 pub mod generators;
 mod in_process;
 mod process;
 mod program;
 mod property;
-mod reason;
-mod replay;
-mod sanitize;
 mod subject;
 mod test_case;
-mod timeouts;
 pub mod timing;
 mod violation;
-pub mod wire;
+
+use judge_shared::{launcher, reason, replay, sanitize, timeouts};
 
 pub use checkers::{history, invariants, randomness, replicas};
-pub use contrast::contrast;
 pub use counterexample::{Counterexample, Line};
 pub use in_process::InProcess;
+pub use judge_shared::{contrast, disk, monitor, wire};
+pub use launcher::Launcher;
 pub use process::error::StartError;
-pub use process::launcher::Launcher;
-pub use process::monitor;
 pub use process::remote::Remote;
 pub use program::{Check, main, main_with_checks_rs, test};
 pub use property::{

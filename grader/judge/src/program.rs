@@ -9,7 +9,7 @@ use runner::{Driver, Protocol};
 
 use crate::calls;
 use crate::in_process::InProcess;
-use crate::process::launcher::Launcher;
+use crate::launcher::Launcher;
 use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, Verdict};
 use crate::replay::StoredScript;

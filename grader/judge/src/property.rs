@@ -73,8 +73,6 @@ pub struct PropertyRunner<'a, L: Protocol> {
     seed: [u8; 32],
     /// The number of scripts that `forall` generates.
     cases: u32,
-    /// The number of times that each script is run.
-    runs_per_script: u32,
     /// The number of scripts that the subject has run.
     runs: u32,
     /// Whether failing scripts are shrunk.
@@ -117,7 +115,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             reference,
             seed: seed_for_check(seed, check),
             cases: DEFAULT_CASES,
-            runs_per_script: 1,
             runs: 0,
             shrinks: true,
             parts_begun: 0,
@@ -137,7 +134,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     fn restart(&mut self) {
         self.subject.reset_total_time();
         self.cases = DEFAULT_CASES;
-        self.runs_per_script = 1;
         self.parts_begun = 0;
         self.undecided = None;
         self.epilogue = None;
@@ -179,13 +175,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     /// 256.
     pub fn cases(&mut self, cases: u32) -> &mut Self {
         self.cases = cases;
-        self
-    }
-
-    /// Sets how often each script runs, also during shrinking. Use this for concurrent scripts,
-    /// whose responses vary between runs.
-    pub fn tries(&mut self, tries: u32) -> &mut Self {
-        self.runs_per_script = tries.max(1);
         self
     }
 

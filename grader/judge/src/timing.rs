@@ -22,7 +22,7 @@
 
 use std::time::Instant;
 
-use crate::process::launcher::Launcher;
+use crate::launcher::Launcher;
 use crate::timeouts::{Hang, Timeouts};
 use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};

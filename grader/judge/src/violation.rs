@@ -2,7 +2,7 @@
 
 use std::fmt::{Debug, Display};
 
-use crate::contrast::contrast;
+use crate::contrast;
 use crate::diagram::Diagram;
 use crate::reason::Reason;
 use crate::sanitize::{MAX_CHARS, sanitize};

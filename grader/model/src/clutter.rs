@@ -22,8 +22,16 @@ const BACKUP_EXTENSIONS: [&str; 4] = ["bak", "orig", "rej", "swp"];
 /// The endings of the files that authors edit. Any other file, such as `store.bak`, may be test data.
 const SOURCE_ENDINGS: [&str; 4] = [".rs", ".toml", ".md", ".lock"];
 
-/// Returns whether `path` is hidden, was made by a tool, or is a backup.
+/// Returns whether `path` is hidden, was made by a tool, or is a backup. The folders `NAME.in` and
+/// `NAME.out` of a case are exempt, because a program may need files of any name.
 pub fn is_clutter(root: &Path, path: &Path) -> bool {
+    let relative = path.strip_prefix(root).unwrap_or(path);
+    let mut extensions = relative.ancestors().skip(1).filter_map(Path::extension);
+    if extensions.any(|extension| extension == "in" || extension == "out") {
+        // macOS leaves this file in every folder that was looked at.
+        return path.ends_with(".DS_Store");
+    }
+
     is_hidden_or_generated(root, path) || is_backup(&name_below(root, path))
 }
 

@@ -6,15 +6,6 @@ use jiff::{SignedDuration, Timestamp};
 use super::ids::ExerciseId;
 use super::rules::{Assignment, CourseRules, HiddenResults};
 
-/// The effective dates of an exercise.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Dates {
-    /// The time from which the exercise is graded by default.
-    pub release: Option<Timestamp>,
-    /// The due date.
-    pub due: Option<Timestamp>,
-}
-
 /// The error that no assignment is selected, while the assignments of an exercise disagree on its
 /// due date.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -27,28 +18,6 @@ pub struct AmbiguousDueDate {
 }
 
 impl CourseRules {
-    /// Returns the release and due dates of `exercise` in the assignment named `assignment`. Other
-    /// assignments do not affect these dates.
-    ///
-    /// Without a name, returns the release of the exercise's first assignment to be released, and
-    /// the latest due date among its assignments that have dates. See
-    /// [`CourseRules::require_one_due_date`].
-    pub fn dates(&self, assignment: Option<&str>, exercise: &ExerciseId) -> Dates {
-        if let Some(name) = assignment {
-            return self.dates_in(self.assignment(name));
-        }
-
-        // `None` sorts first, so an assignment without a release is the first to be released.
-        let first_released = self.assignments_of(exercise).min_by_key(|it| it.release);
-        let due_in = |assignment| self.dates_in(Some(assignment)).due;
-        let last_due = self.dated(exercise).max_by_key(|it| due_in(it));
-
-        Dates {
-            release: self.dates_in(first_released).release,
-            due: self.dates_in(last_due).due,
-        }
-    }
-
     /// Gives the assignment `name` the `due` date that it has in Moodle, if the assignment
     /// [takes that date](Assignment::takes_moodle_due).
     pub fn set_moodle_due(&mut self, name: &str, due: Timestamp) {
@@ -61,20 +30,25 @@ impl CourseRules {
 
     /// Returns the due date of `exercise` in the selected assignment, or the student's personal
     /// due date if there is one.
+    ///
+    /// If no assignment is selected, the latest due date applies; see [`Self::require_one_due_date`].
     pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
         if let Some(&personal) = self.late.personal_dues.get(exercise) {
             return Some(personal);
         }
 
-        let dates = self.dates(self.selected_assignment.as_deref(), exercise);
-        dates.due
+        let own = match &self.selected_assignment {
+            Some(name) => self.assignment(name).and_then(|it| it.due),
+            None => self.dated(exercise).filter_map(|it| self.due_of(it)).max(),
+        };
+        own.or(self.late.due)
     }
 
     /// Returns whether `exercise` is released at `now`. An exercise is released unless it belongs
     /// only to assignments that are not [released](Assignment::is_released).
     pub fn is_released(&self, exercise: &ExerciseId, now: Timestamp) -> bool {
-        let release = self.dates(None, exercise).release;
-        release.is_none_or(|release| release <= now)
+        let is_unassigned = self.assignments_of(exercise).next().is_none();
+        is_unassigned || self.assignments_of(exercise).any(|it| it.is_released(now))
     }
 
     /// Returns the time until which students may not see the results of the hidden checks of
@@ -102,7 +76,7 @@ impl CourseRules {
         // Compare each assignment that has dates with the due date that would be used.
         let due = self.due(exercise);
         for assignment in self.dated(exercise) {
-            let has_same_due = self.dates_in(Some(assignment)).due == due;
+            let has_same_due = self.due_of(assignment) == due;
             if !has_same_due {
                 return Err(AmbiguousDueDate {
                     exercise: exercise.clone(),
@@ -116,10 +90,8 @@ impl CourseRules {
         Ok(())
     }
 
-    fn dates_in(&self, assignment: Option<&Assignment>) -> Dates {
-        let release = assignment.and_then(|it| it.release);
-        let due = assignment.and_then(|it| it.due).or(self.late.due);
-        Dates { release, due }
+    fn due_of(&self, assignment: &Assignment) -> Option<Timestamp> {
+        assignment.due.or(self.late.due)
     }
 
     /// Returns the assignments that list `exercise`.

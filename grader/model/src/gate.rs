@@ -4,23 +4,35 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ids::{CheckId, ExerciseId};
+use super::scale::Scale;
 
-/// A condition on a scorecard that decides the exit status of `grade`. A gate displays as the
-/// option that sets it.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema, derive_more::Display,
-)]
+/// A condition on a scorecard that decides the exit status of `grade`.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Gate {
     /// The mark reaches this percentage.
-    #[display("--fail-under {_0}")]
     FailUnder(f64),
     /// Every critical check passes.
-    #[display("--fail-on-critical")]
     FailOnCritical,
     /// Every check that passed in an earlier scorecard still passes.
-    #[display("--baseline")]
     Baseline,
+}
+
+impl Gate {
+    /// Returns the option that sets this gate, with its threshold as a mark on `scale`.
+    pub fn to_option(self, scale: Scale) -> String {
+        match self {
+            // The option refuses a bare number between 0 and 1.
+            Self::FailUnder(percent) if scale == Scale::default() && percent >= 1.0 => {
+                format!("--fail-under {percent}")
+            }
+            Self::FailUnder(percent) => {
+                format!("--fail-under {}/{scale}", scale.gate_threshold(percent))
+            }
+            Self::FailOnCritical => "--fail-on-critical".to_owned(),
+            Self::Baseline => "--baseline".to_owned(),
+        }
+    }
 }
 
 /// The outcome of a gate, from best to worst.

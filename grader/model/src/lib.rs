@@ -50,4 +50,4 @@ pub mod text;
 pub mod verdict;
 pub mod verdict_rules;
 
-pub use judge::diagram;
+pub use judge_shared::diagram;

@@ -123,7 +123,8 @@ impl FromStr for Percentage {
 
     fn from_str(text: &str) -> Result<Self, PercentageError> {
         let parse = |digits: &str| {
-            digits.trim().parse().map_err(|_| PercentageError {
+            let number = digits.trim().replace(',', ".");
+            number.parse().map_err(|_| PercentageError {
                 message: format!("`{text}` is not a percentage"),
                 remedy: format!("write {FORMS}"),
             })
@@ -182,7 +183,7 @@ impl JsonSchema for Percentage {
             "type": ["number", "string"],
             "minimum": 0,
             "maximum": 100,
-            "pattern": "^[0-9.]+ *(%|/ *[0-9.]+)?$",
+            "pattern": "^[0-9.,]+ *(%|/ *[0-9.,]+)?$",
         })
     }
 }
@@ -203,6 +204,8 @@ mod tests {
             ("60", 20.0, 60.0),
             ("12/20", 20.0, 60.0),
             ("12.5 / 20", 100.0, 62.5),
+            ("9,5/20", 20.0, 47.5),
+            ("47,5 %", 20.0, 47.5),
             ("12 %", 20.0, 12.0),
             ("0.8%", 100.0, 0.8),
             ("4/6", 6.0, 66.67),
@@ -227,7 +230,8 @@ mod tests {
             ("1/inf", 20.0, "out of range"),
             ("-1%", 20.0, "out of range"),
             ("nan", 20.0, "out of range"),
-            ("12,5/20", 20.0, "not a percentage"),
+            ("0,8", 20.0, "could be a fraction"),
+            ("1,2,5/20", 20.0, "not a percentage"),
         ] {
             let error = read(text, scale).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");

@@ -36,9 +36,6 @@ pub struct Reason {
     /// The line of the student's code that panicked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub location: Option<Location>,
-    /// The function whose `todo!()` is at `location`, if the check needs that function.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub unwritten: Option<String>,
     /// The line at which the test failed, if students get the test's file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub test_location: Option<Location>,

@@ -12,7 +12,7 @@ const REMOVED: &[(&[&str], &str)] = &[
             "assignment.weight",
             "assignment.category",
         ],
-        "total the marks in your LMS or in a spreadsheet, without free late days (see docs/totals.md)",
+        "total the marks in your LMS or in a spreadsheet, without free late days (see docs/lms.md)",
     ),
     (
         &["assignment.max_free_late_days"],

@@ -7,7 +7,7 @@ use super::diagram::Diagram;
 use super::ids::CheckId;
 use super::lint::LintFinding;
 use super::message::Message;
-use super::reason::Reason;
+use super::reason::{Location, Reason};
 use super::repetition::Repetition;
 use super::verdict::{Finding, Resource, Verdict};
 
@@ -40,10 +40,31 @@ pub enum RunResults {
         checks: Vec<CheckRecord>,
         /// Non-fatal findings.
         findings: Vec<Finding>,
+        /// The submission's unwritten functions, in the order of the source.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        unwritten: Vec<UnwrittenFunction>,
     },
 }
 
+/// A function whose whole body is a placeholder: `todo!()` or `unimplemented!()`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct UnwrittenFunction {
+    /// The name, as `Type::method` or `function`.
+    pub name: String,
+    /// The line of the placeholder.
+    pub location: Location,
+}
+
 impl RunResults {
+    /// Creates graded results for scoring, which does not need the unwritten functions.
+    pub fn graded(checks: Vec<CheckRecord>, findings: Vec<Finding>) -> Self {
+        Self::Graded {
+            checks,
+            findings,
+            unwritten: Vec::new(),
+        }
+    }
+
     /// Returns whether the results are complete, with no inconclusive check.
     pub fn is_decided(&self) -> bool {
         match self {
@@ -279,5 +300,5 @@ pub struct Replayed {
     /// The new result of the check.
     pub record: CheckRecord,
     /// Every step that was started. A public test counts as one call.
-    pub calls: Vec<judge::ReplayedCall>,
+    pub calls: Vec<judge_shared::ReplayedCall>,
 }

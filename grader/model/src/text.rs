@@ -1,6 +1,6 @@
 //! Makes untrusted text safe, and long lists short enough, to store in a message.
 
-pub use judge::contrast;
+pub use judge_shared::contrast;
 
 /// Returns the first `limit` characters of `text` on one line, with control characters escaped.
 pub fn plain(text: &str, limit: usize) -> String {

@@ -12,6 +12,12 @@ use super::message::Message;
 /// was graded instead.
 pub const MISPLACED_ENTRY: &str = "entry-misplaced";
 
+/// The ID of the message of a budget whose limit the reference misses too.
+pub const LOW_LIMIT: &str = "budget-limit-too-low";
+
+/// Like [`LOW_LIMIT`], for a reference that was measured below the limit, but inconclusively.
+pub const CLOSE_LIMIT: &str = "budget-limit-too-close";
+
 /// The `rule` of a finding which says that a file of a partial upload has no place in the crate.
 pub const UNPLACED_FILE: &str = "file-unplaced";
 

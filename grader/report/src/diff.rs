@@ -33,7 +33,9 @@ impl Marks {
         &'a self,
         other: &'a Self,
     ) -> impl Iterator<Item = &'a ExerciseId> {
-        differences(&self.exercises, &other.exercises).map(|difference| difference.key)
+        let ids = BTreeSet::from_iter(self.exercises.keys().chain(other.exercises.keys()));
+        ids.into_iter()
+            .filter(|id| self.exercises.get(id) != other.exercises.get(id))
     }
 }
 
@@ -55,11 +57,10 @@ impl From<&Scorecard> for Marks {
     }
 }
 
-/// Compares the marks of two classes, which are keyed by student ID.
+/// Compares the old and the new marks of the same students, which are keyed by student ID.
 ///
-/// Returns a text that lists the students who are in only one class, then the students whose marks
-/// differ, largest loss first, and then counts of the changes and the mean. `reasons` may have the
-/// cause of a student's change, by student ID, which is appended to that student's line.
+/// Returns a text that lists the students whose marks differ, largest loss first, and then counts
+/// of the changes and the mean. `reasons` may have the cause of a student's change.
 pub fn classes(
     old: &BTreeMap<String, Marks>,
     new: &BTreeMap<String, Marks>,
@@ -67,20 +68,15 @@ pub fn classes(
 ) -> String {
     let mut lines = Vec::new();
     let mut changes = Vec::new();
-    for difference in differences(old, new) {
-        let id = escape::line(difference.key);
-        match (difference.old, difference.new) {
-            (Some(before), Some(after)) => {
-                let gain = gain(before.overall, after.overall).unwrap_or(0.0);
-                changes.push(MarkChange {
-                    id,
-                    before,
-                    after,
-                    gain,
-                });
-            }
-            (Some(_), None) => lines.push(format!("{id}: only in the old class")),
-            (None, _) => lines.push(format!("{id}: only in the new class")),
+    for (id, before) in old {
+        let after = &new[id];
+        if before != after {
+            changes.push(MarkChange {
+                id: escape::line(id),
+                before,
+                after,
+                gain: gain(before.overall, after.overall).unwrap_or(0.0),
+            });
         }
     }
     changes.sort_by(|a, b| a.gain.total_cmp(&b.gain));
@@ -139,28 +135,6 @@ fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
         changes.len(),
         view::count(class_size, "student")
     )
-}
-
-/// A key whose value differs between two maps, with its old and its new value.
-struct Difference<'a, K, V> {
-    key: &'a K,
-    old: Option<&'a V>,
-    new: Option<&'a V>,
-}
-
-/// Returns the keys whose values differ, with the old and the new value.
-fn differences<'a, K: Ord, V: PartialEq>(
-    old: &'a BTreeMap<K, V>,
-    new: &'a BTreeMap<K, V>,
-) -> impl Iterator<Item = Difference<'a, K, V>> {
-    let keys: BTreeSet<&K> = old.keys().chain(new.keys()).collect();
-    keys.into_iter()
-        .map(|key| Difference {
-            key,
-            old: old.get(key),
-            new: new.get(key),
-        })
-        .filter(|difference| difference.old != difference.new)
 }
 
 /// Describes the change of the overall mark, as in `48.00 -> 52.00 (+4.00), F -> E, NOW PASSES`.
@@ -262,16 +236,15 @@ mod tests {
             [40.0, 50.0, 60.0, 70.0, 80.0].map(Some),
         );
         let new = class(
-            ["a", "b", "c", "d", "f"],
+            ["a", "b", "c", "d", "e"],
             [Some(55.0), Some(49.0), None, Some(70.0), None],
         );
         insta::assert_snapshot!(classes(&old, &new, &BTreeMap::new()), @r"
-        e: only in the old class
-        f: only in the new class
         b  50.00 -> 49.00 (-1.00), NOW FAILS
         c  60.00 -> no mark
+        e  80.00 -> no mark
         a  40.00 -> 55.00 (+15.00), NOW PASSES
-        Changed: 3 of 5 students. Higher: 1. Lower: 1. Newly passing: 1. Newly failing: 1.
+        Changed: 4 of 5 students. Higher: 1. Lower: 1. Newly passing: 1. Newly failing: 1.
         Mean: 60.00 -> 58.00 (-2.00)
         ");
     }

@@ -157,7 +157,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     write_errors(page, exercise);
 
-    let functions = unwritten::list(&failures::by_priority(exercise));
+    let functions = unwritten::list(exercise);
     if !functions.is_empty() {
         page.blank();
         page.text(
@@ -270,17 +270,9 @@ fn write_failure(
     page.blank();
     write_title(page, failure);
 
-    // A check that could not run has no values to compare.
     let check = failure.first();
-    let functions = unwritten::list(std::slice::from_ref(failure));
-    if check.verdict == Verdict::Unwritten
-        && let Some(function) = functions.first()
-    {
-        page.text(4, PLAIN, function);
-    } else {
-        let rows = view::rows(card, exercise, check);
-        Diagnostic::of_score(check, &rows).write(page, 4, max_call_rows);
-    }
+    let rows = view::rows(card, exercise, check);
+    Diagnostic::of_score(check, &rows).write(page, 4, max_call_rows);
 
     for line in view::subject(exercise, failure) {
         page.text(2, PLAIN, &line);

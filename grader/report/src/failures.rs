@@ -99,15 +99,32 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
 }
 
 fn is_todo(check: &CheckScore) -> bool {
-    let names_function = check
-        .reason
-        .as_ref()
-        .is_some_and(|it| it.unwritten.is_some());
-    names_function || message(check).contains("not yet implemented")
+    message(check).contains("not yet implemented")
+}
+
+/// Returns whether `check` panicked at the placeholder of an unwritten function.
+pub(crate) fn reaches_unwritten(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let mut functions = exercise.unwritten.iter();
+    functions.any(|it| Some(&it.location) == location(check))
+}
+
+/// Returns whether `check` did not pass because the student has yet to write some code.
+pub(crate) fn lacks_code(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    check.verdict == Verdict::Unwritten || is_todo(check) || reaches_unwritten(exercise, check)
+}
+
+/// Returns whether a check of unrelated requirements panics at the same line as `check`. The panic
+/// then says nothing about the rule of either check.
+pub(crate) fn shares_panic(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let is_unrelated =
+        |ids: &[String]| !ids.is_empty() && !ids.iter().any(|id| check.requirements.contains(id));
+    let mut others = exercise.checks.iter();
+    location(check).is_some()
+        && others.any(|it| location(it) == location(check) && is_unrelated(&it.requirements))
 }
 
 /// Returns the line of the student's code at which `check` panicked, if that is known.
-fn location(check: &CheckScore) -> Option<&Location> {
+pub(crate) fn location(check: &CheckScore) -> Option<&Location> {
     check.reason.as_ref()?.location.as_ref()
 }
 
@@ -139,7 +156,7 @@ impl<'c> Failure<'c> {
     /// or gives no answer, breaks no invariant.
     pub(crate) fn invariant(&self, exercise: &'c ExerciseScore) -> Option<&'c InvariantScore> {
         let check = self.first();
-        if check.verdict != Verdict::Failed || self.is_todo() {
+        if check.verdict != Verdict::Failed || lacks_code(exercise, check) {
             return None;
         }
         let mut invariants = exercise.invariants.iter();
@@ -160,11 +177,6 @@ impl<'c> Failure<'c> {
     /// Returns whether the checks ran into a `todo!()`.
     pub(crate) fn is_todo(&self) -> bool {
         is_todo(self.first())
-    }
-
-    /// Returns the place of the `todo!()` that has kept the checks from passing, if there is one.
-    pub(crate) fn unwritten_at(&self) -> Option<&'c Location> {
-        self.location().filter(|_| self.is_todo())
     }
 
     /// Returns whether the checks were inconclusive.

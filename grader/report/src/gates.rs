@@ -33,7 +33,8 @@ pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
 
     for result in &card.gates {
         if result.outcome != GateOutcome::Met {
-            let line = tr!("gate", gate = result.gate, text = reason(card, result));
+            let option = result.gate.to_option(card.scale);
+            let line = tr!("gate", gate = option, text = reason(card, result));
             lines.push((result.outcome, line));
         }
     }
@@ -47,7 +48,7 @@ pub(super) fn texts(card: &Scorecard) -> Vec<String> {
 
 fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
     let results = card.gates.iter().filter(|result| result.outcome == outcome);
-    results.map(|result| result.gate.to_string()).collect()
+    results.map(|it| it.gate.to_option(card.scale)).collect()
 }
 
 /// Says why a gate failed, is undecided or does not apply, naming the first exercises at fault.

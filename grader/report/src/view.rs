@@ -118,10 +118,11 @@ pub(crate) fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> S
     tr!("labelled", label = name(exercise), text = text)
 }
 
-/// Returns a few words that tell the cap beside the mark of `exercise`, if the cap is certain.
+/// Returns a few words that tell the cap beside the mark of `exercise`, if the cap is certain
+/// and no deduction follows the cap.
 pub(crate) fn cap_remark(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
-    if exercise.provisional {
+    if exercise.provisional || !deductions(exercise).is_empty() {
         return None;
     }
 

@@ -13,7 +13,7 @@
 //! ```
 //!
 //! In a kit, each atomic operation calls the scheduler, and so does each lock and unlock. Other
-//! builds, such as `cargo test`, run one operation after the other. See `docs/races.md`.
+//! builds, such as `cargo test`, run one operation after the other. See `docs/checks.md`.
 
 use std::fmt;
 

@@ -137,10 +137,7 @@ mod tests {
     #[test]
     fn both_bounds_of_a_provisional_mark_are_adjusted() {
         let checks = vec![record(&check_id("spec/a"), Verdict::Inconclusive)];
-        let original = card(RunResults::Graded {
-            checks,
-            findings: Vec::new(),
-        });
+        let original = card(RunResults::graded(checks, Vec::new()));
         for (count, low, high) in [(1, 7.5, 57.5), (3, 52.5, 52.5)] {
             let mut adjusted = original.clone();
             adjust(

@@ -135,6 +135,10 @@ pub(crate) fn score(
         weight: Weight::ONE,
         provisional,
         missing_completion,
+        unwritten: match &result.results {
+            RunResults::Graded { unwritten, .. } => unwritten.clone(),
+            _ => Vec::new(),
+        },
         requested_crates: requests.iter().map(ToString::to_string).collect(),
         extra_crates,
         criteria,

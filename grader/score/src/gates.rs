@@ -6,8 +6,8 @@
 //! Checks that wait for a missing completion or crate count as failed, so that deleting a stub or
 //! naming an invented crate gains nothing.
 
+use crate::overall::{mean_of, upper_bound};
 use crate::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_model::exact::Exact;
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;
@@ -75,13 +75,10 @@ pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
 /// Returns the mark if every inconclusive check passed. A limit on the overall bonus is ignored,
 /// since no threshold exceeds full marks.
 fn best_mark(card: &Scorecard) -> Points {
-    let mut bounds = Vec::new();
-    for exercise in &card.exercises {
-        let at_most = exercise.exact_at_most.as_ref().unwrap_or(&exercise.exact);
-        let bound = exercise.gate_bound.as_ref().unwrap_or(at_most);
-        bounds.push((bound.clone(), exercise.weight));
-    }
-    card.scale.mark(&Exact::mean(bounds))
+    let mean = mean_of(&card.exercises, |it| {
+        it.gate_bound.as_ref().unwrap_or(upper_bound(it))
+    });
+    card.scale.mark(&mean)
 }
 
 /// Compares a mark with `threshold`. `at_most` is the upper bound of a provisional mark.

@@ -15,18 +15,24 @@ pub(crate) struct Mean {
 
 /// Returns the weighted mean of the exercises, limited to 100 unless the course allows more.
 pub(crate) fn mean(exercises: &[ExerciseScore], rules: &CourseRules) -> Mean {
-    let mut lower_bounds = Vec::new();
-    let mut upper_bounds = Vec::new();
-    for exercise in exercises {
-        let at_most = exercise.exact_at_most.as_ref().unwrap_or(&exercise.exact);
-        lower_bounds.push((exercise.exact.clone(), exercise.weight));
-        upper_bounds.push((at_most.clone(), exercise.weight));
-    }
-
     Mean {
-        lower: limit_bonus(Exact::mean(lower_bounds), rules),
-        upper: limit_bonus(Exact::mean(upper_bounds), rules),
+        lower: limit_bonus(mean_of(exercises, |it| &it.exact), rules),
+        upper: limit_bonus(mean_of(exercises, upper_bound), rules),
     }
+}
+
+/// Returns the weighted mean of one `percentage` of each exercise.
+pub(crate) fn mean_of(
+    exercises: &[ExerciseScore],
+    percentage: fn(&ExerciseScore) -> &Exact,
+) -> Exact {
+    let weigh = |it| (percentage(it).clone(), it.weight);
+    Exact::mean(exercises.iter().map(weigh))
+}
+
+/// Returns the unrounded percentage of `exercise` if every undecided check passed.
+pub(crate) fn upper_bound(exercise: &ExerciseScore) -> &Exact {
+    exercise.exact_at_most.as_ref().unwrap_or(&exercise.exact)
 }
 
 fn limit_bonus(mean: Exact, rules: &CourseRules) -> Exact {

@@ -1,5 +1,6 @@
 //! Property tests of scoring.
 
+use moulinette_course::testing::case_count;
 use proptest::prelude::*;
 
 use super::score;
@@ -215,7 +216,7 @@ fn graded(subject: &Subject, checks: Vec<CheckRecord>, findings: Vec<Finding>) -
     let mut session = session();
     session.submitted_at = Some("2026-11-22T08:00:00Z".parse().expect("a time"));
     score(
-        &[subject.with(RunResults::Graded { checks, findings })],
+        &[subject.with(RunResults::graded(checks, findings))],
         &rules,
         &session,
     )
@@ -227,6 +228,8 @@ fn is_near(one: Points, other: Points, terms: usize) -> bool {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(case_count(256)))]
+
     #[test]
     fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects().prop_map(without_needs), at in any::<prop::sample::Index>()) {
         let id = &at.get(&subject.checks).id;
@@ -239,7 +242,7 @@ proptest! {
             if let Some(verdict) = verdict {
                 checks.push(record(id, verdict));
             }
-            let result = subject.with(RunResults::Graded { checks, findings: vec![] });
+            let result = subject.with(RunResults::graded(checks, vec![]));
             let exercise = super::exercise::score(&result, &CourseRules::default(), None);
 
             let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
@@ -359,7 +362,7 @@ proptest! {
     #[test]
     fn the_order_of_exercises_does_not_matter((left, verdicts, found) in graded_subjects(), right in subjects()) {
         let right = Subject { exercise: moulinette_model::exercise::Exercise { id: super::testing::exercise_id("ex01"), ..right.exercise }, ..right };
-        let one = left.with(RunResults::Graded { checks: records(&left, &verdicts), findings: found });
+        let one = left.with(RunResults::graded(records(&left, &verdicts), found));
         let other = right.with(RunResults::Missing);
         let rules = CourseRules::default();
         prop_assert_eq!(score(&[one.clone(), other.clone()], &rules, &session()), score(&[other, one], &rules, &session()));

@@ -23,7 +23,7 @@ use moulinette_model::points::{Points, Weight};
 use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
 use moulinette_model::rubric::Rule;
-use moulinette_model::run_results::{CompileError, Counterexample};
+use moulinette_model::run_results::{CompileError, Counterexample, UnwrittenFunction};
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
@@ -199,6 +199,9 @@ pub struct ExerciseScore {
     /// The declarations that the submission must add to those of the course text, if it lacks them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_completion: Option<MissingCompletion>,
+    /// The submission's first 500 unwritten functions, whether or not a check needs them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unwritten: Vec<UnwrittenFunction>,
     /// The crates that the submission lacks, as `NAME@VERSION+FEATURE`, without the refused crates.
     /// The version may be `folder` or `other-source`. Each entry makes the mark provisional, except a
     /// later release such as `either@1.15.0`.

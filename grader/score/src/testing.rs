@@ -191,7 +191,7 @@ impl Subject {
             };
             checks.push(record(&info.id, verdict));
         }
-        self.with(RunResults::Graded { checks, findings })
+        self.with(RunResults::graded(checks, findings))
     }
 }
 

@@ -214,10 +214,7 @@ fn missing_duplicate_and_unknown_records_never_pass() {
     let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b"])]);
     let a = check_id("spec/a");
     let b = check_id("spec/b");
-    let results = |checks| RunResults::Graded {
-        checks,
-        findings: vec![],
-    };
+    let results = |checks| RunResults::graded(checks, vec![]);
     let silent = single(subject.with(results(vec![record(&a, PASSED)])));
     assert_eq!(
         (silent.percentage, silent.checks[1].verdict),

@@ -13,18 +13,12 @@ mod toml_files;
 
 use proptest::prelude::*;
 
-/// Sets the number of cases, unless `PROPTEST_CASES` does. Failing inputs are printed, not saved.
-fn cases(few: u32) -> ProptestConfig {
-    let usual = ProptestConfig {
+/// Configures a test that has `full` cases in a full run. Failing inputs are printed, not saved.
+fn cases(full: u32) -> ProptestConfig {
+    ProptestConfig {
+        cases: moulinette_course::testing::case_count(full),
         failure_persistence: None,
         ..ProptestConfig::default()
-    };
-    match std::env::var_os("PROPTEST_CASES") {
-        Some(_) => usual,
-        None => ProptestConfig {
-            cases: few,
-            ..usual
-        },
     }
 }
 

@@ -146,10 +146,7 @@ fn describe_marks(package: &Package, rules: &CourseRules, all_series: &[Series])
             }
         }
 
-        let results = RunResults::Graded {
-            checks,
-            findings: Vec::new(),
-        };
+        let results = RunResults::graded(checks, Vec::new());
         let score = score_results(package, rules, &results);
         if score.percentage < score.upper_bound() {
             marks.push(format!("{} to {}", score.percentage, score.upper_bound()));

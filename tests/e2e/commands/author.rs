@@ -1,11 +1,13 @@
 //! The commands for course authors.
 
-use crate::support::{Site, assert_contains, finish, moulinette, repository};
+use crate::support::{OwnFiles, Site, assert_contains, finish, moulinette, repository};
 
 #[test]
 fn new_writes_a_course_that_verify_accepts_until_its_reference_breaks() {
     let site = Site::new();
     site.run("new course course").expect(0);
+    let own_files = OwnFiles::add(&site.path("course/exercises/example"));
+
     let valid = site.run("verify --course course").expect(0);
     assert_contains(&valid.stdout, "example valid");
     assert!(!valid.stdout.contains("warning"), "{}", valid.stdout);
@@ -25,6 +27,7 @@ fn new_writes_a_course_that_verify_accepts_until_its_reference_breaks() {
         assert_contains(&invalid.stdout, "the reference must pass everything");
         assert_contains(&invalid.stdout, "changed since example was last valid");
     }
+    own_files.assert_intact("verify");
 }
 
 #[test]
@@ -33,16 +36,20 @@ fn sample_is_exported_and_its_edit_becomes_a_patch() {
     let run = |arguments| {
         let mut command = site.command(arguments);
         command.arg("--course").arg(repository());
-        finish(command).expect(0).stdout
+        finish(command)
     };
-    run("sample export out ex00/perfect");
+    run("sample export out ex00/perfect").expect(0);
 
     let path = "out/ex00/perfect/src/lib.rs";
     site.write(path, site.read(path) + "// An edit.\n");
-    assert_contains(
-        &run("sample diff ex00/perfect out/ex00/perfect"),
-        "+// An edit.",
-    );
+    let patch = run("sample diff ex00/perfect out/ex00/perfect").expect(0);
+    assert_contains(&patch.stdout, "+// An edit.");
+
+    let own_files = OwnFiles::add(&site.path("out"));
+    run("sample export out ex00/half-finished").expect(0);
+    run("sample export out ex00/perfect").expect(2);
+    own_files.assert_intact("sample export");
+    assert_contains(&site.read(path), "// An edit.");
 }
 
 #[test]

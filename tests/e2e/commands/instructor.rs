@@ -1,10 +1,16 @@
 //! The commands for instructors, on a new course and a class of two example students.
 
-use std::io::{Read, Write};
+use std::io::{self, Write};
 use std::net::TcpStream;
+use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Site, Watcher, assert_contains, cache, exercises_below, finish, moulinette};
+use serde_json::{Value, json};
+
+use crate::support::{
+    OwnFiles, Site, Watcher, assert_contains, cache, exercises_below, finish, moulinette,
+    users_kits,
+};
 
 /// Returns a folder with the example course in `course/`, and two uploads in `in/`. Ada has handed
 /// in the solution, and Bob the starter.
@@ -53,27 +59,62 @@ fn rescore_changes_a_mark_that_history_restores() {
     assert_marks(&site, "class");
 }
 
-#[test]
-fn mark_serves_the_students_of_a_class() {
-    let site = graded_class();
-    let server = Watcher::piped(site.command("mark class --marker kim"));
-    let printed = server.expect(&["#token="]);
-    let (_, link) = printed.trim_end().rsplit_once("http://").unwrap();
-    let (host, token) = link.split_once("/#token=").unwrap();
+/// Sends `call` to the server of `mark` that has `printed` its link, and returns the reply.
+fn call_server(printed: &str, call: Value) -> Value {
+    let (_, link) = printed.trim_end().rsplit_once("http://").expect(printed);
+    let (host, token) = link.split_once("/#token=").expect(link);
 
-    let body = r#"{"call":"class"}"#;
+    let body = call.to_string();
     let request = format!(
         "POST /api HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\n\
          Authorization: Bearer {token}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
         body.len()
     );
-    let mut connection = TcpStream::connect(host).unwrap();
-    connection.write_all(request.as_bytes()).unwrap();
-    let mut response = String::new();
-    connection.read_to_string(&mut response).unwrap();
+    let mut connection = TcpStream::connect(host).expect("the server listens");
+    connection
+        .write_all(request.as_bytes())
+        .expect("the server reads");
+    let response = io::read_to_string(connection).expect("the server answers");
 
     assert_contains(&response, "200 OK");
-    assert_contains(&response, "bob");
+    let (_, reply) = response.split_once("\r\n\r\n").expect(&response);
+    serde_json::from_str(reply).expect(reply)
+}
+
+#[test]
+fn mark_serves_the_students_of_a_class_and_saves_points() {
+    let site = course_with_uploads();
+    let rubric = "course/rubrics/example.toml";
+    let design = "[[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 10\nmanual = true\n";
+    site.write(rubric, site.read(rubric) + design);
+    site.run("cohort in --output class --course course")
+        .expect(0);
+
+    std::fs::create_dir_all(site.path("class/marks/kim/students")).unwrap();
+    let own_files = OwnFiles::add(&site.path("class"));
+    let server = Watcher::piped(site.command("mark class --marker kim"));
+    let printed = server.expect(&["#token="]);
+
+    let class = call_server(&printed, json!({ "call": "class" }));
+    let mut students = class["students"].as_array().unwrap().iter();
+    let bob = students.find(|it| it["name"] == "bob").unwrap();
+    let opened = call_server(
+        &printed,
+        json!({ "call": "student", "student": bob["key"] }),
+    );
+
+    let save = json!({
+        "call": "save",
+        "owner": class["owner"],
+        "id": "1",
+        "student": bob["key"],
+        "upload": opened["work"]["upload"],
+        "edit": { "kind": "points", "criterion": "example/design", "start": 7, "maximum": 10 },
+    });
+    call_server(&printed, save);
+
+    assert_contains(&site.read("class/marks/kim/students/bob.jsonl"), "design");
+    own_files.assert_intact("mark");
 }
 
 /// `cargo test` installs no Python package. `.ci/browser` compares submissions with copydetect.
@@ -101,6 +142,7 @@ fn handout_grades_without_the_course() {
 
     let mut grade = Command::new(site.path("handout/bin/moulinette"));
     grade.args(["grade", "--no-cache"]).arg(site.path("in/ada"));
+    grade.current_dir(site.path(""));
     grade.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
     assert_contains(&finish(grade).expect(0).stdout, "Mark 100.00");
 }
@@ -137,6 +179,7 @@ fn kit_status_says_what_is_built() {
         .find_map(|line| line.strip_prefix("directory "))
         .expect("it says where");
     assert!(built.stdout.contains(directory), "{}", built.stdout);
+    assert!(Path::new(directory).starts_with(users_kits()), "{status}");
     assert_eq!(
         status.lines().filter(|line| line.starts_with("ex")).count(),
         exercises_below("exercises").len()

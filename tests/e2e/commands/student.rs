@@ -3,7 +3,8 @@
 use std::fs;
 
 use crate::support::{
-    Sample, Site, Watcher, assert_contains, copy, exercises_below, grade, moulinette, repository,
+    OwnFiles, Sample, Site, Watcher, assert_contains, copy, exercises_below, grade, moulinette,
+    repository,
 };
 
 /// A hidden check that the sample of [`graded_student`] fails.
@@ -110,6 +111,11 @@ fn replay_fails_until_the_bug_is_fixed() {
     let site = graded_student();
     let replay = format!("replay card.json --check {FAILED_CHECK}");
     assert_contains(&site.run(&replay).expect(1).stdout, "still fails");
+
+    fs::create_dir_all(site.path("ex00/tests/replay_support")).unwrap();
+    let own_files = OwnFiles::add(&site.path("ex00"));
+    site.run(&format!("{replay} --write-test")).expect(0);
+    own_files.assert_intact("replay --write-test");
 
     fix_bug(&site);
     site.run(&replay).expect(0);

@@ -1,7 +1,7 @@
 //! The command `sync`, against the stand-in for Moodle. Its own crate tests the rest without
 //! compiling.
 
-use crate::support::{Outcome, Site, assert_contains, finish};
+use crate::support::{Outcome, OwnFiles, Site, assert_contains, finish};
 use moulinette_moodle::testing::{self, StandIn, TOKEN};
 
 const MANIFEST: &str = "[package]\nname = \"alpha\"\nversion = \"0.1.0\"\nedition = \"2024\"\n";
@@ -47,6 +47,15 @@ fn upload_gets_its_report_and_then_its_grade() {
         ["user-11|graded", "user-12|absent"]
     );
 
+    // A second upload replaces the student's results and reports.
+    let own_files = OwnFiles::add(&site.path("class"));
+    let edited_work = format!("// An edit.\n{work}");
+    let edited_files = [files[0], ("alpha/src/lib.rs", &edited_work)];
+    moodle.site().now += 60;
+    moodle.site().upload(11, &edited_files);
+    let printed = run(&site, "sync class --sandbox auto").expect(0).stdout;
+    assert_contains(&printed, "user-11: sent the interim report");
+
     // Other commands take the class as it is, but no files of another origin.
     site.run("rescore class --apply").expect(0);
     assert_contains(&site.run("history class").expect(0).stdout, "sync: ");
@@ -68,6 +77,7 @@ fn upload_gets_its_report_and_then_its_grade() {
     assert_eq!(moodle.site().users[&11].gradebook, None);
     run(&site, "sync class --sandbox auto --grades --apply").expect(0);
     assert_eq!(moodle.site().users[&11].gradebook, Some(20.0));
+    own_files.assert_intact("sync");
 
     // Whoever can edit the class must not be able to direct the token to another site.
     let memory = site.read("class/.moodle.json");

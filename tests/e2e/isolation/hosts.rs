@@ -33,6 +33,9 @@ fn with_mounts(script: &str) -> Option<Outcome> {
     let place = accessible_dir();
     command.env("M", PROGRAM).env("D", place.path());
     command.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
+
+    let working_directory = accessible_dir();
+    command.current_dir(&working_directory);
     Some(finish(command))
 }
 

@@ -2,12 +2,12 @@
 
 use std::fs;
 
-use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::catalog::Package;
 
 use crate::support::{checkout, repository};
 
 fn packages() -> impl Iterator<Item = Package> {
-    let catalog = Catalog::read_with_extensions(checkout(), &[]).expect("the course is valid");
+    let catalog = crate::support::catalog();
     catalog.packages.into_values()
 }
 
@@ -41,7 +41,7 @@ fn every_exercise_has_a_budget_without_its_extensions() {
 
 #[test]
 fn the_manual_and_the_statements_have_the_current_completions() {
-    let page = without_layout(&read("docs/errata.md"));
+    let page = without_layout(&read("docs/completions.md"));
     for Package { exercise, .. } in packages() {
         let id = exercise.id;
         let Some(completion) = exercise.completion else {
@@ -54,7 +54,10 @@ fn the_manual_and_the_statements_have_the_current_completions() {
             completion.declarations
         );
         let is_current = page.contains(&without_layout(&wording));
-        assert!(is_current, "copy the completion of {id} to docs/errata.md");
+        assert!(
+            is_current,
+            "copy the completion of {id} to docs/completions.md"
+        );
 
         let statement = read(&format!("exercises/{id}/statement.md"));
         assert!(statement.contains("{{completion}}"), "{id}");
@@ -63,10 +66,12 @@ fn the_manual_and_the_statements_have_the_current_completions() {
 
 #[test]
 fn the_completions_list_the_general_crates() {
-    let page = read("docs/errata.md");
-    let (_, completions) = page.split_once("\n## Completions").unwrap();
+    let completions = read("docs/completions.md");
     for general in moulinette_course::config::crates::general(checkout()).unwrap() {
         let name = format!("`{}`", general.package);
-        assert!(completions.contains(&name), "add {name} to docs/errata.md");
+        assert!(
+            completions.contains(&name),
+            "add {name} to docs/completions.md"
+        );
     }
 }

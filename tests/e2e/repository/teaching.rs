@@ -1,6 +1,5 @@
 //! The form of the built-in course's statements and starters.
 
-use moulinette_course::catalog::Catalog;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{Attribute, Item, Visibility};
@@ -37,7 +36,7 @@ const SECTIONS: [(&str, [&str; 7]); 2] = [
 
 #[test]
 fn every_statement_teaches_before_it_grades() {
-    let catalog = Catalog::read_with_extensions(checkout(), &[]).unwrap();
+    let catalog = crate::support::catalog();
     for (id, package) in catalog.packages {
         for (file, expected) in SECTIONS {
             let path = format!("exercises/{id}/{file}");

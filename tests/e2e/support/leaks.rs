@@ -42,7 +42,7 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
         }
     }
     // A library's metadata names its source files, whatever the library is called.
-    let mut sources = vec!["grader/judge/src".to_owned(), "/judge.rs".to_owned()];
+    let mut sources = vec!["grader/judge/".to_owned(), "/judge.rs".to_owned()];
     for id in checkout().entries("reference") {
         sources.push(format!("reference/{id}"));
         // `verify` also builds a reference in a temporary folder that has the exercise's name.

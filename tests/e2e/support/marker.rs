@@ -1,4 +1,4 @@
-//! Writes hand marks as a script would, in the format of `docs/marks-files.md`.
+//! Writes hand marks as a script would, in the format of `docs/class-reference.md`.
 
 use std::fs;
 use std::path::Path;

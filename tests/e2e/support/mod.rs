@@ -9,7 +9,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,7 +19,9 @@ use std::{env, fs};
 
 use moulinette_authoring::samples;
 use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
 use moulinette_host::cache::closed_to_others;
+use moulinette_host::permissions;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -27,12 +29,14 @@ mod grading;
 pub mod in_process;
 pub mod leaks;
 mod marker;
+mod own_files;
 pub mod short_course;
 mod site;
 mod watcher;
 
 pub use grading::{Grade, grade};
 pub use marker::Marker;
+pub use own_files::OwnFiles;
 pub use site::Site;
 pub use watcher::Watcher;
 
@@ -163,15 +167,54 @@ pub fn checkout() -> &'static Course {
     &COURSE
 }
 
-/// Returns the cache that all tests share: `MOULINETTE_CACHE` if set, or one in [`reachable`].
+/// Returns the catalog of [`checkout`], with the extensions.
+pub fn catalog() -> Catalog {
+    static CATALOG: LazyLock<Catalog> = LazyLock::new(|| {
+        Catalog::read_with_extensions(checkout(), &[]).expect("the course is valid")
+    });
+    CATALOG.clone()
+}
+
+/// Returns the cache that the tests of this target share.
+///
+/// The target `commands` reuses the user's kits. The other targets build many kits and inject
+/// faults, so they use `MOULINETTE_CACHE` if set, or else a cache in [`reachable`].
 pub fn cache() -> &'static Path {
     static CACHE: LazyLock<PathBuf> = LazyLock::new(|| {
+        if env!("CARGO_CRATE_NAME") == "commands" {
+            return create_cache_with_users_kits();
+        }
+
         let path = env::var_os("MOULINETTE_CACHE")
             .map_or_else(|| reachable().join("cache"), PathBuf::from);
         fs::create_dir_all(&path).expect("the cache can be made");
         path
     });
     &CACHE
+}
+
+/// Returns the folder in which the README's first command builds its kit.
+pub fn users_kits() -> PathBuf {
+    let given = env::var_os("MOULINETTE_CACHE").map(PathBuf::from);
+    let cache = moulinette_host::cache::root(given.as_deref());
+    let kits = cache.unwrap_or_else(|error| panic!("{error}")).join("kit");
+
+    permissions::create_dir_all(&kits).expect("the cache is writable");
+    kits.canonicalize().expect("the folder exists")
+}
+
+/// Creates a cache that shares only the kits with the user's cache. A grading in the user's cache
+/// would replace the scorecard that the user's next `explain` reads.
+fn create_cache_with_users_kits() -> PathBuf {
+    let cache = reachable().join("commands-cache");
+    permissions::create_dir_all(&cache).expect("the cache can be made");
+
+    // Another test process may be using the link, so the link is replaced atomically.
+    let staging = tempfile::tempdir_in(&cache).expect("the cache is writable");
+    let link = staging.path().join("kit");
+    symlink(users_kits(), &link).expect("a link can be made");
+    fs::rename(link, cache.join("kit")).expect("the link can be moved");
+    cache
 }
 
 /// Returns a directory that is accessible to the users that jobs run as.

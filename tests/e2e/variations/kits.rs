@@ -52,7 +52,7 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
     assert_eq!(one.stdout, other.stdout);
     let builders = [&one, &other]
         .iter()
-        .filter(|outcome| outcome.stderr.contains("building the kit"))
+        .filter(|outcome| outcome.stderr.contains("compiling the checks"))
         .count();
     assert_eq!(
         builders, 1,
@@ -93,7 +93,7 @@ fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
         libraries
     };
     let before = third_party();
-    assert!(build_edited().stderr.contains("building the kit"));
+    assert!(build_edited().stderr.contains("compiling the checks"));
     assert_eq!(third_party(), before);
 }
 
@@ -146,7 +146,9 @@ fn damage_is_found(cache: &Path) {
         rebuilt.stderr
     );
     assert_eq!(mark(&rebuilt), mark(&intact));
-    assert!(!grade().stderr.contains("building"), "it is intact again");
+    let progress = grade().stderr;
+    assert!(!progress.contains("building"), "it is intact again");
+    assert!(!progress.contains("compiling the checks"), "{progress}");
 }
 
 /// Builds the kit of one exercise under a strict umask. Grading with that kit must still work.

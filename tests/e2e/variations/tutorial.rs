@@ -8,21 +8,26 @@ use crate::support::{PROGRAM, cache, finish, moulinette, repository, scratch};
 #[test]
 #[ignore = "builds another kit"]
 fn the_quick_start_with_the_tutorial_works_as_written() {
-    run_guide(&["docs/quickstart.md", "docs/tutorial.md"]);
+    run_after_quick_start(&read_page("docs/tutorial.md"));
 }
 
 #[test]
 #[ignore = "builds another kit"]
 fn the_guide_to_totals_works_as_written() {
-    run_guide(&["docs/quickstart.md", "docs/totals.md"]);
+    let page = read_page("docs/lms.md");
+    let (_, totals) = page.split_once("\n## Totalling a term\n").unwrap();
+    run_after_quick_start(totals);
+}
+
+fn read_page(path: &str) -> String {
+    fs::read_to_string(repository().join(path)).expect("the page exists")
 }
 
 /// Each `sh` block must succeed, and print every line of the `text` block that follows it.
-/// The pages run in one shell.
-fn run_guide(pages: &[&str]) {
+/// The quick start and `guide` run in one shell.
+fn run_after_quick_start(guide: &str) {
     const SEPARATOR: &str = "end-of-block";
-    let read = |page: &&str| fs::read_to_string(repository().join(page)).expect("the guide exists");
-    let tutorial: String = pages.iter().map(read).collect();
+    let tutorial = read_page("docs/quickstart.md") + guide;
     let mut script = "moulinette() { \"$PROGRAM\" \"$@\"; }\n".to_owned();
     let mut expected = Vec::new();
     for block in tutorial.split("```").skip(1).step_by(2) {

@@ -68,6 +68,35 @@ fn a_new_exercise_gets_all_its_errors_in_one_run() {
     let outcome = site.run(verify).expect(3);
     assert_contains(&outcome.stderr, "example.toml");
     assert_contains(&outcome.stdout, "`/// R2:`");
+
+    let path = "course/exercises/example/exercise.toml";
+    site.write(path, site.read(path) + "txet = 'More.'");
+    assert_contains(&site.run(verify).expect(3).stdout, "`base64` differs");
+
+    site.write(path, "[mistake");
+    site.write("course/exercises/example/checks.rs", "fn");
+    site.write("course/exercises/example/mutant.toml", "");
+    let outcome = site.run(verify).expect(3);
+    for file in ["exercise.toml", "checks.rs", "example.toml"] {
+        assert_contains(&outcome.stderr, file);
+    }
+    assert_contains(&outcome.stdout, "did you mean `mutants.toml`?");
+}
+
+#[test]
+fn init_tells_an_ungraded_test_from_a_graded_test_of_the_same_name() {
+    let requirement = "[[requirement]]\nid = 'R2'\ntext = 'More.'\nextension = true\n";
+    let tests = "/// R1: counts.\n#[test]\nfn same() {}
+        mod more {\n/// R2: does not count.\n#[test]\nfn same() {}\n}";
+    let site = extend_new_course(&[
+        ("exercises/example/exercise.toml", requirement),
+        ("exercises/example/spec.rs", tests),
+    ]);
+    site.run("init work --course course").expect(0);
+
+    let written = site.read("work/example/tests/spec.rs");
+    assert_eq!(written.matches("#[cfg(false)]").count(), 1);
+    assert_contains(&written, "mod more {\n#[cfg(false)]");
 }
 
 #[test]

@@ -43,6 +43,10 @@ impl Model {
         for operation in operations {
             match operation {
                 Operation::Put(key, value) => self.put(&key, vec![value], None),
+                Operation::PutTwice(key, first, second) => {
+                    self.put(&key, vec![first], None);
+                    self.put(&key, vec![second], None);
+                }
                 Operation::PutGet(key, value) => {
                     self.put(&key, vec![value], None);
                     reads.push(Some(self.present(&KeyRange::key(&key))));

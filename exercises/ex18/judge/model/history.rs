@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Op, Outcome, Received, Response, Slot, Step, steps};
+use ex18_protocol::{Called, Op, Outcome, Received, Response, Slot, Step, steps};
 
 use crate::judge::Case;
 use crate::judge::scripts::{GROUP, QUEUE, STREAM, SUBJECT, TOPIC, member};
@@ -177,7 +177,7 @@ fn as_response(op: Op, outcome: Outcome) -> Option<Response> {
         (Op::Leave(_), Outcome::Done) => Response::leave(()),
         (Op::Publish, Outcome::IsOk(is_ok)) => Response::publish(is_ok),
         (Op::Listen(_), Outcome::IsOk(is_ok)) => Response::listen(is_ok),
-        (Op::Receive(_), Outcome::Payload(payload)) => Response::receive(payload.map(Received::Message)),
+        (Op::Receive(_), Outcome::Payload(payload)) => Response::receive(Called(payload.map(Received::Message))),
         (Op::StopListening(_), Outcome::Done) => Response::stop_listening(()),
         (Op::Declare, Outcome::IsOk(is_ok)) => Response::declare(is_ok),
         (Op::Put, Outcome::IsOk(is_ok)) => Response::put(is_ok),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Received, Response, Slot, Step, name};
+use ex18_protocol::{Called, Received, Response, Slot, Step, name};
 
 use super::{Call, Model, not_woken};
 use crate::judge::Mismatch;
@@ -68,10 +68,10 @@ impl Model for Nats {
                     return Err(not_woken(&format!("l{subscriber}"), payload));
                 }
             }
-            (Step::receive { subscriber }, Response::receive(Some(Received::Message(payload)))) => {
+            (Step::receive { subscriber }, Response::receive(Called(Some(Received::Message(payload))))) => {
                 self.deliver(*subscriber, payload)?;
             }
-            (Step::receive_all { subscriber }, Response::receive_all(Some(drained))) => {
+            (Step::receive_all { subscriber }, Response::receive_all(Called(Some(drained)))) => {
                 for payload in &drained.payloads {
                     self.deliver(*subscriber, payload)?;
                 }

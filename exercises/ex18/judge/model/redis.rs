@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Accepted, Response, Slot, Step, StreamId, name};
+use ex18_protocol::{Called, Response, Slot, Step, StreamId, name};
 
 use super::{Call, Model};
 use crate::judge::Mismatch;
@@ -41,7 +41,7 @@ impl Model for Redis {
                     self.check_read(stream, after, entries_of(stream, result))?;
                 }
             }
-            (&Step::group { stream, group, start }, Response::group(Accepted(Some(true)))) => {
+            (&Step::group { stream, group, start }, Response::group(Called(Some(true)))) => {
                 let next = self.index_after(stream, start);
                 self.groups.entry((stream, group)).or_insert(Group {
                     next,

@@ -1,14 +1,11 @@
 //! Counts the tests of an exercise whose solution has passed them, for the summary.
 
-use std::collections::BTreeSet;
-
 use crate::leaks;
 use crate::unknown_items::UnknownItems;
 use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::suite::listing::TargetKind;
-use moulinette_model::ids::CheckId;
 
 /// The numbers of an exercise's tests, and the other results of its trial that the summary shows.
 #[derive(Debug, Clone)]
@@ -25,10 +22,6 @@ pub(super) struct Counts {
     pub(super) unit_tests: usize,
     /// The number of checks that the starter passes, or `None` if the starter does not compile.
     pub(super) starter_passes: Option<usize>,
-    /// The checks that the starter passes.
-    pub(super) passed_by_starter: BTreeSet<CheckId>,
-    /// Whether the starter fails a test or a case that is no unit test.
-    pub(super) has_work_without_unit_tests: bool,
     /// The tests that need an item which students cannot know of.
     pub(super) unknown_items: UnknownItems,
     /// The wholly lazy solution with the highest mark, if the exercise has any.
@@ -39,33 +32,16 @@ pub(super) struct Counts {
     pub(super) answer_remarks: Vec<String>,
     /// The lines of the summary that say which files of the solution's folder students get.
     pub(super) file_decisions: Vec<String>,
-    /// The names of the test files and test modules, by which assignments could divide the tests.
-    /// A group is left out if the starter passes all its tests.
-    pub(super) groups: Vec<String>,
-    /// The slowest test, if the limit on CPU time was raised for that test.
-    pub(super) slowest: Option<CheckId>,
 }
 
 impl Counts {
     /// Counts the tests of `package`, an exercise of `course`, for the summary of an adoption.
-    /// `passed` has the checks that the starter passes, or is `None` if the starter does not
-    /// compile.
-    pub(super) fn of(
-        course: &Course,
-        package: &Package,
-        passed: Option<&BTreeSet<CheckId>>,
-    ) -> Self {
-        let passed_by_starter = passed.cloned().unwrap_or_default();
+    pub(super) fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
         let suite = &package.suite;
         let programs = &suite.listing.programs;
 
         let mut cargo_tests = 0;
         let mut unit_tests = 0;
-        let is_work = |id: &CheckId| !passed_by_starter.contains(id);
-        let mut has_work_without_unit_tests = suite
-            .cases
-            .keys()
-            .any(|id| suite.test(id).is_some() && is_work(id));
         for test in &suite.tests {
             // A case has no test program, and neither has the check that the exercise compiles.
             let Some(program) = test.program else {
@@ -74,8 +50,6 @@ impl Counts {
             cargo_tests += 1;
             if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
                 unit_tests += usize::from(!test.is_secret);
-            } else {
-                has_work_without_unit_tests |= is_work(&test.id);
             }
         }
 
@@ -87,26 +61,18 @@ impl Counts {
 
         let cases = suite.graded_cases().count();
 
-        let places = suite.places();
-        let mut groups = Vec::from_iter(suite.groups());
-        groups.retain(|group| places.get(group).is_some_and(|ids| ids.iter().any(is_work)));
-
         Self {
             tests: cargo_tests + cases,
             cases,
             secret_cases: suite.graded_cases().filter(|case| case.is_secret).count(),
             ignored,
             unit_tests,
-            starter_passes: passed.map(BTreeSet::len),
-            passed_by_starter,
-            has_work_without_unit_tests,
+            starter_passes,
             unknown_items: UnknownItems::new(),
             lazy: None,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
             answer_remarks: super::cases::describe_answers(suite),
             file_decisions: leaks::describe_files(course, package),
-            groups,
-            slowest: None,
         }
     }
 }

@@ -6,73 +6,17 @@
 use std::collections::BTreeMap;
 
 use super::Files;
-use super::crate_copy::is_test_file;
 use super::crates::Crate;
 use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::tokens::compact;
-use moulinette_course::suite::test_work::TestWork;
 use moulinette_submission::cfg::{Cfg, has_test_attribute};
-use moulinette_submission::modules::{self, Module};
-
-/// The ways in which the tests of a solution differ from the tests of its starter.
-pub(super) struct Differences {
-    /// Whether the starter has a test file or unit tests that the solution changes.
-    pub(super) changes_tests: bool,
-    /// For each file, the names of the test functions whose code differs between the starter and the
-    /// solution.
-    pub(super) changed_tests: BTreeMap<String, Vec<String>>,
-    /// Whether the starter shows students any unit test.
-    pub(super) shows_unit_tests: bool,
-    /// Whether the solution has a Rust file in `tests/` that the starter lacks.
-    pub(super) adds_test_files: bool,
-    /// Whether the starter's code differs from the solution's outside the tests.
-    pub(super) changes_code: bool,
-}
-
-impl Differences {
-    /// Compares the tests in the starter's files, `template`, with the tests in the solution's
-    /// files, `reference`. The crate `solution` supplies the root files of both, such as
-    /// `src/lib.rs`. `work` is the student's code in the test files.
-    pub(super) fn find(
-        solution: &Crate,
-        template: &Files,
-        reference: &Files,
-        work: &TestWork,
-    ) -> Self {
-        // Students are shown the starter's tests, but are graded with the solution's tests.
-        let shown = Items::read(solution, template);
-        let graded = Items::read(solution, reference);
-
-        let changes_unit_tests = !shown.tests.is_empty() && shown.tests != graded.tests;
-        let changed_tests = changed_tests(template, reference);
-
-        // The starter may have unit tests in a module that it does not declare yet.
-        let mut sources = template.clone();
-        let test_roots = solution.test_roots();
-        sources.retain(|path, _| !is_test_file(path) && !test_roots.contains(path));
-        let shows_unit_tests = !shown.tests.is_empty() || has_test_functions(&sources);
-
-        Self {
-            changes_tests: changes_unit_tests
-                || changes_test_file(template, reference)
-                || !changed_tests.is_empty(),
-            changed_tests,
-            shows_unit_tests,
-            adds_test_files: reference
-                .keys()
-                .any(|path| is_test_file(path) && !template.contains_key(path)),
-            changes_code: shown.code != graded.code
-                || !work.files.is_empty()
-                || !work.helpers.is_empty(),
-        }
-    }
-}
+use moulinette_submission::modules;
 
 /// Returns, by file, the names of the test functions whose code differs between the starter's
 /// files, `template`, and the solution's files, `reference`.
 ///
 /// Files are compared one by one, because the starter may not declare all its modules yet.
-fn changed_tests(template: &Files, reference: &Files) -> BTreeMap<String, Vec<String>> {
+pub(super) fn changed_tests(template: &Files, reference: &Files) -> BTreeMap<String, Vec<String>> {
     let shown_texts = rust_texts(template);
 
     let mut changed = BTreeMap::new();
@@ -103,72 +47,23 @@ pub(super) fn has_test_functions(files: &Files) -> bool {
     rust_texts(files).values().any(|it| has_test_attribute(it))
 }
 
-/// Returns whether some file in `tests/` exists in both crates with different contents.
-fn changes_test_file(template: &Files, reference: &Files) -> bool {
-    for (path, graded) in reference {
-        if path.starts_with("tests/")
-            && let Some(shown) = template.get(path)
-            && shown != graded
-        {
-            return true;
-        }
-    }
-    false
-}
-
-/// The source text of the items of a crate's library and programs, divided into tests and other
-/// code.
-#[derive(Default)]
-struct Items {
-    /// The source text of the items that exist only for tests, joined by line breaks.
-    tests: String,
-    /// The source text of all other items, joined by line breaks.
-    code: String,
-}
-
-impl Items {
-    /// Reads the items in `files`. The modules are found from the root files of the crate
-    /// `solution`.
-    fn read(solution: &Crate, files: &Files) -> Self {
-        let texts = rust_texts(files);
-        let mut items = Self::default();
-        for root in solution.roots() {
-            for module in modules::read(&texts, &root, Cfg::host()) {
-                items.add(&module, &texts[&module.file]);
-            }
-        }
-        items
-    }
-
-    /// Adds the items of `module`, whose file has this `text`.
-    fn add(&mut self, module: &Module, text: &str) {
-        for item in &module.items {
-            let is_test = module.is_test || item.is_test;
-
-            // The items of a submodule are added with that module.
-            if item.keyword == "mod" {
-                if !is_test {
-                    self.code += &format!("mod {};\n", item.name);
-                }
-                continue;
-            }
-
-            let collected = if is_test {
-                &mut self.tests
-            } else {
-                &mut self.code
-            };
-            collected.push_str(&text[item.bytes.clone()]);
-            collected.push('\n');
-        }
-    }
-}
-
 /// Returns the source text of all integration tests, unit tests and doctests among `files`. The
 /// modules are found from the root files of the crate `solution`.
 pub(super) fn test_code(solution: &Crate, files: &Files) -> String {
-    let mut code = Items::read(solution, files).tests;
-    for (path, text) in rust_texts(files) {
+    let texts = rust_texts(files);
+
+    let mut code = String::new();
+    for root in solution.roots() {
+        for module in modules::read(&texts, &root, Cfg::host()) {
+            for item in &module.items {
+                if module.is_test || item.is_test {
+                    code += &texts[&module.file][item.bytes.clone()];
+                }
+            }
+        }
+    }
+
+    for (path, text) in texts {
         if path.starts_with("tests/") {
             code += &text;
         } else {

@@ -348,7 +348,8 @@ pub enum FullMarksCause {
     /// The students' task is to edit the tests. Such work cannot be graded, because the solution's
     /// tests replace the student's.
     #[error(
-        "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
+        "it passes the solution's tests, which replace its own; work inside tests cannot be \
+         graded, so move the task into a function that the tests call"
     )]
     WorkInsideTests,
     /// The exercise only has to compile.

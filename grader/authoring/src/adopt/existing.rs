@@ -1,4 +1,4 @@
-//! Adopts into a course that exists already. See `docs/corrections.md`.
+//! Adopts into a course that exists already. See `docs/courses.md`.
 //!
 //! A pair of crates becomes either an additional exercise, or the next version of an exercise that
 //! the course has. A [`NewExercise`] is made from the crates alone. `merge` combines its files with
@@ -18,14 +18,11 @@ use super::file_tree::read_files;
 use super::ids::Name;
 use super::new_exercise::NewExercise;
 use super::{AdoptError, Files};
-use crate::written;
 use moulinette_course::files::embedded::Blob;
-use moulinette_course::loading::skeleton;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::{Course, catalog};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
-mod checks;
 mod merge;
 mod paths;
 mod record;
@@ -51,8 +48,6 @@ pub(super) struct Existing {
     course: Option<(PathBuf, Course)>,
     exercises: BTreeMap<ExerciseId, ExistingExercise>,
     record: Record,
-    /// Whether the course's `rubrics/course.toml` declares any assignment.
-    pub(super) has_assignments: bool,
 }
 
 /// An exercise that the course has already.
@@ -75,7 +70,7 @@ impl Existing {
             return Ok(Self::default());
         };
         let course = Course::read(root, runtimes).map_err(ExistingError::Unreadable)?;
-        let rules = catalog::read_rules(&course).map_err(ExistingError::InvalidRules)?;
+        catalog::read_rules(&course).map_err(ExistingError::InvalidRules)?;
 
         let mut exercises = BTreeMap::new();
         for name in course.entries("exercises") {
@@ -89,7 +84,6 @@ impl Existing {
             course: Some((root.to_owned(), course)),
             exercises,
             record: Record::read(root)?,
-            has_assignments: !rules.assignments.is_empty(),
         })
     }
 
@@ -122,7 +116,7 @@ impl Existing {
     /// Returns `exercise` if the course can take it, either as an addition or as the next version
     /// of an existing exercise. Fails if an addition has the ID or the folder of an existing
     /// exercise.
-    pub(super) fn admit(&mut self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
+    pub(super) fn admit(&self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
         let known = self.exercises.get(&exercise.name.id);
         let is_update = known.is_some_and(|known| known.folder == exercise.name.folder);
         for test in known.iter().flat_map(|known| &known.left_out) {
@@ -131,8 +125,6 @@ impl Existing {
 
         if !is_update {
             self.check_name(&exercise)?;
-        } else if !self.record.settings.contains_key(&exercise.name.id) {
-            self.infer_record(&mut exercise)?;
         }
 
         // The instructor may have edited the tests in the course.
@@ -155,31 +147,6 @@ impl Existing {
                 return Err(ExistingError::FolderTaken { id, folder });
             }
         }
-        Ok(())
-    }
-
-    /// Reconstructs the digests of the originally adopted files of an existing exercise that
-    /// `adopted.lock` does not list. A later merge needs these digests to recognise the
-    /// instructor's edits.
-    ///
-    /// Adoption generates the statement from the starter's README, and the rubric from the ID. Both
-    /// files can therefore be generated again from the course's files, to see whether the
-    /// instructor has edited them. The original versions of the other files are unknown.
-    fn infer_record(&mut self, exercise: &mut NewExercise) -> Result<(), AdoptError> {
-        let id = exercise.name.id.clone();
-        let old_files = self.read_counterparts(&exercise.files())?;
-
-        // Generate the files as if the course's crates were adopted, and then restore the new ones.
-        let new_copies = std::mem::replace(&mut exercise.copies, old_files);
-        let generated = exercise.files();
-        exercise.copies = new_copies;
-
-        let statement = paths::statement_path(&id);
-        if let Some(bytes) = generated.get(&statement) {
-            self.record.files.insert(statement, written::digest(bytes));
-        }
-        let rubric = written::digest(skeleton::rubric(&id).as_bytes());
-        self.record.files.insert(paths::rubric_path(&id), rubric);
         Ok(())
     }
 

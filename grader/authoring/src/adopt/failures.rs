@@ -314,11 +314,11 @@ impl Failures {
     }
 
     fn fails_under_cargo(&self, id: &CheckId) -> bool {
-        use CargoVerdict::{Failed, PassedInRelease, PassedWithOthers, TimedOut};
+        use CargoVerdict::{Failed, PassedWithOthers, TimedOut};
 
         matches!(
             self.under_cargo.get(id),
-            Some(Failed | TimedOut | PassedWithOthers | PassedInRelease)
+            Some(Failed | TimedOut | PassedWithOthers)
         )
     }
 
@@ -498,9 +498,6 @@ fn explain(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> String 
         }
         Some(CargoVerdict::PassedWithOthers) => {
             "it passes only after other tests, and the grader runs each test on its own".to_owned()
-        }
-        Some(CargoVerdict::PassedInRelease) => {
-            "it passes only as under `--release`, and the grader runs tests with debug assertions and overflow checks".to_owned()
         }
         Some(CargoVerdict::NotCompiled(_)) | None => format!("it {outcome} with the solution"),
     }

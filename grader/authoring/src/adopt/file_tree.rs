@@ -8,7 +8,8 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::error::CrateError;
 use super::{AdoptError, Files};
-use moulinette_course::{MAX_FILE_BYTES, is_ignored};
+use moulinette_course::MAX_FILE_BYTES;
+use moulinette_model::clutter::is_clutter;
 
 /// Reads the files below `root`, except the files that a course ignores, such as hidden files.
 pub(super) fn read_files(root: &Path) -> Result<Files, AdoptError> {
@@ -48,7 +49,7 @@ pub(super) fn walk(
     let base = root.to_owned();
     let is_visited = move |entry: &DirEntry| {
         let is_root = entry.depth() == 0;
-        is_root || (!is_ignored(&base, entry.path()) && is_wanted(entry))
+        is_root || (!is_clutter(&base, entry.path()) && is_wanted(entry))
     };
 
     WalkDir::new(root)

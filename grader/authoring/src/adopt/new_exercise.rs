@@ -9,9 +9,9 @@ use std::path::Path;
 
 use toml::Value;
 
-use super::crate_copy::{CrateCopy, is_test_file};
+use super::crate_copy::CrateCopy;
 use super::crates::Pair;
-use super::differences::{self, Differences};
+use super::differences;
 use super::error::TrialError;
 use super::failures::Failures;
 use super::file_tree::read_files;
@@ -32,7 +32,6 @@ mod copier;
 mod description;
 mod graded_tests;
 mod notes;
-mod shared_readme;
 
 use copier::Copier;
 use description::Description;
@@ -115,8 +114,7 @@ impl NewExercise {
 
         // 4. Compare the tests of both crates, and then take out the files that the course keeps
         // elsewhere: the cases, and the template's copies of the graded tests.
-        let differences =
-            Differences::find(&pair.solution, &template.files, &reference.files, &work);
+        let changed_tests = differences::changed_tests(&template.files, &reference.files);
         let cases = cases::take_if_program(&pair.solution, &mut template, &mut reference);
         let starter_tests = StarterTests::take(
             &mut template.files,
@@ -137,12 +135,6 @@ impl NewExercise {
         let mut description = Description::of(pair)?;
         description.name_work_files(&work, &template.files, &solution_files);
 
-        let mut readme_remark = None;
-        if let Some(readme) = shared_readme::read(pair, &template.files, &solution_files)? {
-            description.shared_readme = readme.statement;
-            readme_remark = Some(readme.remark);
-        }
-
         // 6. Put every file at its path in the course. The copier also copies the path crates that
         //    the template and the reference depend on.
         let id = &name.id;
@@ -155,13 +147,9 @@ impl NewExercise {
 
         // Keep the facts that the summary of the adoption may have to warn about.
         let notes = Notes {
-            differences,
+            changed_tests,
             ungraded_test_files,
-            replaced_tests: tests.replaced,
-            overwritten_tests: tests.overwritten,
-            readme_remark,
             case_remarks: cases.remarks,
-            drops_doctests: tests.drops_doctests,
             config_warnings: cargo.warnings,
             other_target: cargo.other_target,
             unsolved_helpers: replaced_helpers,
@@ -264,36 +252,13 @@ impl NewExercise {
             reason = format!("{remark}\n{reason}");
         }
 
-        if let AdoptError::Trial(TrialError::NotBuilt { .. }) = error
-            && let Some(path) = self.find_test_file_in(&reason)
-        {
-            reason += &format!(
-                "\nonly single tests can be skipped; correct `{path}`, or remove it to keep the others"
-            );
-        }
-        if let AdoptError::Trial(TrialError::StarterPassesAll { .. }) = error {
-            reason += self.notes.explain_equal_code();
-        } else if let Some(target) = &self.notes.other_target {
+        if let Some(target) = &self.notes.other_target {
             reason = format!(
                 "its cargo configuration builds it for `{target}`, but only code for this host can \
                  be graded\non this host, {reason}"
             );
         }
         self.notes.add_likely_causes(reason)
-    }
-
-    /// Returns the first Rust file in the reference's `tests/` that the compiler's `errors` name.
-    fn find_test_file_in(&self, errors: &str) -> Option<&str> {
-        let folder = format!("reference/{}/", self.name.id);
-        for course_path in self.copies.keys() {
-            if let Some(path) = course_path.strip_prefix(&folder)
-                && is_test_file(path)
-                && errors.contains(path)
-            {
-                return Some(path);
-            }
-        }
-        None
     }
 }
 

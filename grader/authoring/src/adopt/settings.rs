@@ -12,7 +12,6 @@ use super::crates::Crate;
 
 use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::exercise::{Exercise, Module, Network, ProcessLimits};
-use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 use moulinette_submission::policy::rules;
@@ -264,17 +263,14 @@ impl Settings {
     /// Makes the settings final, after the solution has passed these `checks`.
     ///
     /// Raises the limit on CPU time if it leaves too little room for code that is slower than the
-    /// solution. Returns the slowest test in that case.
-    pub(crate) fn finish_trials(&mut self, checks: &[CheckRecord]) -> Option<CheckId> {
+    /// solution.
+    pub(crate) fn finish_trials(&mut self, checks: &[CheckRecord]) {
         self.is_final = true;
 
-        let slowest = checks.iter().max_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms))?;
-        if slowest.cpu_ms * CPU_MARGIN <= USUAL_CPU_MS as f64 {
-            return None;
+        let is_slow = |check: &CheckRecord| check.cpu_ms * CPU_MARGIN > USUAL_CPU_MS as f64;
+        if checks.iter().any(is_slow) {
+            self.limits.cpu_ms = RAISED_CPU_MS;
         }
-
-        self.limits.cpu_ms = RAISED_CPU_MS;
-        Some(slowest.id.clone())
     }
 
     /// Returns the limits to write into exercise.toml. Until the settings are final, the limits on

@@ -4,16 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::counts::Counts;
-use super::differences::Differences;
-use super::new_exercise::{NewExercise, Notes};
+use super::new_exercise::NewExercise;
 use moulinette_model::ids::ExerciseId;
 
 /// The text that separates the summary's lines about one crate: a line break and an indentation.
 const NEXT_LINE: &str = "\n    ";
-
-/// If a course is one crate with at least this many test files or test modules, the summary
-/// explains how to divide the tests into weeks.
-const MIN_GROUPS: usize = 3;
 
 /// The report that ends an adoption: the crates that were found, the settings that they need, and
 /// the reasons for leaving some out.
@@ -36,10 +31,6 @@ pub struct Summary {
     settings: BTreeMap<String, BTreeSet<String>>,
     /// The reason for leaving out each crate, by the crate's folder or Cargo package name.
     left_out: BTreeMap<String, String>,
-    /// The names of the test files and test modules of the exercise that was adopted last.
-    groups: Vec<String>,
-    /// Whether the course has assignments already.
-    pub(super) has_assignments: bool,
 }
 
 impl Summary {
@@ -73,18 +64,15 @@ impl Summary {
         let id = &exercise.name.id;
         let mut lines = vec![headline(exercise, &counts)];
         lines.extend(warnings(exercise, &counts));
-        if let Some(test) = &counts.slowest {
-            lines.push(format!(
-                "tests get more CPU time, because the solution is slow in `{test}`"
-            ));
-        }
-        lines.extend(exercise.notes.readme_remark.clone());
         lines.extend(exercise.notes.case_remarks.iter().cloned());
         lines.extend(counts.answer_remarks);
         lines.extend(counts.file_decisions);
+        if counts.unit_tests > 0 {
+            let tests = count(counts.unit_tests, "unit test");
+            lines.push(format!("published: the solution's {tests}"));
+        }
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
-        self.groups.clone_from(&counts.groups);
         self.tests += counts.tests;
         self.ignored += counts.ignored;
         self.helpers.extend(exercise.helpers.iter().cloned());
@@ -119,44 +107,6 @@ impl Summary {
             )?;
         }
         Ok(())
-    }
-
-    /// Writes advice on dividing the tests into weekly assignments. Writes nothing unless the
-    /// course is one exercise with many test files or test modules, and has no assignments yet.
-    fn write_division(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ids = Vec::from_iter(self.adopted.keys());
-        let [id] = ids.as_slice() else {
-            return Ok(());
-        };
-
-        if self.groups.len() < MIN_GROUPS || self.has_assignments {
-            return Ok(());
-        }
-
-        // Describe the groups, as in "1 file (`tests/a.rs`) and 2 modules (`b`, `c`)".
-        let groups = self.groups.iter().map(String::as_str);
-        let (files, modules): (Vec<_>, Vec<_>) = groups.partition(|group| group.ends_with(".rs"));
-        let mut places = Vec::new();
-        for (noun, names) in [("file", &files), ("module", &modules)] {
-            if !names.is_empty() {
-                let counted = count(names.len(), noun);
-                places.push(format!("{counted} (`{}`)", names.join("`, `")));
-            }
-        }
-
-        writeln!(f, "the tests of {id} are in {}", places.join(" and "))?;
-        writeln!(
-            f,
-            "to grade them week by week, add a table like this to rubrics/course.toml for each week \
-             (see \"One crate that grows\" in the manual)"
-        )?;
-
-        // The example assignment counts the first group.
-        writeln!(f, "  [[assignment]]")?;
-        writeln!(f, "  name = \"week-1\"")?;
-        writeln!(f, "  exercises = [\"{id}\"]")?;
-        let first = files.iter().chain(&modules).next().unwrap_or(&"");
-        writeln!(f, "  tests.{id} = [\"{first}\"]")
     }
 
     fn write_settings(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -194,7 +144,6 @@ impl fmt::Display for Summary {
         writeln!(f, "found {starters} and {solutions}")?;
 
         self.write_adopted(f)?;
-        self.write_division(f)?;
         self.write_settings(f)?;
         self.write_left_out(f)
     }
@@ -255,56 +204,30 @@ fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
 
     let notes = &exercise.notes;
     warnings.extend(notes.config_warnings.iter().cloned());
-    warnings.extend(warn_of_ungraded_tests(notes, counts));
-    warnings.extend(warn_of_published_unit_tests(&notes.differences, counts));
+    warnings.extend(warn_of_ungraded_tests(exercise, counts));
     warnings.extend(warn_of_unknown_items(counts));
-    warnings.extend(warn_of_work_inside_tests(&notes.differences, counts));
+    warnings.extend(warn_of_work_inside_tests(&notes.changed_tests));
     warnings
 }
 
 /// Returns the warnings about tests that the instructor's crates have, but that are not graded.
-fn warn_of_ungraded_tests(notes: &Notes, counts: &Counts) -> Vec<String> {
+fn warn_of_ungraded_tests(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let mut warnings = Vec::new();
-    for path in &notes.ungraded_test_files {
+    for path in &exercise.notes.ungraded_test_files {
         warnings.push(format!(
             "`{path}` is not graded, because only the starter has it"
         ));
     }
     warnings.extend(counts.unlisted_warning.clone());
 
-    if !notes.replaced_tests.is_empty() {
-        let tests = notes.replaced_tests.join(", ");
+    let kinds = &exercise.settings.kinds;
+    if !kinds.is_empty() {
         warnings.push(format!(
-            "not graded, since other tests replace the solution's own: {tests}"
+            "the given tests replace the solution's own, and only these kinds are graded: {}",
+            kinds.join(", ")
         ));
-    }
-    if !notes.overwritten_tests.is_empty() {
-        let files = notes.overwritten_tests.join(", ");
-        warnings.push(format!(
-            "graded with the given tests in place of the solution's own: {files}"
-        ));
-    }
-    if notes.drops_doctests {
-        let warning = "the examples in the documentation of its crate of tests are not graded";
-        warnings.push(warning.to_owned());
     }
     warnings
-}
-
-/// Returns a warning if students get unit tests although the starter has none. Leaving these tests
-/// out is advised only if the starter would still fail another test.
-fn warn_of_published_unit_tests(differences: &Differences, counts: &Counts) -> Option<String> {
-    if counts.unit_tests == 0 || differences.shows_unit_tests {
-        return None;
-    }
-
-    let tests = count(counts.unit_tests, "unit test");
-    let mut warning = format!("the starter lacks the solution's {tests}, which students get too");
-    if counts.has_work_without_unit_tests {
-        warning += "; to leave unit tests out, set `kinds = [\"integration\", \"doc\"]` under \
-                    `[tests]` in exercise.toml";
-    }
-    Some(warning)
 }
 
 /// Returns a warning for each item that tests need and that students cannot know of.
@@ -323,41 +246,16 @@ fn warn_of_unknown_items(counts: &Counts) -> Vec<String> {
 /// Returns warnings if the starter's tests differ from the solution's, as if students were meant to
 /// edit the tests. Such edits earn nothing, because the grader runs the solution's copy of each
 /// test.
-fn warn_of_work_inside_tests(differences: &Differences, counts: &Counts) -> Vec<String> {
+fn warn_of_work_inside_tests(changed_tests: &BTreeMap<String, Vec<String>>) -> Vec<String> {
     let mut warnings = Vec::new();
 
-    let differs_only_in_tests = differences.changes_tests && !differences.changes_code;
-    if differs_only_in_tests {
-        let warning =
-            "the starter already has the solution's code, so all the work lies inside tests";
-        warnings.push(warning.to_owned());
-    }
-
-    if !differences.changed_tests.is_empty() {
+    if !changed_tests.is_empty() {
         let warning = "work inside tests is not graded: students get the solution's version of \
                        these, unless they are skipped";
         warnings.push(warning.to_owned());
     }
-    for (path, names) in &differences.changed_tests {
+    for (path, names) in changed_tests {
         warnings.push(format!("  {path}: `{}`", names.join("`, `")));
-    }
-
-    // Skipping only tests that the starter passes leaves it all the tests that it fails.
-    let changed = Vec::from_iter(differences.changed_tests.values().flatten());
-    let mut free_tests = BTreeSet::new();
-    for id in &counts.passed_by_starter {
-        if changed
-            .iter()
-            .any(|name| id.name().ends_with(name.as_str()))
-        {
-            free_tests.insert(format!("`{id}`"));
-        }
-    }
-    if !free_tests.is_empty() {
-        warnings.push(format!(
-            "list these under `[tests.skip]`, since the starter passes them: {}",
-            list(&free_tests)
-        ));
     }
     warnings
 }
@@ -370,26 +268,4 @@ fn list(names: &BTreeSet<String>) -> String {
 /// Returns a number with its noun in the singular or the plural, such as `1 test` or `2 tests`.
 fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn weeks_are_advised_only_to_a_course_without_assignments() {
-        let mut summary = Summary {
-            adopted: [("algo".parse().unwrap(), String::new())].into(),
-            groups: ["one", "tests/one.rs", "two"].map(String::from).into(),
-            ..Summary::default()
-        };
-
-        let text = summary.to_string();
-        let places = "in 1 file (`tests/one.rs`) and 2 modules (`one`, `two`)";
-        assert!(text.contains(places), "{text}");
-        assert!(text.contains("tests.algo = [\"tests/one.rs\"]"), "{text}");
-
-        summary.has_assignments = true;
-        assert!(!summary.to_string().contains("week"));
-    }
 }

@@ -123,7 +123,7 @@ pub(super) fn take_unit_tests(
 }
 
 /// Returns whether a doc comment of a file in `src/` has a fenced block of code.
-pub(super) fn has_examples(texts: &Texts) -> bool {
+fn has_examples(texts: &Texts) -> bool {
     texts.iter().any(|(path, text)| {
         let has_code = |bytes: Range<usize>| text[bytes].contains("```");
         path.starts_with("src/") && literals(text).into_iter().any(has_code)

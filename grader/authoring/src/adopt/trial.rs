@@ -107,7 +107,7 @@ async fn grade_solution_and_starter(
         oracle::require_no_generated_sources(&build, &exercise.starter)?;
     }
 
-    let mut counts = Counts::of(&course, package, starter_passes.as_ref());
+    let mut counts = Counts::of(&course, package, starter_passes.as_ref().map(BTreeSet::len));
     if counts.starter_passes == Some(solution_checks.len()) {
         let cause = cause_of_full_marks(&counts, exercise);
         let skipped = exercise.failures.describe();
@@ -136,7 +136,8 @@ async fn grade_solution_and_starter(
 
     // 6. Find the highest mark for work that does nothing.
     let rules = &catalog.rules;
-    counts.lazy = lazy::find_best(grader, package, rules, &counts.passed_by_starter).await?;
+    let passed_by_starter = starter_passes.unwrap_or_default();
+    counts.lazy = lazy::find_best(grader, package, rules, &passed_by_starter).await?;
 
     // 7. Grade the instructor's own tree, in whose layout students will hand in their work.
     let warning = exercise.upload.grade(grader, &catalog, package).await?;
@@ -144,7 +145,7 @@ async fn grade_solution_and_starter(
 
     // 8. Make the settings final. A CPU limit that the solution came close to is raised, since
     // students' code may be slower.
-    counts.slowest = exercise.settings.finish_trials(&solution_checks);
+    exercise.settings.finish_trials(&solution_checks);
     Ok(TrialOutcome::Passed(Box::new(counts)))
 }
 
@@ -298,7 +299,7 @@ fn count_passes(checks: &[CheckRecord]) -> usize {
 fn cause_of_full_marks(counts: &Counts, exercise: &NewExercise) -> FullMarksCause {
     if !exercise.failures.skipped.is_empty() {
         FullMarksCause::SkippedTests
-    } else if counts.ignored == 0 && exercise.notes.differences.changes_tests {
+    } else if counts.ignored == 0 && !exercise.notes.changed_tests.is_empty() {
         FullMarksCause::WorkInsideTests
     } else if counts.tests == 0 {
         FullMarksCause::NoTests

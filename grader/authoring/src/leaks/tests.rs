@@ -9,7 +9,7 @@ use zip::write::SimpleFileOptions;
 use super::find;
 use crate::adopt::{Files, write};
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::catalog::Package;
 use moulinette_course::files::embedded::Blob;
 use moulinette_course::testing::built_in_course;
 
@@ -87,7 +87,7 @@ fn zip(name: &str, bytes: &[u8]) -> Vec<u8> {
 #[test]
 fn built_in_course_has_no_leak() {
     let course = built_in_course();
-    let catalog = Catalog::read_with_extensions(&course, &[]).unwrap();
+    let catalog = moulinette_course::testing::built_in_catalog();
     assert!(catalog.packages.len() >= 30);
     for package in catalog.packages.values() {
         let found = find(&course, package, None);

@@ -1,4 +1,4 @@
-//! Keeps the course's files in a student's repository up to date. See `docs/corrections.md`.
+//! Keeps the course's files in a student's repository up to date. See `docs/publishing.md`.
 //!
 //! A record has the digest of each file as `init` wrote it. A file that still has that digest is
 //! unedited, so it is updated or removed when the course changes. Any other file is the student's
@@ -156,15 +156,6 @@ impl Writer<'_> {
         mut record: Record,
     ) -> io::Result<()> {
         let selected: BTreeSet<&ExerciseId> = course.exercises.values().flatten().collect();
-
-        // If `record` has no files of an exercise, obsolete tests cannot be told from the student's
-        // own tests. Nothing is removed then, and each test file that the course lacks gets a
-        // warning.
-        for id in &selected {
-            if !record.has(id) {
-                self.warn_of_unknown_tests(id, course);
-            }
-        }
         let edited = self.find_edited(course, &record);
 
         // Remove the obsolete files, which no exercise has any more. To find them, take the
@@ -364,26 +355,6 @@ impl Writer<'_> {
             self.summary.removed.push(place);
         }
         Ok(())
-    }
-
-    /// Warns about each Rust file in the student's `tests/` folder of the exercise `id` that the
-    /// course does not have.
-    ///
-    /// Call this if `files.lock`, the list of files that `init` wrote, has no files of the
-    /// exercise. It is then unknown whether such a file is an obsolete test of the course or the
-    /// student's own test.
-    fn warn_of_unknown_tests(&mut self, id: &ExerciseId, course: &CourseFiles) {
-        let Ok(entries) = self.root.join(format!("{id}/tests")).read_dir() else {
-            return;
-        };
-
-        let names: BTreeSet<_> = entries.flatten().map(|entry| entry.file_name()).collect();
-        for name in names {
-            let path = format!("{id}/tests/{}", name.display());
-            if path.ends_with(".rs") && !course.files.contains_key(&path) {
-                self.warn(tr!("init-unknown", path = path));
-            }
-        }
     }
 
     /// Returns whether the student has moved the module in `path` from `name.rs` to `name/mod.rs`,

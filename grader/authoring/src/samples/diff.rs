@@ -1,6 +1,6 @@
 //! Writes a [patch](super::patch) with little context, so that few edits of the base affect it.
 
-use similar::{Algorithm, DiffOp, DiffTag};
+use similar::{Algorithm, DiffOp, DiffTag, TextDiff};
 
 use super::patch::{Files, Line, find_matches};
 
@@ -38,12 +38,14 @@ pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
 fn hunks(original: &str, edited: &str) -> String {
     let old: Vec<&str> = original.split_inclusive('\n').collect();
     let new: Vec<&str> = edited.split_inclusive('\n').collect();
-    let operations = similar::capture_diff_slices(Algorithm::RawMyers, &old, &new);
+    let diff = TextDiff::configure()
+        .algorithm(Algorithm::RawMyers)
+        .diff_slices(&old, &new);
 
     // The loop ends, because a hunk that covers the whole file matches only once.
     let mut context_lines = 1;
     loop {
-        let groups = similar::group_diff_ops(operations.clone(), context_lines);
+        let groups = diff.grouped_ops(context_lines);
         if let Some(text) = render_if_unambiguous(&groups, &old, &new) {
             return text;
         }

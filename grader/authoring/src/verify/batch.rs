@@ -204,7 +204,7 @@ impl<'a> Batch<'a> {
         {
             return Ok(None);
         }
-        Ok(Some(RunResults::Graded { checks, findings }))
+        Ok(Some(RunResults::graded(checks, findings)))
     }
 
     /// Compiles the members of the batch, crates that differ only in function bodies, into one

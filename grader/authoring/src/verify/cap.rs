@@ -178,11 +178,7 @@ mod tests {
 
     #[test]
     fn the_shipped_rubrics_cap_exactly_the_work_that_violates_an_invariant() {
-        let course = moulinette_course::testing::built_in_course();
-        for (id, package) in Catalog::read_with_extensions(&course, &[])
-            .unwrap()
-            .packages
-        {
+        for (id, package) in moulinette_course::testing::built_in_catalog().packages {
             let critical = Vec::from_iter(package.rubric.critical().checks.clone());
             assert_eq!(critical, package.invariant_checks(), "{id}");
         }

@@ -8,6 +8,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::config::suggest;
 use moulinette_course::loading::skeleton;
+use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 
@@ -61,11 +62,27 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     // An exercise with a spec.rs is likely to be specified once its requirements are linked to its
     // tests. Its author should learn of the stricter rules in the same run.
     let requirement_problems = check_requirements(package);
-    let has_spec = course
-        .bytes(&format!("exercises/{}/spec.rs", exercise.id))
-        .is_some();
-    let is_strict = package.is_specified() || (has_spec && !requirement_problems.is_empty());
+    let is_unlinked = has_spec(course, &exercise.id) && !requirement_problems.is_empty();
+    let is_strict = package.is_specified() || is_unlinked;
 
+    problems.extend(check_starter_and_statement(course, exercise, is_strict));
+    problems.extend(requirement_problems);
+    problems.extend(check_completion(package));
+    problems.extend(translations::problems(course, exercise));
+    problems
+}
+
+fn has_spec(course: &Course, id: &ExerciseId) -> bool {
+    course.bytes(&format!("exercises/{id}/spec.rs")).is_some()
+}
+
+/// Returns the problems of the statement and, if `is_strict`, of the starter's manifest.
+fn check_starter_and_statement(
+    course: &Course,
+    exercise: &Exercise,
+    is_strict: bool,
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
     let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
     if is_strict && let Some(manifest) = course.text(&manifest_path) {
         // The starter must depend on exactly the crates that the kit is built with.
@@ -80,16 +97,11 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
             problems.push(Problem::new(&statement_path, message));
         }
     }
-
-    problems.extend(requirement_problems);
-    problems.extend(check_completion(package));
-    problems.extend(translations::problems(course, package));
     problems
 }
 
 /// Returns the problems in the files of the `wanted` exercises, or of all if `wanted` is empty, for
-/// a course that cannot be read as a whole. A default rubric replaces each invalid rubric. An
-/// exercise that still cannot be read is left out.
+/// a course that cannot be read as a whole. A default rubric replaces each invalid rubric.
 pub fn problems_without_rubrics(course: &Course, wanted: &[ExerciseId]) -> Vec<Problem> {
     let mut course = course.clone();
     let names = course.entries("exercises");
@@ -103,20 +115,50 @@ pub fn problems_without_rubrics(course: &Course, wanted: &[ExerciseId]) -> Vec<P
             course.insert(format!("rubrics/{id}.toml"), skeleton::rubric(id));
             Catalog::read_with_extensions(&course, only_this)
         });
-        if let Ok(catalog) = catalog {
-            found.extend(problems(&course, &catalog.packages[id]));
-        }
+        found.extend(match catalog {
+            Ok(catalog) => problems(&course, &catalog.packages[id]),
+            Err(_) => problems_without_checks(&course, id),
+        });
     }
     found
 }
 
+/// Returns the problems that show even if the settings or the checks of an exercise are invalid.
+fn problems_without_checks(course: &Course, id: &ExerciseId) -> Vec<Problem> {
+    let required = [
+        format!("exercises/{id}/statement.md"),
+        format!("templates/{id}/Cargo.toml"),
+    ];
+    let optional = [REQUIRED, REQUIRED_FOR_JUDGE, OPTIONAL, &["workload.rs"]].concat();
+    let mut problems = check_paths(course, id, &required, &optional);
+
+    // An unknown key or a refused value leaves the other settings readable.
+    if let Some(text) = course.text(&format!("exercises/{id}/exercise.toml"))
+        && let Ok(mut exercise) = toml::from_str::<Exercise>(&text)
+    {
+        exercise.id = id.clone();
+        let is_strict = has_spec(course, id) && !exercise.requirements.is_empty();
+        problems.extend(check_starter_and_statement(course, &exercise, is_strict));
+        problems.extend(translations::problems(course, &exercise));
+    }
+    problems
+}
+
 /// Returns a problem for each missing or unexpected file of an exercise.
 pub fn check_layout(course: &Course, package: &Package) -> Vec<Problem> {
-    let id = &package.exercise.id;
-    let mut problems = Vec::new();
-
     let required = required_paths(course, package);
-    for path in &required {
+    check_paths(course, &package.exercise.id, &required, OPTIONAL)
+}
+
+/// Like [`check_layout`], with the `required` paths and the `optional` names in `exercises/ID/`.
+fn check_paths(
+    course: &Course,
+    id: &ExerciseId,
+    required: &[String],
+    optional: &[&str],
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for path in required {
         if course.bytes(path).is_none() {
             problems.push(Problem::new(path, "is missing"));
         }
@@ -126,7 +168,7 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<Problem> {
     for name in course.entries(&format!("exercises/{id}")) {
         let path = format!("exercises/{id}/{name}");
         let is_used = required.contains(&path)
-            || OPTIONAL.contains(&name.as_str())
+            || optional.contains(&name.as_str())
             || translations.contains(&path);
         if !is_used {
             let remedy = suggest(&name, OPTIONAL, "rename it, or move it out of the exercise");

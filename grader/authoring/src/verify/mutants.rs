@@ -312,15 +312,11 @@ pub fn graded_checks(results: &RunResults) -> Result<&[CheckRecord], NotGraded> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use moulinette_course::catalog::Catalog;
 
     #[test]
     fn every_exercise_has_safety_mutants_that_need_its_invariants() {
         let course = moulinette_course::testing::built_in_course();
-        for (id, mut package) in Catalog::read_with_extensions(&course, &[])
-            .unwrap()
-            .packages
-        {
+        for (id, mut package) in moulinette_course::testing::built_in_catalog().packages {
             assert_eq!(read(&course, &package).err(), None);
 
             for check in &mut package.checks {

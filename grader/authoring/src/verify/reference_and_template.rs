@@ -42,10 +42,7 @@ pub(super) fn warn_of_lost_points(
     rules: &CourseRules,
     reference: &Outcome,
 ) -> Vec<Warning> {
-    let results = RunResults::Graded {
-        checks: reference.checks.clone(),
-        findings: reference.findings.clone(),
-    };
+    let results = RunResults::graded(reference.checks.clone(), reference.findings.clone());
     let score = score_results(package, rules, &results);
 
     let mut warnings = Vec::new();
@@ -233,7 +230,7 @@ mod tests {
                 checks.push(record(check.id.clone(), verdict, ""));
             }
             let findings = Vec::new();
-            (case.judge)(&RunResults::Graded { checks, findings })
+            (case.judge)(&RunResults::graded(checks, findings))
         };
 
         assert!(case.scope.contains(&budget));

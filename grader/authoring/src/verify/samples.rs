@@ -369,10 +369,7 @@ mod tests {
     #[test]
     fn findings_are_compared_by_kind_if_listed() {
         let warning = "kind = 'warning'\nrule = ''\nfile = ''\nline = 1\nmessage.text = 'unused'";
-        let results = RunResults::Graded {
-            checks: Vec::new(),
-            findings: vec![toml::from_str(warning).unwrap()],
-        };
+        let results = RunResults::graded(Vec::new(), vec![toml::from_str(warning).unwrap()]);
         let compare = |line: &str| {
             let text = format!("about = ''\n{line}\n[verdicts]");
             let expected: Expected = toml::from_str(&text).unwrap();

@@ -2,7 +2,7 @@
 //! checks take only in fixed scripts. A fixed script tries a step in only one state. Also finds
 //! misspelt steps in the table `[side]`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::cap::settings_path;
 use super::warnings::Warning;
@@ -13,6 +13,7 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::study::{self, StepUse, Survey};
 use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_submission::sources::words;
 
 /// The strongest uses of one step.
 #[derive(Debug, Clone, Copy, Default)]
@@ -36,9 +37,17 @@ pub(super) async fn examine(
 
     let mut known = checks::step_names(&grader.env.course, &package.exercise.id);
     known.extend(surveys.into_iter().flat_map(|it| it.steps.into_keys()));
+
+    // The type of an argument may come from the protocol, the reference or another crate.
+    let folders = ["exercises", "reference"].map(|it| format!("{it}/{}", package.exercise.id));
+    let files = folders.map(|it| grader.env.course.texts(&it));
+    let code = files.iter().flatten().filter(|it| it.0.ends_with(".rs"));
+    let names = code.flat_map(|(_, text)| words(text)).collect();
+
     for (function, side) in &package.exercise.side {
         for pattern in &side.steps {
-            let message = describe_unknown_step(function, pattern, &known);
+            let message = describe_unknown_step(function, pattern, &known)
+                .or_else(|| describe_unknown_variant(pattern, &names));
             problems.extend(message.map(|it| Problem::new(settings_path(package), it)));
         }
     }
@@ -77,6 +86,19 @@ fn describe_unknown_step(function: &str, pattern: &str, known: &[String]) -> Opt
     );
     Some(format!(
         "`[side]` lists the unknown step `{name}` for `{function}`; {remedy}"
+    ))
+}
+
+/// Returns a message if `pattern` has a variant that is not among the `names` in the code.
+fn describe_unknown_variant(pattern: &str, names: &BTreeSet<&str>) -> Option<String> {
+    let (_, variant) = pattern.split_once(':')?;
+    if names.contains(variant) {
+        return None;
+    }
+
+    let remedy = config::suggest(variant, names, "write the name of a variant after `:`");
+    Some(format!(
+        "`[side]` lists an unknown variant in `{pattern}`; {remedy}"
     ))
 }
 
@@ -160,6 +182,14 @@ mod tests {
         for pattern in ["claer", "cler*", "clea:All"] {
             assert!(describe(pattern).unwrap().contains("did you mean `clear`"));
         }
+    }
+
+    #[test]
+    fn misspelt_variant_of_a_side_function_is_named() {
+        let describe = |pattern| describe_unknown_variant(pattern, &["Watch"].into());
+
+        assert_eq!([describe("race"), describe("*:Watch")], [None, None]);
+        assert!(describe("*:Wach").unwrap().contains("did you mean `Watch`"));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use crate::statement;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::starters::translation;
-use moulinette_model::exercise::Requirement;
+use moulinette_model::exercise::{Exercise, Requirement};
 use moulinette_model::language::{Language, Text};
 use moulinette_model::rules::CourseRules;
 
@@ -21,8 +21,7 @@ mod tokens;
 
 /// Returns the faults in the translations that the exercise's statement and starter have, even in
 /// a language that course.toml does not list.
-pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
-    let exercise = &package.exercise;
+pub(super) fn problems(course: &Course, exercise: &Exercise) -> Vec<Problem> {
     let id = exercise.id.as_str();
     let original_path = format!("exercises/{id}/statement.md");
     let original = course.text(&original_path).unwrap_or_default();

@@ -89,7 +89,7 @@ fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> 
     let mut preview = Update::begin_preview(class.clone());
 
     let (course, catalog) = update::catalog(&mut preview, &common)?;
-    let materials = update::collect_materials(class, &course, &catalog)?;
+    let materials = update::collect_materials(class, &course, &catalog);
     Ok(CourseParts { catalog, materials })
 }
 

@@ -10,11 +10,16 @@ use moulinette_feedback::replay::WrittenTest;
 use moulinette_model::locale::tr;
 use moulinette_report::sanitize;
 
+/// The root of the support module, whose first line shows that `replay` wrote the module.
+const SUPPORT_ROOT: &str = "replay_support/mod.rs";
+
 /// The test could not be saved.
 #[derive(Debug, thiserror::Error)]
 enum SaveError {
     #[error("`{}` is a symbolic link; remove it", .0.display())]
     SymbolicLink(PathBuf),
+    #[error("`{}` was not written by `replay`; rename its folder", .0.display())]
+    OtherModule(PathBuf),
     #[error(transparent)]
     Io(#[from] io::Error),
 }
@@ -42,6 +47,12 @@ pub(super) fn add(test: WrittenTest, folder: &Path) -> Result<(), CliError> {
 
 /// Writes a test and its support module, and returns the test's path.
 fn save(test: WrittenTest, tests: &Path) -> Result<PathBuf, SaveError> {
+    let root = tests.join(SUPPORT_ROOT);
+    let header = test.support_files[SUPPORT_ROOT].lines().next();
+    if root.is_file() && fs::read_to_string(&root)?.lines().next() != header {
+        return Err(SaveError::OtherModule(root));
+    }
+
     let path = choose_path(&test, tests);
     for (relative, text) in test.support_files {
         write_file(tests, &tests.join(relative), &text)?;
@@ -76,4 +87,28 @@ fn write_file(tests: &Path, path: &Path, text: &str) -> Result<(), SaveError> {
 
     fs::create_dir_all(path.parent().unwrap_or(tests))?;
     Ok(fs::write(path, text)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_our_own_support_module_is_replaced() {
+        let tests = tempfile::tempdir().unwrap();
+        let root = tests.path().join(SUPPORT_ROOT);
+        let new = "//! Ours\nnew";
+
+        for (old, expected) in [("//! Ours\nold", new), ("//! Mine", "//! Mine")] {
+            write_file(tests.path(), &root, old).unwrap();
+            let test = WrittenTest {
+                name: "replay_merge".to_owned(),
+                text: String::new(),
+                support_files: [(SUPPORT_ROOT.to_owned(), new.to_owned())].into(),
+            };
+
+            assert_eq!(save(test, tests.path()).is_ok(), expected == new);
+            assert_eq!(fs::read_to_string(&root).unwrap(), expected);
+        }
+    }
 }

@@ -13,7 +13,7 @@ use moulinette_course::{Course, Origin, config};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::rules::{CourseRules, HiddenResults};
+use moulinette_model::rules::{CourseRules, HiddenResults, LatePolicy};
 use moulinette_model::text::list_first;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -25,7 +25,7 @@ const MAX_CHECKS: usize = 5;
 
 /// Runs the command `rubric check`: validates all rubrics and assignments, even if `--assignment`
 /// selects only one. Prints warnings, and returns a short report of the settings that are easily
-/// misread: files, dates, the pass mark and the caps.
+/// misread: files, dates, the late rule, the pass mark and the caps.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
 
@@ -58,6 +58,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let mut lines = list_files(&course, &catalog, common.rubrics.as_deref());
     lines.extend(list_assignments(&catalog));
     lines.extend(list_other_due_dates(rules));
+    lines.extend(describe_late_rule(&rules.late));
     lines.push(super::describe_pass_mark(rules));
     lines.extend(describe_caps(&catalog));
 
@@ -259,6 +260,21 @@ fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
     lines
 }
 
+/// Returns a sentence on the cost of lateness, or `None` if late work loses nothing.
+fn describe_late_rule(late: &LatePolicy) -> Option<String> {
+    let mut effects = Vec::new();
+    if late.percent_per_day > 0.0 && late.max_days > 0 {
+        effects.push(format!(
+            "loses {}% of its own mark per day, and keeps at least {}% of that mark",
+            late.percent_per_day, late.floor
+        ));
+    }
+    if late.max_days < u32::MAX {
+        effects.push(format!("scores 0 from day {}", late.max_days + 1));
+    }
+    (!effects.is_empty()).then(|| format!("Late work {}", effects.join(", but ")))
+}
+
 fn show_time(rules: &CourseRules, time: Timestamp) -> String {
     time.to_zoned(rules.time_zone.clone())
         .strftime("%F %T%.f %:z")
@@ -358,4 +374,24 @@ fn withholding_warning(rules: &CourseRules) -> Option<String> {
     Some(format!(
         "hidden results are shown at once where there is no due date{exception}: {ids}"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_rule_is_stated_in_shares_of_the_mark() {
+        let mut late = CourseRules::default().late;
+        assert_eq!(describe_late_rule(&late), None);
+
+        late.percent_per_day = 10.0;
+        late.floor = 6.0;
+        late.max_days = 7;
+        assert_eq!(
+            describe_late_rule(&late).unwrap(),
+            "Late work loses 10% of its own mark per day, and keeps at least 6% of that mark, \
+             but scores 0 from day 8"
+        );
+    }
 }

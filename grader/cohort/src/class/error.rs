@@ -20,22 +20,12 @@ pub enum ClassError {
     #[error("state {number} is of moulinette 1, and cannot be read; choose a later state")]
     StateOfVersion1 { number: u32 },
     #[error(
-        "`{dir}` was graded with {key}, and version 4.0 has removed that key; finish this class \
-         with moulinette 3.0 (see docs/stability.md)"
+        "`{dir}` has {feature}, which version 4.0 does not read; finish this class with \
+         moulinette 3.0 (see docs/stability.md)"
     )]
-    ClassWithRemovedKey { dir: PathBuf, key: String },
-    #[error("state {number} has {key}, and version 4.0 has removed that key; choose another state")]
-    StateWithRemovedKey { number: u32, key: String },
-    #[error(
-        "`{dir}` has points or comments from hand-marks.csv, which this version does not read; \
-         finish this class with moulinette 3.0 (see docs/stability.md)"
-    )]
-    ClassWithSheet { dir: PathBuf },
-    #[error(
-        "state {number} has points or comments from hand-marks.csv, which this version does not \
-         read; choose another state"
-    )]
-    StateWithSheet { number: u32 },
+    ClassWithRemovedFeature { dir: PathBuf, feature: String },
+    #[error("state {number} has {feature}, which version 4.0 does not read; choose another state")]
+    StateWithRemovedFeature { number: u32, feature: String },
     #[error(
         "`{path}` has been filled in, but this version does not read that file; {}move the file \
          out of the class and enter its points and comments with `{mark}`",

@@ -114,7 +114,7 @@ impl MarkerFiles {
                     }
 
                     let place = || format!("line {number} of {MARKS}/{marker}/{file}");
-                    match serde_json::from_str::<Entry>(line) {
+                    match serde_json::from_slice::<Entry>(line.as_bytes()) {
                         Ok(entry) if entry.marker.as_str() == marker => history.entries.push(entry),
                         Ok(Entry { marker: author, .. }) => history.problems.push(format!(
                             "{} is by {author}; keep it only in {MARKS}/{author}",
@@ -273,7 +273,7 @@ fn without_cut_entry(text: &str) -> &str {
 }
 
 fn is_entry(line: &str) -> bool {
-    serde_json::from_str::<Entry>(line).is_ok()
+    serde_json::from_slice::<Entry>(line.as_bytes()).is_ok()
 }
 
 /// Returns whether `error` comes from a file in the place of a folder, or the reverse.

@@ -41,38 +41,31 @@ pub struct Materials {
 }
 
 impl Materials {
-    /// Collects the materials of `class`, for the exercises of `catalog`. `render_statement`
+    /// Collects the materials for the exercises of `catalog`. `render_statement`
     /// returns the statement of an exercise as students read it.
     pub fn new(
-        class: &Class,
         course: &Course,
         catalog: &Catalog,
         render_statement: impl Fn(&Package) -> String,
-    ) -> Result<Self, CohortError> {
+    ) -> Self {
         let mut keys = BTreeMap::new();
         let mut statements = BTreeMap::new();
         let mut starters = BTreeMap::new();
         for (id, package) in &catalog.packages {
-            // Another version of moulinette may have given the same checks another digest.
-            let key = if class.has_checks_of(course, package)? {
-                &class.state.settings.exercises[id]
-            } else {
-                &package.key
-            };
-            keys.insert(id.clone(), key.clone());
+            keys.insert(id.clone(), package.key.clone());
 
             let statement = render_statement(package);
             starters.insert(id.clone(), read_starter(course, package, &statement));
             statements.insert(id.clone(), statement);
         }
 
-        Ok(Self {
+        Self {
             format: Format::V2,
             keys,
             catalog: Snapshot::new(course, catalog),
             statements,
             starters,
-        })
+        }
     }
 
     /// Returns whether `class` was graded with the checks that these materials describe. Other

@@ -97,15 +97,6 @@ impl Change {
         matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | MARKS | MOODLE)
     }
 
-    /// Returns whether this change moves a student to another team, and the change `loss` says that
-    /// the same student loses an upload. The move then explains the loss.
-    pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
-        let Some(student) = loss.key.strip_suffix(LOST_UPLOAD_SUFFIX) else {
-            return false;
-        };
-        self.source == ROSTER && self.key.strip_suffix(" team") == Some(student)
-    }
-
     /// Returns whether this change voids a check in a rubric, or reinstates a voided check.
     pub(crate) fn is_void(&self) -> bool {
         self.key.starts_with("void.")

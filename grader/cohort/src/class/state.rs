@@ -16,7 +16,6 @@ use super::teachers_grades::TeachersGrade;
 use crate::disk::storage::StateFormat;
 use crate::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
-use moulinette_course::checks;
 use moulinette_engine::grade::Grader;
 
 use moulinette_model::ids::ExerciseId;
@@ -169,14 +168,9 @@ pub struct Settings {
     pub grader: String,
     /// The version of the compiler.
     pub toolchain: String,
-    /// The [version](checks::EXPANSION_VERSION) of the code that was generated from `checks.rs`.
-    /// An unknown version is 0, and is left out, since the names of stored results depend on it.
-    #[serde(default, skip_serializing_if = "is_zero")]
-    pub(crate) expansion: u32,
-}
-
-fn is_zero(number: &u32) -> bool {
-    *number == 0
+    /// Set by moulinette 2 and 3, and kept because the names of their results depend on it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) expansion: Option<u32>,
 }
 
 impl ClassState {
@@ -239,7 +233,7 @@ impl Settings {
             verdict_rules: BTreeMap::new(),
             grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
             toolchain: toolchain.unwrap_or_default().to_owned(),
-            expansion: checks::EXPANSION_VERSION,
+            expansion: None,
         }
         .with_verdict_rules(catalog)
     }

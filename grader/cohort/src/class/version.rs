@@ -9,48 +9,49 @@ use super::{Class, ClassError};
 use crate::CohortError;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
+use hand_sheet::is_filled_in;
 
 mod hand_sheet;
 pub(super) mod removed_keys;
 
 /// The keys of a stored state that tell which version of moulinette wrote the state.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 struct VersionKeys {
     format: String,
     /// Moulinette 1 and 2.0 name the same format, but only 2.0 writes this key.
     #[serde(rename = "is_of_version_1_1")]
     key_of_moulinette_2: Option<bool>,
+    /// The applied text of `hand-marks.csv`. Moulinette 3.0 cannot read a state without this key.
+    hand_marks: Option<String>,
 }
 
-/// The reason why a stored state cannot be used.
-enum Obstacle {
-    Version1,
-    RemovedKey(removed_keys::RemovedKey),
-}
+impl VersionKeys {
+    fn is_version_1(&self) -> bool {
+        self.format == "moulinette.class/2" && self.key_of_moulinette_2.is_none()
+    }
 
-/// Returns the obstacle in `state`, the contents of a `class.json`. A damaged state has none.
-fn find_obstacle(state: &[u8]) -> Option<Obstacle> {
-    let keys: VersionKeys = serde_json::from_slice(state).ok()?;
-    match keys.format.as_str() {
-        "moulinette.class/2" if keys.key_of_moulinette_2.is_none() => Some(Obstacle::Version1),
-        "moulinette.class/2" | "moulinette.class/3" => {
-            let state = serde_json::from_slice(state).ok()?;
-            removed_keys::find(&state).map(Obstacle::RemovedKey)
+    /// Names a removed feature that `state`, the `class.json` with these keys, depends on.
+    fn find_removed_feature(&self, state: &[u8]) -> Option<String> {
+        if !matches!(&*self.format, "moulinette.class/2" | "moulinette.class/3") {
+            return None;
         }
-        _ => None,
+        if self.hand_marks.as_deref().is_some_and(is_filled_in) {
+            return Some("points or comments from hand-marks.csv".to_owned());
+        }
+        removed_keys::find(&serde_json::from_slice(state).ok()?)
     }
 }
 
 /// Fails if `state`, the state with this `number` in a history, is of moulinette 1 or depends on a
 /// removed feature.
 pub(super) fn refuse_state(number: u32, state: &[u8]) -> Result<(), ClassError> {
-    match find_obstacle(state) {
-        Some(Obstacle::Version1) => Err(ClassError::StateOfVersion1 { number }),
-        Some(Obstacle::RemovedKey(key)) => Err(ClassError::StateWithRemovedKey {
-            number,
-            key: key.to_string(),
-        }),
-        None => hand_sheet::refuse_state(number, state),
+    let keys: VersionKeys = serde_json::from_slice(state).unwrap_or_default();
+    if keys.is_version_1() {
+        return Err(ClassError::StateOfVersion1 { number });
+    }
+    match keys.find_removed_feature(state) {
+        Some(feature) => Err(ClassError::StateWithRemovedFeature { number, feature }),
+        None => Ok(()),
     }
 }
 
@@ -62,14 +63,13 @@ impl Class {
         let state = state.ok().flatten().unwrap_or_default();
 
         let dir = dir.to_owned();
-        match find_obstacle(&state) {
-            Some(Obstacle::Version1) => Err(ClassError::ClassOfVersion1 { dir }.into()),
-            Some(Obstacle::RemovedKey(key)) => Err(ClassError::ClassWithRemovedKey {
-                dir,
-                key: key.to_string(),
-            }
-            .into()),
-            None => hand_sheet::refuse_class(&dir, &state),
+        let keys: VersionKeys = serde_json::from_slice(&state).unwrap_or_default();
+        if keys.is_version_1() {
+            return Err(ClassError::ClassOfVersion1 { dir }.into());
+        }
+        match keys.find_removed_feature(&state) {
+            Some(feature) => Err(ClassError::ClassWithRemovedFeature { dir, feature }.into()),
+            None => hand_sheet::refuse_file(dir, keys.hand_marks.is_some()),
         }
     }
 

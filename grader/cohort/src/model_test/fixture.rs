@@ -421,9 +421,6 @@ fn run_exercise(outcome: Option<LoadOutcome>, verdicts: &BTreeMap<u32, u8>) -> E
         None => own_passes.parse().unwrap(),
     };
     run.digests.submission = format!("work {work}");
-    run.results = RunResults::Graded {
-        checks: records(passes),
-        findings: Vec::new(),
-    };
+    run.results = RunResults::graded(records(passes), Vec::new());
     run
 }

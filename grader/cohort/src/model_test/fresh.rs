@@ -4,11 +4,8 @@
 //! the decisions with the attempts that their authors saw. It has no teams and no history. A mark
 //! may differ only if the student is listed, and in a *calm* sequence, where nothing is doubtful,
 //! hardly anybody may be listed.
-//!
-//! `MOULINETTE_TESTS_CHANGES=0..10000` selects the seeds.
 
 use std::collections::BTreeMap;
-use std::env;
 
 use super::Dice;
 use crate::{CohortError, Concern, Outcome, StudentId};
@@ -314,9 +311,7 @@ impl Drop for Sequence {
 
 #[test]
 fn changed_classes_agree_with_new_ones() {
-    let range = env::var("MOULINETTE_TESTS_CHANGES").unwrap_or_else(|_| "0..200".to_owned());
-    let (from, to) = range.split_once("..").expect("a range such as 0..10000");
-    let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
+    let seeds = moulinette_course::testing::seeds(200);
 
     let mut tally = Tally::new();
     for seed in seeds.clone() {

@@ -126,9 +126,9 @@ impl Site {
     fn open(&self) -> Marking {
         let class = Class::open(&self.fixture.path("class")).unwrap();
         let catalog = (*fixture::read_catalog(&self.course)).clone();
-        let materials = crate::Materials::new(&class, &self.course, &catalog, |_| String::new());
+        let materials = crate::Materials::new(&self.course, &catalog, |_| String::new());
         let file_times = crate::decisions::marking::FileTimes::read(&class.dir);
-        Marking::open(class, catalog, materials.unwrap(), file_times).unwrap()
+        Marking::open(class, catalog, materials, file_times).unwrap()
     }
 
     fn try_save(

@@ -3,7 +3,6 @@
 use std::ffi::OsStr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::ExitStatus;
 use std::{env, io};
 
 use serde::Deserialize;
@@ -35,23 +34,6 @@ pub(super) struct Side {
     pub(super) share: f64,
     /// The ranges of matching lines. Lines are counted from 0, through all files of the solution.
     pub(super) passages: Vec<Range<usize>>,
-}
-
-/// A failure to run `compare.py`.
-#[derive(Debug, thiserror::Error)]
-pub enum ScriptError {
-    /// Python did not start, or was interrupted.
-    #[error(transparent)]
-    Io(#[from] io::Error),
-    /// The script failed. The last line of its standard error names Python's exception.
-    #[error("{last_line}")]
-    Exception {
-        /// The last line of the script's standard error.
-        last_line: String,
-    },
-    /// The script failed without a message.
-    #[error("{0}")]
-    Silent(ExitStatus),
 }
 
 pub(super) struct Copydetect {
@@ -97,7 +79,7 @@ impl Copydetect {
 
     /// Runs `compare.py`, the script that calls copydetect, with `args`, and returns its standard
     /// output. The script is killed if this process is interrupted.
-    fn run(&self, args: &[&OsStr]) -> Result<Vec<u8>, ScriptError> {
+    fn run(&self, args: &[&OsStr]) -> io::Result<Vec<u8>> {
         let mut command = Command::new(&self.python);
         command.arg(&self.script).args(args).kill_on_drop(true);
         // Fingerprints use Python's `hash`, which is random by default.
@@ -106,18 +88,17 @@ impl Copydetect {
         // Tokio must start the process inside its runtime.
         let run = async { command.output().await };
         let Some(finished) = scheduler::block_on(signals::token().run_until_cancelled(run)) else {
-            return Err(ScriptError::Io(io::ErrorKind::Interrupted.into()));
+            return Err(io::ErrorKind::Interrupted.into());
         };
         let output = finished?;
         if output.status.success() {
             return Ok(output.stdout);
         }
 
+        // The last line names Python's exception.
         match String::from_utf8_lossy(&output.stderr).lines().last() {
-            Some(line) => Err(ScriptError::Exception {
-                last_line: line.to_owned(),
-            }),
-            None => Err(ScriptError::Silent(output.status)),
+            Some(line) => Err(io::Error::other(line)),
+            None => Err(io::Error::other(output.status.to_string())),
         }
     }
 }

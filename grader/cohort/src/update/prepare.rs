@@ -37,7 +37,7 @@ impl Update {
             renumbering::refuse_reassigned_ids(saved, &self.class.state, self.confirmed)
                 .map_err(UpdateError::from)?;
         }
-        self.require_same_checks(course, catalog)?;
+        self.require_same_checks(catalog)?;
 
         // Remove the exercises that are no longer assigned. Then fail if an exercise is in several
         // assignments with different due dates, and no assignment is selected.
@@ -79,9 +79,10 @@ impl Update {
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other
     /// checks or limits.
-    fn require_same_checks(&self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
+    fn require_same_checks(&self, catalog: &Catalog) -> Result<(), CohortError> {
         for (id, package) in &catalog.packages {
-            let has_checks = self.class.has_checks_of(course, package)?;
+            let graded_key = self.class.state.settings.exercises.get(id);
+            let has_checks = graded_key == Some(&package.key);
             let graded_rules = self.class.state.settings.verdict_rules_of(id);
             if has_checks && graded_rules == *package.rubric.verdict_rules() {
                 continue;
@@ -91,7 +92,7 @@ impl Update {
             let exercise = id.clone();
             let error = if has_checks {
                 UpdateError::OtherVerdictRules { dir, exercise }
-            } else if self.class.state.settings.exercises.contains_key(id) {
+            } else if graded_key.is_some() {
                 UpdateError::OtherChecks { dir, exercise }
             } else {
                 UpdateError::AddedExercise { dir, exercise }
@@ -242,25 +243,11 @@ impl Update {
         Err(UpdateError::Unconfirmed(problems))
     }
 
-    /// Returns the error that lists the changes that would undo applied changes. If a student would
-    /// lose an upload by moving to another team, the move is listed too.
+    /// Returns the error that lists the changes that would undo applied changes.
     fn describe_undone(&self) -> Unconfirmed {
-        let mut shown = Vec::new();
-        for undone in &self.undone {
-            let moves = self
-                .changes
-                .iter()
-                .filter(|change| change.is_move_behind(undone));
-            for change in moves.chain([undone]) {
-                if !shown.contains(change) {
-                    shown.push(change.clone());
-                }
-            }
-        }
-
-        let concerns_rubrics = !shown.iter().all(Change::is_personal);
+        let concerns_rubrics = !self.undone.iter().all(Change::is_personal);
         Unconfirmed::Undo {
-            changes: announce::list(&shown, &self.class.state),
+            changes: announce::list(&self.undone, &self.class.state),
             applied_rubrics: concerns_rubrics.then(|| self.class.dir.join(APPLIED_RUBRICS)),
         }
     }

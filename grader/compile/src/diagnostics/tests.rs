@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::*;
+use moulinette_course::testing::case_count;
 use moulinette_model::verdict::FindingKind;
 use proptest::prelude::*;
 
@@ -332,7 +333,7 @@ fn json() -> impl Strategy<Value = serde_json::Value> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: case_count(256), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn garbage_is_read_without_a_panic(bytes in prop::collection::vec(any::<u8>(), 0..400), value in json()) {

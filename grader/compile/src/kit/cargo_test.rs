@@ -156,15 +156,6 @@ impl CargoTest<'_> {
         command.output().map_err(KitError::NoCargo)
     }
 
-    /// Returns the flags with which the reference behaves as under `--release`. Unlike that flag,
-    /// they leave the compiled dependencies usable.
-    pub(super) fn release_flags(&self, place: &CratePlace) -> Vec<String> {
-        let manifest = Manifest::read(&place.folder).unwrap_or_default();
-        let name = manifest.package_name().unwrap_or_default();
-        let table = format!("profile.{}.package.{name:?}", self.profile);
-        Vec::from(DEBUG_CHECKS.map(|flag| format!("--config={table}.{flag}=false")))
-    }
-
     /// Returns the cargo `subcommand` for the crate at `place`.
     fn command(&self, place: &CratePlace, subcommand: &str) -> Command {
         let flags = self.package.exercise.cargo.flags();

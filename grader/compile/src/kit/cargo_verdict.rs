@@ -23,8 +23,6 @@ pub enum CargoVerdict {
     /// The test fails when run alone, but passes in one process with the other tests of the same
     /// test program.
     PassedWithOthers,
-    /// The test passes only without debug assertions and overflow checks.
-    PassedInRelease,
     /// The test fails.
     Failed,
     /// The test was stopped after [`Self::TIMEOUT`].
@@ -64,17 +62,6 @@ impl Reference<'_> {
         let selection = [select_program(listed.kind, &listed.target)];
         let timeout = CargoVerdict::TIMEOUT;
         self.cargo.run(&self.place, &selection, arguments, timeout)
-    }
-
-    /// Returns the tests among `names`, of the program `listed`, that pass as under `--release`.
-    fn pass_in_release(&self, listed: &Listed, names: &[&str]) -> Result<Vec<String>, KitError> {
-        let mut flags = self.cargo.release_flags(&self.place);
-        flags.push(select_program(listed.kind, &listed.target));
-        let arguments = [&["--test-threads=1", "--include-ignored", "--exact"], names].concat();
-
-        let timeout = CargoVerdict::TIMEOUT;
-        let output = self.cargo.run(&self.place, &flags, &arguments, timeout)?;
-        Ok(names_between(&output, "test ", " ... ok"))
     }
 }
 
@@ -205,17 +192,6 @@ fn judge_program(
     for test in tests {
         if verdicts[&test.id] == CargoVerdict::Failed && passed.contains(&test.name) {
             verdicts.insert(test.id.clone(), CargoVerdict::PassedWithOthers);
-        }
-    }
-
-    // The course may be meant for `cargo test --release`.
-    let mut failed = tests.to_vec();
-    failed.retain(|test| verdicts[&test.id] == CargoVerdict::Failed);
-    if !failed.is_empty() {
-        let names = Vec::from_iter(failed.iter().map(|test| test.name.as_str()));
-        let passed = cargo.pass_in_release(listed, &names)?;
-        for test in failed.iter().filter(|test| passed.contains(&test.name)) {
-            verdicts.insert(test.id.clone(), CargoVerdict::PassedInRelease);
         }
     }
     Ok(verdicts)

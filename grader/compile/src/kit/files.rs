@@ -169,6 +169,15 @@ impl Library {
         (!self.has_own_source && wanted > self.version).then_some(wanted)
     }
 
+    /// Returns the least release after this build, if cargo may choose that release for `dependency`.
+    /// Only the registry knows whether a later release exists.
+    pub fn find_next_release(&self, dependency: &ActiveDependency<'_>) -> Option<semver::Version> {
+        let own = &self.version;
+        let next = semver::Version::new(own.major, own.minor, own.patch + 1);
+        let is_update = !self.has_own_source && Series::of(&next) == Series::of(own);
+        (is_update && dependency.entry.try_req().ok()?.matches(&next)).then_some(next)
+    }
+
     /// Returns the features that `dependency` asks for and this build lacks, `default` included.
     pub(crate) fn missing_features<'d>(&self, dependency: &ActiveDependency<'d>) -> Vec<&'d str> {
         let mut features = Vec::from_iter(dependency.features.iter().copied());

@@ -81,7 +81,8 @@ impl Kit {
     /// Returns whether the artifact at `path` was built from another version of the judge or runner
     /// crate. `name` is its file name without `lib`.
     fn is_of_old_runtime(&self, name: &str, path: &Path) -> bool {
-        if !name.starts_with("judge-") && !name.starts_with("runner-") {
+        let prefixes = ["judge-", "judge_shared-", "runner-"];
+        if !prefixes.iter().any(|prefix| name.starts_with(prefix)) {
             return false;
         }
         // Cargo's list of sources shows which version of a runtime an artifact was built from.
@@ -149,6 +150,7 @@ mod tests {
             "ex00-E2-1111111111111111.json",
             "runtime-1111111111111111",
             "target/host/kit/deps/judge-1.d",
+            "target/host/kit/deps/judge_shared-1.d",
             "target/host/kit/deps/libex00-1.rlib",
             "target/host/kit/deps/libjudge-1.rlib",
             "target/host/kit/deps/libserde_intro-1.rlib",

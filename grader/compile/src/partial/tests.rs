@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::diagnostics::{Level, Span};
+use moulinette_course::testing::case_count;
 use proptest::prelude::*;
 
 mod compiled;
@@ -384,7 +385,7 @@ fn errors() -> impl Strategy<Value = Vec<Message>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: case_count(64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn edits_keep_lines_parse_and_terminate(rounds in prop::collection::vec(errors(), 1..6), spec in any::<bool>()) {

@@ -3,7 +3,7 @@
 //! Generic code and statics of a submission are compiled again into every test program. With only a
 //! limit per call, a submission could use the whole time and disk space once for each program.
 
-use judge::disk;
+use judge_shared::disk;
 use sandbox::{Outcome, Resource, Termination};
 
 use super::Builder;

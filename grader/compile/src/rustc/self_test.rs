@@ -1,10 +1,12 @@
-//! Builds and runs a small program the way a submission is, but without a kit.
+//! The control program, which uses the resources that a submission may rely on. The self-test of a
+//! host builds and runs that program without a kit.
 
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use sandbox::{Job, Network, Outcome, Profile, Sandbox, SandboxError, Termination};
+use sandbox::{Job, Limits, Network, Outcome, Profile, Sandbox, SandboxError, Termination};
 
 use super::failed_call::error_messages;
 use super::flags;
@@ -12,10 +14,19 @@ use crate::harness::HarnessError;
 use moulinette_host::permissions;
 use moulinette_host::toolchain::{self, Toolchain};
 use moulinette_host::workdir::{Workdir, WorkdirError, take_over};
-use moulinette_model::exercise::ProcessLimits;
+use moulinette_model::exercise::{Exercise, ProcessLimits};
 
-/// The program echoes this over its channel.
+/// The bytes that the control program receives, and must send back to show that it works.
 const GREETING: &[u8] = b"hello";
+/// The most threads that the control starts, unless the exercise is about using many threads. In
+/// other exercises, a higher limit is only a safety margin.
+const MAX_THREADS: u64 = 64;
+/// The wall-clock limit of the control. The exercise's own limit may be too short for the control
+/// to fill the allowed memory.
+const WALL_LIMIT: Duration = Duration::from_secs(120);
+/// The CPU limit of the control. Under gVisor, a thread uses CPU time while it waits, so the limit
+/// allows every thread to wait for the whole wall-clock limit.
+const CPU_LIMIT: Duration = Duration::from_secs(WALL_LIMIT.as_secs() * MAX_THREADS);
 
 /// The step of the self-test that failed, with the reason.
 #[derive(Debug, thiserror::Error)]
@@ -48,24 +59,84 @@ pub(super) enum Reason {
     },
 }
 
-/// Compiles and links a program in the sandbox, below `scratch`. Then starts it in both ways that a
-/// runner is started: directly, and as a judge does.
+/// The resources that a control program uses.
+pub struct ControlProgram<'a> {
+    limits: &'a ProcessLimits,
+    network: Network,
+    starts_programs: bool,
+}
+
+impl<'a> ControlProgram<'a> {
+    /// Returns the resources that `exercise` allows.
+    pub fn of(exercise: &'a Exercise) -> Self {
+        Self {
+            limits: &exercise.limits,
+            network: exercise.network,
+            starts_programs: exercise.starts_programs(),
+        }
+    }
+
+    /// Returns the source of a program that uses the resources, and then echoes its input.
+    pub fn source(&self) -> String {
+        let bytes = self.limits.limits().memory;
+        let threads = if self.limits.has_many_threads() {
+            self.limits.threads
+        } else {
+            self.limits.threads.min(MAX_THREADS)
+        };
+        let loopback = self.network != Network::None;
+        let children = self.starts_programs;
+        format!(
+            "{}\nfn main() {{ use_resources({bytes}, {threads}, {loopback}, {children}); echo() }}",
+            include_str!("control.rs.in")
+        )
+    }
+
+    /// Runs the compiled `program` in both ways that a submission's program is started: directly
+    /// in the sandbox, and through a judge's launcher.
+    pub fn run(
+        &self,
+        program: &Path,
+        workdir: &Workdir,
+        sandbox: &dyn Sandbox,
+    ) -> Result<(), SelfTestError> {
+        let limits = Limits {
+            cpu: CPU_LIMIT,
+            wall: WALL_LIMIT,
+            ..self.limits.limits()
+        };
+        let run_directory = workdir.scratch("run").map_err(at("run jobs"))?;
+        let mut job = Job::new(program, run_directory, limits, Profile::Run);
+        job.network = self.network;
+        job.allows_children = self.starts_programs;
+        job.channel = Some(GREETING.to_vec());
+        run_directly(&job, sandbox).map_err(at("run in the sandbox"))?;
+
+        let judge_directory = workdir.scratch("judge").map_err(at("run jobs"))?;
+        run_as_judge(&job, judge_directory, sandbox).map_err(at("run under a judge"))
+    }
+}
+
+/// Compiles, links and runs a control program with the default limits, below `scratch`.
 pub fn self_test(
     toolchain: &Toolchain,
     sandbox: &dyn Sandbox,
     scratch: &Path,
 ) -> Result<(), SelfTestError> {
+    let control = ControlProgram {
+        limits: &ProcessLimits::default(),
+        network: if sandbox.has_loopback() {
+            Network::Loopback
+        } else {
+            Network::None
+        },
+        starts_programs: false,
+    };
+
     let workdir = Workdir::create(scratch).map_err(at("run jobs"))?;
-    let source = include_str!("self_test.rs.in");
-    let program = build(toolchain, sandbox, &workdir, source, &[])
+    let program = build(toolchain, sandbox, &workdir, &control.source(), &[])
         .map_err(at("compile and link a program"))?;
-
-    let run_directory = workdir.scratch("run").map_err(at("run jobs"))?;
-    let job = runner_job(program, run_directory, sandbox);
-    run_directly(&job, sandbox).map_err(at("run a program"))?;
-
-    let judge_directory = workdir.scratch("judge").map_err(at("run jobs"))?;
-    run_as_judge(&job, judge_directory, sandbox).map_err(at("run a program as a judge does"))
+    control.run(&program, &workdir, sandbox)
 }
 
 /// Compiles the program `source` with further `flags`, and returns the path of the executable. The
@@ -123,19 +194,6 @@ fn compiler_error(outcome: &Outcome) -> Reason {
         termination: outcome.termination,
         log: lines.join("\n").trim_end().to_owned(),
     }
-}
-
-/// Returns a job in which the program uses half of its memory, and the loopback if there is one.
-fn runner_job(program: PathBuf, directory: PathBuf, sandbox: &dyn Sandbox) -> Job {
-    let limits = ProcessLimits::default().limits();
-    let mut job = Job::new(program, directory, limits, Profile::Run);
-    job.args = vec![(limits.memory / 2).to_string().into()];
-    if sandbox.has_loopback() {
-        job.network = Network::Loopback;
-        job.args.push("loopback".into());
-    }
-    job.channel = Some(GREETING.to_vec());
-    job
 }
 
 fn run_directly(job: &Job, sandbox: &dyn Sandbox) -> Result<(), Reason> {

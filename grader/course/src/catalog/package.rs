@@ -8,7 +8,7 @@ use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{lint_key, package_key, side_key, subset_key};
 use crate::checks::discovery;
 use crate::config::crates::general_for;
-use crate::config::lint_tools;
+use crate::config::{RubricFile, lint_tools};
 use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::files::assignment_part::Parts;
@@ -154,16 +154,17 @@ impl Package {
         package
     }
 
-    /// Reads the exercise `id` with its checks and its rubric, and stops at the first file with
-    /// problems. `crates` has the names of the dependencies of the course's workspace, from which
-    /// the exercise picks the crates that submissions can use.
+    /// Reads the exercise `id` with its checks and its rubric. `crates` has the names of the
+    /// dependencies of the course's workspace, from which the exercise picks the crates that
+    /// submissions can use.
     pub(super) fn read(
         course: &Course,
         id: &ExerciseId,
         crates: &BTreeSet<String>,
         rules: &CourseRules,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let mut exercise = read_settings(course, id, crates)?;
+        let mut exercise = read_settings(course, id, crates)
+            .map_err(|problems| add_independent_problems(course, id, problems))?;
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
 
@@ -321,6 +322,30 @@ impl Package {
         let penalties = *self.rubric.penalties();
         self.rubric = Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid");
     }
+}
+
+/// Extends the `problems` of an exercise's settings with the problems that show without settings:
+/// in the hidden checks, and in the syntax and the keys of the rubric.
+fn add_independent_problems(
+    course: &Course,
+    id: &ExerciseId,
+    mut problems: Vec<Diagnostic>,
+) -> Vec<Diagnostic> {
+    if let Err(problem) = checks::read(course, id) {
+        if !problems.contains(&problem) {
+            problems.push(problem);
+        }
+    } else if course.has_hidden_checks(id) && course.handout().is_none() {
+        let hidden = check_list::read_hidden_checks(course, id);
+        problems.extend(hidden.err().unwrap_or_default());
+    }
+
+    let path = format!("rubrics/{id}.toml");
+    let rubric = required_text(course, &path).and_then(|text| {
+        config::source::parse(&course.label(&path), &text, |_: RubricFile, _| Some(()))
+    });
+    problems.extend(rubric.err().unwrap_or_default());
+    problems
 }
 
 /// Reads exercise.toml, the budgets of checks.rs, shims.rs and the starter.

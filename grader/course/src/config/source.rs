@@ -43,7 +43,7 @@ pub struct Source<'a> {
 /// # Errors
 ///
 /// Returns the problems in file order. Deserialization stops at the first value of a wrong type.
-pub(super) fn parse<F: DeserializeOwned + JsonSchema, T>(
+pub(crate) fn parse<F: DeserializeOwned + JsonSchema, T>(
     file: &str,
     text: &str,
     validate: impl FnOnce(F, &mut Source<'_>) -> Option<T>,
@@ -75,6 +75,10 @@ pub(super) fn parse<F: DeserializeOwned + JsonSchema, T>(
     // Problems of the whole file come last.
     let mut problems = source.problems;
     problems.sort_by_key(|problem| (problem.location.is_none(), problem.line()));
+    if !syntax_errors.is_empty() {
+        // The other syntax errors of a line follow from its first.
+        problems.dedup_by_key(|problem| problem.line());
+    }
     Err(problems)
 }
 
@@ -83,7 +87,8 @@ impl Source<'_> {
     /// removed key, a missing key or a value of the wrong type.
     fn deserialize<F: DeserializeOwned>(&mut self, table: Spanned<DeTable<'_>>) -> Option<F> {
         let mut has_removed_key = false;
-        let result = serde_ignored::deserialize(Deserializer::from(table), |path| {
+        // With `dyn`, all kinds of file share one compiled deserializer.
+        let on_unknown_key: &mut dyn FnMut(serde_ignored::Path<'_>) = &mut |path| {
             // serde_ignored writes `?` for each `Option` on the path.
             let path = path.to_string().replace("?.", "");
             let name = remove_indices(&path);
@@ -94,7 +99,8 @@ impl Source<'_> {
                 }
                 None => self.report_unknown_key(&path),
             }
-        });
+        };
+        let result = serde_ignored::deserialize(Deserializer::from(table), on_unknown_key);
 
         // Other problems may only follow from the removed key, such as a missing due date.
         if has_removed_key {

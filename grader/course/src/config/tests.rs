@@ -510,7 +510,7 @@ fn dropping_checks_rescales_the_rest() {
 fn assignment_dates_are_in_the_course_time_zone() {
     let time = |text: &str| text.parse::<jiff::Timestamp>().unwrap();
     let mut rules = read_course(COURSE).unwrap();
-    let release = rules.dates(Some("first"), &id()).release;
+    let release = rules.assignment("first").unwrap().release;
 
     assert_eq!(release, Some(time("2027-01-17T23:00Z")));
     assert_eq!(rules.due(&id()), Some(time("2027-06-30T10:00Z")));

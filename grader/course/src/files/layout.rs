@@ -1,9 +1,5 @@
 //! The paths that make up a course.
 
-use std::path::Path;
-
-use moulinette_model::clutter;
-
 /// The folders and files of a course, relative to its root. Sample submissions are test data, and
 /// are not listed.
 pub(crate) const COURSE_PARTS: &[&str] = &[
@@ -17,21 +13,6 @@ pub(crate) const COURSE_PARTS: &[&str] = &[
     "grader/judge",
 ];
 
-/// Returns whether the file or folder at `path`, which starts with `root`, is left out of a course.
-/// That is so for [`clutter`], except in the folders `NAME.in` and `NAME.out` of a case, where a
-/// program may need files of any name.
-pub fn is_ignored(root: &Path, path: &Path) -> bool {
-    if !clutter::is_clutter(root, path) {
-        return false;
-    }
-
-    let relative = path.strip_prefix(root).unwrap_or(path);
-    let mut extensions = relative.ancestors().skip(1).filter_map(|it| it.extension());
-    let is_in_case = extensions.any(|extension| extension == "in" || extension == "out");
-    // macOS leaves this file in every folder that was looked at.
-    !is_in_case || path.ends_with(".DS_Store")
-}
-
 #[cfg(test)]
 mod tests {
     use moulinette_host::permissions::write;
@@ -39,6 +20,7 @@ mod tests {
     #[test]
     fn a_course_has_its_sources_and_data_and_no_clutter() {
         let kept = [
+            "cases/1.in/.hidden",
             "cases/1.in/notes~",
             "cases/1.in/target/file",
             "code/target/mod.rs",

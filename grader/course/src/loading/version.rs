@@ -6,8 +6,9 @@ use walkdir::{DirEntry, WalkDir};
 
 use crate::Tree;
 use crate::config::lint_tools;
-use crate::files::layout::{COURSE_PARTS, is_ignored};
+use crate::files::layout::COURSE_PARTS;
 use crate::files::{Course, Origin, hash_file};
+use moulinette_model::clutter::is_clutter;
 use moulinette_model::ids::ExerciseId;
 
 /// The endings of the files that `verify` and `handout` keep for themselves.
@@ -73,7 +74,7 @@ impl Course {
         for part in parts {
             let start = root.join(part);
             let walk = WalkDir::new(&start).follow_links(true).into_iter();
-            let entries = walk.filter_entry(|it| !is_ignored(&start, it.path()));
+            let entries = walk.filter_entry(|it| !is_clutter(&start, it.path()));
             for entry in entries.flatten().filter(|it| it.file_type().is_file()) {
                 hash_size_and_time(&mut hasher, &entry);
             }

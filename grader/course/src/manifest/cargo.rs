@@ -41,7 +41,8 @@ fn parse_with_trimmed_version(text: &str) -> Option<Box<cargo_toml::Manifest>> {
     let mut table: toml::Table = text.parse().ok()?;
     let version = table.get_mut("package")?.get_mut("version")?;
     *version = version.as_str()?.trim().into();
-    table.try_into().ok()
+    // `try_into` would compile a second deserializer of manifests.
+    toml::from_str(&table.to_string()).ok()
 }
 
 impl CargoManifest {

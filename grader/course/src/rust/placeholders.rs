@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use moulinette_model::reason::Location;
+use moulinette_model::run_results::UnwrittenFunction;
+use moulinette_model::text::plain;
 
 use super::cfg::Cfg;
 use super::item_path::join;
@@ -13,6 +15,18 @@ use super::tokens::{Tokens, has_any_word, with_lexer};
 /// The words that may stand before a placeholder, as in `return Ok(std::todo!())`.
 const WRAPPERS: [&str; 5] = ["return", "Ok", "Some", "std", "core"];
 
+// These limits keep a hostile crate from inflating its scorecard.
+const MAX_LOCATED: usize = 500;
+const MAX_NAME_CHARS: usize = 100;
+
+/// One definition of a function, outside test code.
+struct Definition {
+    /// The name with the type, and then the name with the trait, if there is a trait.
+    names: Vec<String>,
+    /// The line of the placeholder, or `None` if the function is written.
+    placeholder: Option<Location>,
+}
+
 /// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. The
 /// method of a trait is also listed as `Trait::method`. `files` has the text of each Rust file.
 ///
@@ -20,101 +34,83 @@ const WRAPPERS: [&str; 5] = ["return", "Ok", "Some", "std", "core"];
 /// crate may still hold an unused file of its starter. A crate with its own macro `todo` or
 /// `unimplemented` has no placeholders.
 pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let mut unwritten = BTreeSet::new();
+    let mut written = BTreeSet::new();
+    for definition in list_definitions(files) {
+        match definition.placeholder {
+            Some(_) => unwritten.extend(definition.names),
+            None => written.extend(definition.names),
+        }
+    }
+    &unwritten - &written
+}
+
+/// Returns the definitions in `files` that are placeholders, in the order of the source.
+pub fn locate(files: &BTreeMap<String, String>) -> Vec<UnwrittenFunction> {
+    let mut functions = Vec::new();
+    for definition in list_definitions(files) {
+        if let Some(location) = definition.placeholder {
+            let name = plain(&definition.names[0], MAX_NAME_CHARS);
+            functions.push(UnwrittenFunction { name, location });
+        }
+    }
+    functions.truncate(MAX_LOCATED);
+    functions
+}
+
+/// Returns the definitions in `files`, or none if the crate cannot have a placeholder.
+fn list_definitions(files: &BTreeMap<String, String>) -> Vec<Definition> {
+    let names_macro = |text: &String| has_any_word(text, &["todo", "unimplemented"]);
+    if !files.values().any(names_macro) {
+        return Vec::new();
+    }
+
     with_lexer(|| {
-        let mut definitions = BTreeMap::new();
-        for text in files.values() {
+        let mut definitions = Vec::new();
+        for (file, text) in files {
             let tokens = Tokens::read(text);
             if redefines_macro(&tokens) {
-                return BTreeSet::new();
+                return Vec::new();
+            }
+
+            let mut calls = BTreeMap::new();
+            for at in (0..tokens.len()).filter(|&at| is_macro_call(&tokens, at)) {
+                let file = file.clone();
+                let (line, _) = tokens.position(at);
+                calls.insert(tokens.bytes(at).start, Location { file, line });
             }
 
             let items = items::of_tokens(&tokens, Cfg::host());
-            add_definitions(text, &items, &[""], &mut definitions);
+            add_definitions(text, &calls, &items, &[""], &mut definitions);
         }
-
-        definitions.retain(|_, is_placeholder| *is_placeholder);
-        definitions.into_keys().collect()
+        definitions
     })
 }
 
-/// A call of `todo!` or `unimplemented!`, anywhere in a function.
-#[derive(Debug)]
-pub struct Todo {
-    /// The names of the function, as [`find`] gives them. The name with the type comes first.
-    pub names: Vec<String>,
-    /// The line of the call.
-    pub location: Location,
-}
-
-/// Returns each [`Todo`] in `files`, which has the text of each Rust file by its path.
-pub fn locate(files: &BTreeMap<String, String>) -> Vec<Todo> {
-    with_lexer(|| {
-        let mut todos = Vec::new();
-        for (file, text) in files {
-            if !has_any_word(text, &["todo", "unimplemented"]) {
-                continue;
-            }
-
-            let tokens = Tokens::read(text);
-            let items = items::of_tokens(&tokens, Cfg::host());
-            for at in 0..tokens.len() {
-                let is_call = is_macro_name(&tokens, at) && tokens.punct(at + 1, '!');
-                if is_call
-                    && let Some(names) = name_function_at(tokens.bytes(at).start, &items, &[""])
-                {
-                    let (line, _) = tokens.position(at);
-                    let location = Location {
-                        file: file.clone(),
-                        line,
-                    };
-                    todos.push(Todo { names, location });
-                }
-            }
-        }
-        todos
-    })
-}
-
-/// Returns the names of the function among `items` that contains the byte `offset`.
-fn name_function_at(offset: usize, items: &[Item], owners: &[&str]) -> Option<Vec<String>> {
-    let index = items.partition_point(|item| item.bytes.end <= offset);
-    let item = items
-        .get(index)
-        .filter(|item| item.bytes.contains(&offset))?;
-    if item.keyword == "fn" {
-        return Some(owners.iter().map(|owner| join(owner, &item.name)).collect());
-    }
-    name_function_at(offset, &item.children, &owners_within(item))
-}
-
-/// Returns the type and the trait that the children of `item` belong to, or an empty name.
-fn owners_within(item: &Item) -> Vec<&str> {
-    let mut owners = vec![item.owner_name().unwrap_or_default()];
-    owners.extend(item.trait_name.as_deref());
-    owners
-}
-
-/// Records for each function among `items` whether all definitions of its name are placeholders.
+/// Adds the functions among `items`. `calls` has the calls of both macros in `text`, by offset.
 /// `owners` has the type and the trait that `items` belong to, or an empty name.
 fn add_definitions(
     text: &str,
+    calls: &BTreeMap<usize, Location>,
     items: &[Item],
     owners: &[&str],
-    definitions: &mut BTreeMap<String, bool>,
+    definitions: &mut Vec<Definition>,
 ) {
     for item in items.iter().filter(|item| !item.is_test) {
-        add_definitions(text, &item.children, &owners_within(item), definitions);
+        let mut inner_owners = vec![item.owner_name().unwrap_or_default()];
+        inner_owners.extend(item.trait_name.as_deref());
+        add_definitions(text, calls, &item.children, &inner_owners, definitions);
 
         if item.keyword == "fn"
-            && let Some(body) = item.body.clone()
+            && let Some(bytes) = item.body.clone()
         {
-            let body = &text[body];
+            let body = &text[bytes.clone()];
             let is_stub = is_placeholder(&Tokens::read(body)) || is_placeholder_iterator(body);
-            for owner in owners {
-                let are_all_placeholders =
-                    definitions.entry(join(owner, &item.name)).or_insert(true);
-                *are_all_placeholders &= is_stub;
-            }
+            let first_call = calls.range(bytes).next().map(|(_, location)| location);
+            definitions.push(Definition {
+                names: owners.iter().map(|owner| join(owner, &item.name)).collect(),
+                placeholder: first_call.filter(|_| is_stub).cloned(),
+            });
         }
     }
 }
@@ -132,6 +128,10 @@ fn is_macro_name(tokens: &Tokens, at: usize) -> bool {
     matches!(tokens.word(at), Some("todo" | "unimplemented"))
 }
 
+fn is_macro_call(tokens: &Tokens, at: usize) -> bool {
+    is_macro_name(tokens, at) && tokens.punct(at + 1, '!')
+}
+
 /// Returns whether the block `body` does nothing but reach a placeholder. Starters first discard
 /// their unused arguments, and may end with unreachable code that gives an `impl Trait` its type.
 fn is_placeholder(body: &Tokens) -> bool {
@@ -140,9 +140,8 @@ fn is_placeholder(body: &Tokens) -> bool {
         at = next;
     }
 
-    let is_macro_call = is_macro_name(body, at) && body.punct(at + 1, '!');
     let arguments = at + 2;
-    is_macro_call && !may_return(body, arguments..body.after(arguments))
+    is_macro_call(body, at) && !may_return(body, arguments..body.after(arguments))
 }
 
 /// Returns whether `body` is the usual placeholder of a function that returns `impl Iterator`.
@@ -216,6 +215,17 @@ mod tests {
         let found = names("impl Store for Log { fn cut() { todo!() } }");
 
         assert_eq!(found, ["Log::cut", "Store::cut"]);
+    }
+
+    #[test]
+    fn only_a_whole_placeholder_is_located() {
+        let code = "impl Store for Disk { fn cut() { if full() { todo!() } } }
+            impl Store for Log { fn cut() {
+                unimplemented!() } }";
+        let found = locate(&[("src/lib.rs".to_owned(), code.to_owned())].into());
+
+        let lines = Vec::from_iter(found.iter().map(|it| (&*it.name, it.location.line)));
+        assert_eq!(lines, [("Log::cut", 3)]);
     }
 
     #[test]

@@ -14,17 +14,22 @@ pub fn words(text: &str) -> impl Iterator<Item = &str> {
 /// Runs `work`, which may call [`Tokens::read`], on a new thread. proc-macro2 keeps every text that
 /// it has tokenised until the thread ends, so a long-lived thread would leak memory.
 pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
-    thread::scope(|scope| {
-        let Ok(lexer) = thread::Builder::new().spawn_scoped(scope, &work) else {
-            // Without a thread, the result is the same. Only the memory is freed later.
-            return work();
-        };
+    let mut result = None;
+    try_on_new_thread(&mut || result = Some(work()));
 
-        match lexer.join() {
-            Ok(result) => result,
-            Err(panic) => std::panic::resume_unwind(panic),
+    // Without a thread, the result is the same. Only the memory is freed later.
+    result.unwrap_or_else(work)
+}
+
+/// Runs `work` to its end, unless no thread can be started. `dyn` saves compile time.
+fn try_on_new_thread(work: &mut (dyn FnMut() + Send)) {
+    thread::scope(|scope| {
+        if let Ok(thread) = thread::Builder::new().spawn_scoped(scope, work)
+            && let Err(panic) = thread.join()
+        {
+            std::panic::resume_unwind(panic);
         }
-    })
+    });
 }
 
 /// Returns whether one of the `wanted` words occurs in the code `text`, outside comments and

@@ -61,39 +61,6 @@ impl Suite {
         places
     }
 
-    /// Returns the files and modules whose tests an instructor is likely to put into separate
-    /// assignments, for use in suggestions. These are the paths of the files of integration tests,
-    /// and of the outermost modules that have some but not all of the unit tests.
-    pub fn groups(&self) -> BTreeSet<String> {
-        let mut groups = BTreeSet::new();
-        let mut modules = BTreeSet::new();
-        for LocatedTest {
-            test,
-            listed,
-            files,
-        } in self.locate_tests()
-        {
-            match listed.kind {
-                // `files` ends with the file that holds the test itself.
-                TargetKind::Test => groups.extend(files.into_iter().last()),
-                TargetKind::Lib | TargetKind::Bin => {
-                    modules.extend(test.name.rsplit_once("::").map(|(module, _)| module));
-                }
-                TargetKind::Doc => {}
-            }
-        }
-
-        // Shorten each module to its first ancestor that does not contain all unit tests. For
-        // example, `algo::heap::tests` and `algo::sort::tests` become `algo::heap` and
-        // `algo::sort`.
-        let contains_all_tests = |outer: &str| modules.iter().all(|module| is_below(module, outer));
-        for module in &modules {
-            let mut ancestors = prefixes(module, "::").into_iter();
-            groups.extend(ancestors.find(|ancestor| !contains_all_tests(ancestor)));
-        }
-        groups
-    }
-
     /// Returns the folders of `src/` whose code the graded tests are probably about.
     ///
     /// For tests in `tests/NAME.rs`, that is `src/NAME`. For tests in `src/PATH.rs`, that is

@@ -75,7 +75,7 @@ pub(super) fn find(
 
         for dependency in used_dependencies(code, host, errors) {
             let linked = find_library(&dependency, supplied, &context.kit.general);
-            let Some(request) = find_request(&dependency, linked, supplied) else {
+            let Some(request) = find_request(code, &dependency, linked, supplied) else {
                 continue;
             };
 
@@ -137,9 +137,10 @@ fn request_workspace() -> CrateRequest {
     CrateRequest::new("workspace", CrateRequest::FOLDER)
 }
 
-/// Returns a request unless the `linked` library is what `dependency` asks for. `supplied` are the
-/// exercise's own crates.
+/// Returns a request unless the `linked` library is what the `dependency` of `code` asks for.
+/// `supplied` are the exercise's own crates.
 fn find_request(
+    code: &Admitted,
     dependency: &ActiveDependency<'_>,
     linked: Option<&Library>,
     supplied: &[Library],
@@ -153,7 +154,14 @@ fn find_request(
     let Some(library) = linked.filter(|it| it.serves(dependency)) else {
         return Some(to_request(dependency));
     };
-    let release = library.find_later_release(dependency)?;
+
+    // Without a lockfile, cargo takes the newest release. An extra crate was decided on already.
+    let mut offered = code.exercise().general_crates.iter();
+    let is_extra = offered.any(|it| it.is_extra && library.is_build_of(it));
+    let is_open = code.sources().locked.is_empty() && !is_extra;
+    let next = library.find_next_release(dependency).filter(|_| is_open);
+
+    let release = library.find_later_release(dependency).or(next)?;
     Some(CrateRequest {
         version: release.to_string(),
         ..to_request(dependency)

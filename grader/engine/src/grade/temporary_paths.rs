@@ -14,7 +14,10 @@ use moulinette_model::run_results::RunResults;
 
 /// Makes each path in `results` relative, if it leads into a working directory below `scratch`.
 pub(super) fn remove(results: &mut RunResults, scratch: &Path) {
-    let RunResults::Graded { checks, findings } = results else {
+    let RunResults::Graded {
+        checks, findings, ..
+    } = results
+    else {
         return remove_from(results, scratch);
     };
 
@@ -33,8 +36,9 @@ fn remove_from<T: Serialize + DeserializeOwned>(data: &mut T, scratch: &Path) {
     let mut edited = original.clone();
     edit_strings(&mut edited, scratch);
 
+    // `from_value` would compile a second deserializer of all results.
     if edited != original
-        && let Ok(cleaned) = serde_json::from_value(edited)
+        && let Ok(cleaned) = serde_json::from_slice(edited.to_string().as_bytes())
     {
         *data = cleaned;
     }

@@ -57,10 +57,10 @@ impl Conditions {
 
     /// Returns [`Cause::Signal`] if a runner was ended by a signal that must have come from outside,
     /// and otherwise [`Cause::Unknown`].
-    pub(super) fn cause_of_termination(self, termination: judge::Termination) -> Cause {
+    pub(super) fn cause_of_termination(self, termination: judge_shared::Termination) -> Cause {
         let is_sent_signal = matches!(
             termination,
-            judge::Termination::Killed(signal) if retry::SENT_SIGNALS.contains(&signal)
+            judge_shared::Termination::Killed(signal) if retry::SENT_SIGNALS.contains(&signal)
         );
         if is_sent_signal && !self.may_signal_itself {
             Cause::Signal
@@ -86,7 +86,7 @@ impl CheckRun {
     /// judge of a hidden check or budget.
     pub(super) fn new(
         record: CheckRecord,
-        crash: Option<judge::Termination>,
+        crash: Option<judge_shared::Termination>,
         outcome: &Outcome,
         conditions: Conditions,
     ) -> Self {
@@ -125,7 +125,7 @@ fn is_failure(verdict: Verdict) -> bool {
 /// exercise and the host.
 fn doubt(
     record: &CheckRecord,
-    crash: Option<judge::Termination>,
+    crash: Option<judge_shared::Termination>,
     outcome: &Outcome,
     conditions: Conditions,
 ) -> Option<Cause> {
@@ -162,7 +162,7 @@ fn doubt(
 /// `crash` tells how the submission's process ended, if it crashed.
 fn has_evidence(
     record: &CheckRecord,
-    crash: Option<judge::Termination>,
+    crash: Option<judge_shared::Termination>,
     outcome: &Outcome,
     conditions: Conditions,
 ) -> bool {
@@ -189,7 +189,7 @@ fn has_evidence(
         // loader and Rust's runtime use other statuses when they fail.
         (Verdict::Crashed, _) => {
             let has_overflowed =
-                crash == Some(judge::Termination::StackOverflow) && host_grants(limits);
+                crash == Some(judge_shared::Termination::StackOverflow) && host_grants(limits);
             let is_public = record.id.kind() == CheckKind::Spec;
             let has_exited = is_public && matches!(outcome.termination, Termination::Exited(0..=2));
             let stderr = String::from_utf8_lossy(&outcome.stderr);
@@ -267,7 +267,7 @@ mod tests {
             stderr: os_error::NOTICE.into(),
             ..exited()
         };
-        let killed = judge::Termination::Killed(SIGKILL).to_string();
+        let killed = judge_shared::Termination::Killed(SIGKILL).to_string();
 
         for (verdict, detail, outcome) in [
             (Verdict::Failed, "cannot spawn (os error 11)", &exited()),
@@ -285,7 +285,7 @@ mod tests {
         assert_eq!(doubt_of(Verdict::Crashed, "", &killed), Some(Cause::Signal));
         assert_eq!(retry::cause_of_failure(&killed, true), Cause::Unknown);
 
-        let kill = judge::Termination::Killed(SIGKILL);
+        let kill = judge_shared::Termination::Killed(SIGKILL);
         let mut conditions = conditions();
         assert_eq!(conditions.cause_of_termination(kill), Cause::Signal);
         conditions.may_signal_itself = true;
@@ -294,14 +294,14 @@ mod tests {
 
     #[test]
     fn the_doubt_about_a_crash_does_not_depend_on_its_message() {
-        let doubt_of_crash = |crash, message: judge::Termination| {
+        let doubt_of_crash = |crash, message: judge_shared::Termination| {
             let id = CheckId::new(CheckKind::Hidden, "example");
             let record = record(id, Verdict::Crashed, &message.to_string());
             doubt(&record, Some(crash), &exited(), conditions())
         };
-        let kill = judge::Termination::Killed(SIGKILL);
-        let abort = judge::Termination::Killed(SIGABRT);
-        let overflow = judge::Termination::StackOverflow;
+        let kill = judge_shared::Termination::Killed(SIGKILL);
+        let abort = judge_shared::Termination::Killed(SIGABRT);
+        let overflow = judge_shared::Termination::StackOverflow;
 
         assert_eq!(doubt_of_crash(kill, abort), Some(Cause::Signal));
         assert_eq!(doubt_of_crash(abort, kill), Some(Cause::Unknown));

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
-use judge::Timeouts;
-use judge::wire::SideFunctions;
+use judge_shared::Timeouts;
+use judge_shared::wire::SideFunctions;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use super::check_run::Conditions;

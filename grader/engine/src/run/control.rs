@@ -4,29 +4,13 @@
 //! that the exercise's limits promise. It is built and started in the same way as a submission.
 
 use std::sync::Arc;
-use std::time::Duration;
-
-use sandbox::{Job, Limits, Outcome, Profile};
 
 use super::error::RunError;
 use moulinette_compile::context::Context;
 use moulinette_compile::control::failure;
-use moulinette_compile::rustc::{BuildError, Crates, Executable};
+use moulinette_compile::rustc::{BuildError, ControlProgram, Crates, Executable};
 use moulinette_compile::scaffold;
 use moulinette_host::advice;
-use moulinette_model::exercise::{Exercise, Network};
-
-/// The bytes that the control program receives, and must send back to show that it works.
-const GREETING: &[u8] = b"hello";
-/// The most threads that the control starts, unless the exercise is about using many threads. In
-/// other exercises, a higher limit is only a safety margin.
-const MAX_THREADS: u64 = 64;
-/// The wall-clock limit of the control. The exercise's own limit may be too short for the control
-/// to fill the allowed memory.
-const WALL_LIMIT: Duration = Duration::from_secs(120);
-/// The CPU limit of the control. Under gVisor, a thread uses CPU time while it waits, so the limit
-/// allows every thread to wait for the whole wall-clock limit.
-const CPU_LIMIT: Duration = Duration::from_secs(WALL_LIMIT.as_secs() * MAX_THREADS);
 
 /// Runs the control program, which is built first if this grading has not needed it yet. Fails if
 /// the host cannot provide the resources that the exercise's limits promise.
@@ -38,7 +22,13 @@ pub(super) fn run(context: &Context) -> Result<(), RunError> {
             context.control.get_or_init(|| built)
         }
     };
-    start(context, control)?;
+    ControlProgram::of(&context.package.exercise)
+        .run(
+            &control.program.path,
+            &context.workdir()?,
+            context.sandbox(),
+        )
+        .map_err(|error| failure(context, &error.to_string()))?;
     require_disk_space(context)
 }
 
@@ -72,7 +62,8 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
     if let Some(judged) = &kit.judged {
         crates.push(&judged.protocol.name);
     }
-    let sources = scaffold::control(&crates, &main_source(&context.package.exercise));
+    let control = ControlProgram::of(&context.package.exercise);
+    let sources = scaffold::control(&crates, &control.source());
 
     let workdir = context.build_dir()?;
     let built = context
@@ -89,77 +80,4 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
         }
         Err(error) => Err(error),
     }
-}
-
-/// Returns the source of a program that uses the resources which `exercise` allows, and then echoes
-/// its input.
-fn main_source(exercise: &Exercise) -> String {
-    let bytes = exercise.limits.limits().memory;
-    let threads = if exercise.limits.has_many_threads() {
-        exercise.limits.threads
-    } else {
-        exercise.limits.threads.min(MAX_THREADS)
-    };
-    let loopback = exercise.network != Network::None;
-    let children = exercise.starts_programs();
-
-    format!(
-        "{}\nfn main() {{ use_resources({bytes}, {threads}, {loopback}, {children}); echo() }}",
-        include_str!("control/program.rs.in")
-    )
-}
-
-/// Runs the compiled `control` program in both ways that a submission's program is started:
-/// directly in the sandbox, and through a judge's launcher. Fails unless the control succeeds and
-/// echoes the bytes `GREETING` each time.
-fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
-    let exercise = &context.package.exercise;
-    let workdir = context.workdir()?;
-    let sandbox = context.sandbox();
-    let limits = Limits {
-        cpu: CPU_LIMIT,
-        wall: WALL_LIMIT,
-        ..exercise.limits.limits()
-    };
-
-    // First run the control directly in the sandbox. The greeting travels over the job's channel, a
-    // connection to the grader that is separate from standard input and output.
-    let mut job = Job::new(
-        &control.program.path,
-        workdir.scratch("run")?,
-        limits,
-        Profile::Run,
-    );
-    job.network = exercise.network;
-    job.allows_children = exercise.starts_programs();
-    job.channel = Some(GREETING.to_vec());
-    let outcome = sandbox.run(&job)?;
-    require_pass(context, &outcome, &outcome.channel)?;
-
-    // Then run the control as a judge starts a runner: through a trusted launcher command, which
-    // sets up the same sandbox. The greeting now travels over standard input and output.
-    let launcher = sandbox.launcher(&job)?;
-    let argv = launcher.argv();
-    let mut launch = Job::new(
-        &argv[0],
-        workdir.scratch("judge")?,
-        limits,
-        Profile::Trusted,
-    );
-    launch.args = argv[1..].to_vec();
-    launch.stdin = GREETING.to_vec();
-    let outcome = sandbox.run(&launch)?;
-    require_pass(context, &outcome, &outcome.stdout)
-}
-
-/// Fails unless the control program ended with a successful `outcome`, and its `reply` is the bytes
-/// that it was sent.
-fn require_pass(context: &Context, outcome: &Outcome, reply: &[u8]) -> Result<(), RunError> {
-    if outcome.termination.success() && reply == GREETING {
-        return Ok(());
-    }
-
-    let stderr = String::from_utf8_lossy(&outcome.stderr);
-    let how = format!("{}\n{}", outcome.termination, stderr.trim());
-    Err(failure(context, &how).into())
 }

@@ -1,6 +1,6 @@
 //! Runs hidden checks through the exercise's judge.
 
-use judge::wire::{Event, Request};
+use judge_shared::wire::{Event, Request};
 use sandbox::{Launcher, Outcome};
 
 use super::check_run::{CheckRun, Conditions};

@@ -1,12 +1,12 @@
 //! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
 //! have disturbed.
 
-use judge::wire::{SideFunction, SideFunctions};
+use judge_shared::wire::{SideFunction, SideFunctions};
 
 use super::check_run::CheckRun;
 use super::checks::Checking;
 use super::public::Testing;
-use super::{RunError, RunOptions, repeat, unwritten};
+use super::{RunError, RunOptions, repeat};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
 use moulinette_host::isolation;
@@ -68,10 +68,9 @@ impl CheckJob<'_> {
             };
             run(&testing, id)
         };
-        let records = repeat::settle(self.context, ids, |ids| {
+        repeat::settle(self.context, ids, |ids| {
             ids.iter().map(&mut run_alone).collect()
-        })?;
-        Ok(unwritten::identify(records, &self.programs.todos))
+        })
     }
 
     /// Runs the hidden checks `ids` in one judge.
@@ -124,7 +123,7 @@ impl CheckJob<'_> {
         let runner = programs.runner.as_ref().expect("hidden checks were built");
         let exercise = &context.package.exercise;
 
-        let records = repeat::settle(context, ids, |ids| {
+        repeat::settle(context, ids, |ids| {
             let workdir = context.workdir()?;
             let checking = Checking {
                 program: &runner.program,
@@ -149,7 +148,6 @@ impl CheckJob<'_> {
                 trace.collect(checking.scratch);
             }
             check_runs
-        })?;
-        Ok(unwritten::identify(records, &self.programs.todos))
+        })
     }
 }

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use judge::disk::DiskLimit;
-use judge::wire::{self, Event, Request};
+use judge_shared::disk::DiskLimit;
+use judge_shared::wire::{self, Event, Request};
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGTERM};
 
 use super::check_run::CheckRun;
@@ -30,7 +30,7 @@ pub(super) fn for_judge(
     launcher: &Launcher,
     folder: &Path,
     limits: &Limits,
-) -> Result<judge::Launcher, JudgeError> {
+) -> Result<judge_shared::Launcher, JudgeError> {
     if folder.to_str().is_none() {
         return Err(JudgeError::NotUtf8(folder.into()));
     }
@@ -46,7 +46,7 @@ pub(super) fn for_judge(
         };
         argv.push(text.to_owned());
     }
-    Ok(judge::Launcher::new(argv, Some(disk)))
+    Ok(judge_shared::Launcher::new(argv, Some(disk)))
 }
 
 /// The output of a judge.
@@ -200,7 +200,7 @@ pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
 }
 
 /// Converts a judge's counterexample to the scorecard's type.
-pub(super) fn counterexample(judged: judge::Counterexample) -> Counterexample {
+pub(super) fn counterexample(judged: judge_shared::Counterexample) -> Counterexample {
     let steps = judged.lines.into_iter().map(|line| CounterexampleStep {
         call: line.call,
         actual: line.actual,

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use judge::wire::{self, Bound, Event, Request};
+use judge_shared::wire::{self, Bound, Event, Request};
 
 use crate::run::check_run::{CheckRun, Conditions};
 use crate::run::checks::{record, runner_limits, timeouts};
@@ -19,7 +19,7 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::locale::msg;
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
-use moulinette_model::verdict::Verdict;
+use moulinette_model::verdict::{CLOSE_LIMIT, LOW_LIMIT, Verdict};
 use sandbox::{Job, Launcher, Outcome, Profile, SandboxError};
 
 /// The glibc settings that keep freed memory in a bench's process. By default glibc may return the
@@ -141,8 +141,9 @@ impl Measuring<'_> {
             return Ok(());
         };
 
+        let is_too_low = reference >= self.limit(budget);
         let actual = msg!(
-            "budget-limit-too-low",
+            if is_too_low { LOW_LIMIT } else { CLOSE_LIMIT },
             check = record.id.to_string(),
             exercise = self.context.package.exercise.id.to_string(),
             limit = self.limit(budget).to_string(),
@@ -174,10 +175,10 @@ impl Measuring<'_> {
             }
             // The plot has one sample of the reference at each size, which is too noisy to decide.
             BudgetUnit::Growth => {
-                let runs =
+                let mut runs =
                     self.run_judge(self.baseline, &self.reference_scratch, &[], &[budget])?;
-                let missed = runs.into_iter().map(|run| run.record).find(misses_limit);
-                Ok(missed.and_then(|it| it.measurement).map(|it| it.value))
+                let incomplete = || JudgeError::Incomplete(self.context.kit.judge().to_owned());
+                read_missed_growth(runs.pop().ok_or_else(incomplete)?.record)
             }
         }
     }
@@ -255,6 +256,20 @@ impl Measuring<'_> {
         job.env
             .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
         self.context.sandbox().launcher(&job)
+    }
+}
+
+/// Returns the exponent in the `reference`'s result, unless the reference is within the limit. An
+/// inconclusive exponent counts as a miss, so that load can delay a mark but cannot change a mark.
+fn read_missed_growth(reference: CheckRecord) -> Result<Option<f64>, JudgeError> {
+    match (reference.verdict, reference.measurement) {
+        (Verdict::Failed | Verdict::Inconclusive, Some(growth)) => Ok(Some(growth.value)),
+        // A reference that is too quick to time has no measurement.
+        (Verdict::Passed | Verdict::Inconclusive, _) => Ok(None),
+        _ => Err(JudgeError::Faulty {
+            name: reference.id.name().to_owned(),
+            reason: format!("the reference cannot be measured: {}", reference.detail),
+        }),
     }
 }
 
@@ -349,5 +364,21 @@ fn set_unit_and_limit(record: &mut CheckRecord, budget: &Budget, limit: f64) {
     if let Some(measurement) = &mut record.measurement {
         measurement.limit = limit;
         measurement.unit = budget.unit_name().to_owned();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn broken_reference_is_an_error() {
+        let id = CheckId::new(CheckKind::Budget, "growth");
+        let read = |verdict| read_missed_growth(record(id.clone(), verdict, ""));
+
+        assert_eq!(read(Verdict::Passed).unwrap(), None);
+        for verdict in [Verdict::Crashed, Verdict::TimedOut, Verdict::Failed] {
+            assert!(read(verdict).is_err(), "{verdict:?}");
+        }
     }
 }

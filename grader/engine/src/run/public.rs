@@ -13,9 +13,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Instant;
 
-use judge::disk::{DiskLimit, Meter};
-use judge::monitor::{Monitor, POLL_INTERVAL};
-use judge::{Hang, Timeouts};
+use judge_shared::disk::{DiskLimit, Meter};
+use judge_shared::monitor::{Monitor, POLL_INTERVAL};
+use judge_shared::{Hang, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
 use super::check_run::{CheckRun, Conditions};

@@ -42,7 +42,7 @@ pub(crate) fn of_panic(message: &str, place: &str, own_files: &OwnFiles) -> Reas
 }
 
 /// Converts the reason that a judge gives for a hidden check or a budget.
-pub(super) fn of_judge(judged: &judge::Reason, own_files: &OwnFiles) -> Box<Reason> {
+pub(super) fn of_judge(judged: &judge_shared::Reason, own_files: &OwnFiles) -> Box<Reason> {
     let mut reason = match &judged.panic {
         Some(panic) => of_panic(&panic.message, &panic.place, own_files),
         None => Reason::new(msg!("returns-normally"), judged.actual.as_str().into()),

@@ -2,8 +2,8 @@
 
 use std::slice;
 
-use judge::ReplayedCall;
-use judge::wire::{Event, Request};
+use judge_shared::ReplayedCall;
+use judge_shared::wire::{Event, Request};
 use runner::wire::DEBUG_VARIABLE;
 
 use super::check_run::CheckRun;
@@ -209,11 +209,11 @@ impl Checking<'_> {
 }
 
 /// Converts a check's ID and its stored script to the types of a request to the judge.
-fn to_request((id, script): &(CheckId, StoredScript)) -> (String, judge::StoredScript) {
+fn to_request((id, script): &(CheckId, StoredScript)) -> (String, judge_shared::StoredScript) {
     let StoredScript { property, steps } = script.clone();
     (
         id.name().to_owned(),
-        judge::StoredScript {
+        judge_shared::StoredScript {
             part: property,
             steps,
         },

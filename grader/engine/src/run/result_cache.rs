@@ -71,7 +71,7 @@ impl ResultCache {
         if self.refresh {
             return None;
         }
-        serde_json::from_str(&cache::read_checked(&self.path(key))?).ok()
+        serde_json::from_slice(cache::read_checked(&self.path(key))?.as_bytes()).ok()
     }
 
     /// Returns the cell for the results of `key`. All gradings of that key which are in progress in

@@ -1,10 +1,10 @@
 //! Runs hidden checks on the reference alone, for `verify`.
 
-use judge::wire::{Event, Request};
+use judge_shared::wire::{Event, Request};
 
 use super::error::{JudgeError, RunError};
 use super::judging;
-pub use judge::wire::{Answers, StepUse, Study, Survey};
+pub use judge_shared::wire::{Answers, StepUse, Study, Survey};
 use moulinette_compile::context::Context;
 use moulinette_host::scheduler::Stage;
 

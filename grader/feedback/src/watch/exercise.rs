@@ -38,15 +38,13 @@ pub(super) struct Watched<'a> {
 }
 
 impl<'a> Watched<'a> {
-    /// Starts to watch an exercise. If `grade` has cached results for the `initial` sources, those
-    /// results count as the previous run.
+    /// Starts to watch an exercise.
     pub(super) fn new(
         grader: &'a Grader,
         package: &'a Package,
-        initial: Option<&LoadOutcome>,
         show: &'a dyn Fn(Update<'_>),
     ) -> Self {
-        let watched = Self {
+        Self {
             grader,
             package,
             show,
@@ -54,32 +52,6 @@ impl<'a> Watched<'a> {
             incremental: Incremental::default(),
             history: RefCell::default(),
             current_results: RefCell::default(),
-        };
-        if let Some(LoadOutcome::Received(sources)) = initial {
-            watched.remember_cached(sources);
-        }
-        watched
-    }
-
-    /// Fills the history with the results that `grade` has cached for `sources`, if any.
-    fn remember_cached(&self, sources: &Sources) {
-        let Some(cache) = &self.grader.cache else {
-            return;
-        };
-        let key = self.grader.cache_key(self.package, sources, &Scope::All);
-        let Some(RunResults::Graded { checks, .. }) = cache.get(key) else {
-            return;
-        };
-
-        for record in &checks {
-            let is_listed = self
-                .package
-                .checks
-                .iter()
-                .any(|check| check.id == record.id);
-            if is_listed {
-                self.remember(record);
-            }
         }
     }
 
@@ -151,6 +123,7 @@ impl<'a> Watched<'a> {
         Ok(RunResults::Graded {
             checks,
             findings: build.programs.findings,
+            unwritten: build.programs.unwritten.to_vec(),
         })
     }
 

@@ -4,7 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use nix::sys::resource::{Resource, getrlimit};
-use nix::sys::statvfs::statvfs;
+
+use crate::advice;
 
 const CGROUPS: &str = "/sys/fs/cgroup";
 
@@ -24,10 +25,7 @@ pub fn is_crowded(scratch: &Path) -> bool {
     let tasks = limit("pids", "pids.max").min(user_tasks);
     let memory = limit("memory", "memory.max").min(limit("memory", "memory.limit_in_bytes"));
 
-    // Some file systems report no size at all.
-    let has_little_disk = statvfs(scratch).is_ok_and(|disk| {
-        disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < AMPLE_DISK_BYTES
-    });
+    let has_little_disk = advice::lacks_space(scratch, AMPLE_DISK_BYTES);
     tasks < AMPLE_TASKS || memory < AMPLE_MEMORY_BYTES || has_little_disk
 }
 

@@ -1,6 +1,7 @@
 //! Tests of slots, priorities and cancellation.
 
 use std::process::{Command, Stdio};
+use std::sync::mpsc;
 
 use futures_util::future::join_all;
 use tokio::time::timeout;

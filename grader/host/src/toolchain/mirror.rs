@@ -106,12 +106,11 @@ fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
         }
     }
 
-    let mut resolver = Resolver::default();
     let mut parts = Vec::new();
     for walk in walks {
         for entry in walk.sort_by_file_name() {
             let entry = entry?;
-            let real_path = resolver.resolve(&entry)?;
+            let real_path = entry.path().canonicalize()?;
             let metadata = fs::metadata(&real_path)?;
             if metadata.is_file() {
                 let name = entry
@@ -140,30 +139,6 @@ impl Part {
             executable,
             readable: mode & others_need == others_need,
         })
-    }
-}
-
-/// Resolves the symlinks in the paths that a directory walk yields. Resolving each whole path would
-/// take most of the time, so the result for the last folder is reused.
-#[derive(Default)]
-struct Resolver {
-    folder: PathBuf,
-    resolved_folder: PathBuf,
-}
-
-impl Resolver {
-    fn resolve(&mut self, entry: &walkdir::DirEntry) -> io::Result<PathBuf> {
-        if entry.path_is_symlink() {
-            return entry.path().canonicalize();
-        }
-
-        if let Some(parent) = entry.path().parent()
-            && parent != self.folder
-        {
-            self.resolved_folder = parent.canonicalize()?;
-            self.folder = parent.to_owned();
-        }
-        Ok(self.resolved_folder.join(entry.file_name()))
     }
 }
 

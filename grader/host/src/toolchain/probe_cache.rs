@@ -1,13 +1,6 @@
-//! Caches the output of `rustc --print sysroot` and `rustc -vV`, to shorten start-up, and the
-//! self-tests that a toolchain has passed.
-//!
-//! The key covers everything that selects the compiler. When that is unknown, as with a wrapper
-//! script, nothing is cached.
+//! Caches the answers of a compiler, such as `rustc -vV`, and the self-tests that it has passed.
 
-use std::env;
-use std::ffi::{OsStr, OsString};
 use std::fs;
-use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -70,62 +63,15 @@ impl Key {
     /// `compiler` must be a real compiler and not rustup's proxy, so that the fact depends only on
     /// that file.
     pub(crate) fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
-        if !compiler.exists() {
-            return None;
-        }
+        let file = fs::metadata(compiler).ok()?;
 
         let mut key = Self(blake3::Hasher::new());
         key.add_bytes(question.as_bytes());
-        key.add_file(compiler);
-        Some(key)
-    }
+        key.add_bytes(compiler.as_os_str().as_encoded_bytes());
 
-    /// Returns the cache key of the fact named `question` about the command `rustc`. Returns `None`
-    /// unless the command is a real compiler or rustup's proxy. For the proxy, the key also covers
-    /// the variables and files by which rustup chooses a toolchain.
-    pub(crate) fn of_command(question: &str, rustc: &OsStr) -> Option<Self> {
-        let path = find(rustc, &env::var_os("PATH")?)?;
-        let real = path.canonicalize().ok()?;
-        let mut key = Self::of_compiler(question, &real)?;
-        key.add_bytes(path.as_os_str().as_encoded_bytes());
-
-        if is_rustup_proxy(&real) {
-            key.add_rustup_settings(&rustup_home()?);
-        } else if !is_real_compiler(&real) {
-            return None;
-        }
-        Some(key)
-    }
-
-    /// Adds to the key the variables and files by which rustup chooses a toolchain in the folder
-    /// `/`. `home` is rustup's own directory.
-    fn add_rustup_settings(&mut self, home: &Path) {
-        let mut variables: Vec<(OsString, OsString)> = env::vars_os()
-            .filter(|(name, _)| name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_"))
-            .collect();
-        variables.sort();
-        for (name, value) in &variables {
-            self.add_bytes(name.as_encoded_bytes());
-            self.add_bytes(value.as_encoded_bytes());
-        }
-
-        self.add_file(&home.join("settings.toml"));
-        self.add_file(&home.join("toolchains"));
-        self.add_file(Path::new("/etc/rustup/settings.toml"));
-        self.add_file(Path::new("/rust-toolchain"));
-        self.add_file(Path::new("/rust-toolchain.toml"));
-    }
-
-    /// Adds to the key a file's path, and the metadata that changes when the file is replaced.
-    fn add_file(&mut self, path: &Path) {
-        self.add_bytes(path.as_os_str().as_encoded_bytes());
-        let Ok(file) = fs::metadata(path) else {
-            self.add_bytes(b"none");
-            return;
-        };
-
+        // This metadata changes when the file is replaced.
         for number in [file.dev(), file.ino(), file.len()] {
-            self.0.update(&number.to_le_bytes());
+            key.0.update(&number.to_le_bytes());
         }
         for time in [
             file.mtime(),
@@ -133,57 +79,15 @@ impl Key {
             file.ctime(),
             file.ctime_nsec(),
         ] {
-            self.0.update(&time.to_le_bytes());
+            key.0.update(&time.to_le_bytes());
         }
+        Some(key)
     }
 
     fn add_bytes(&mut self, bytes: &[u8]) {
         self.0.update(&(bytes.len() as u64).to_le_bytes());
         self.0.update(bytes);
     }
-}
-
-/// Returns whether `program` is rustup under another name.
-fn is_rustup_proxy(program: &Path) -> bool {
-    let rustup = program.with_file_name("rustup");
-    match (fs::metadata(program), fs::metadata(rustup)) {
-        (Ok(one), Ok(other)) => one.dev() == other.dev() && one.ino() == other.ino(),
-        _ => false,
-    }
-}
-
-fn rustup_home() -> Option<PathBuf> {
-    match env::var_os("RUSTUP_HOME") {
-        Some(home) => Some(home.into()),
-        None => Some(Path::new(&env::var_os("HOME")?).join(".rustup")),
-    }
-}
-
-/// Returns whether `program` is a binary inside a sysroot, and so not a script that picks a
-/// compiler.
-fn is_real_compiler(program: &Path) -> bool {
-    let Some(sysroot) = program.ancestors().nth(2) else {
-        return false;
-    };
-
-    let mut start = [0; 2];
-    let read = fs::File::open(program).and_then(|mut file| file.read_exact(&mut start));
-    let is_binary = read.is_ok() && start != *b"#!";
-    is_binary && sysroot.join("lib/rustlib").is_dir()
-}
-
-/// Returns the absolute path of `command`, searching the directories of `path`, a value of `PATH`.
-/// Returns `None` if `command` is a relative path such as `./rustc`, which is not a stable cache
-/// key.
-fn find(command: &OsStr, path: &OsStr) -> Option<PathBuf> {
-    let command = Path::new(command);
-    if command.components().count() > 1 {
-        return command.is_absolute().then(|| command.to_owned());
-    }
-    let candidates = env::split_paths(path).map(|directory| directory.join(command));
-    candidates
-        .filter(|candidate| candidate.is_absolute())
-        .find(|candidate| candidate.is_file())
 }
 
 #[cfg(test)]
@@ -229,22 +133,5 @@ mod tests {
             fs::write(entry.unwrap().path(), "0\nforged").unwrap();
         }
         assert_eq!(probes.get(key(), || Err("no")), Err("no"));
-    }
-
-    #[test]
-    fn a_script_that_picks_a_compiler_is_never_cached() {
-        let directory = tempfile::tempdir().unwrap();
-        let script = directory.path().join("rustc");
-        fs::write(&script, "#!/bin/sh").unwrap();
-        assert!(Key::of_command("q", script.as_os_str()).is_none());
-        assert!(Key::of_command("q", OsStr::new("./rustc")).is_none());
-        assert!(Key::of_command("q", OsStr::new("/no/such/rustc")).is_none());
-        fs::create_dir_all(directory.path().join("root/lib/rustlib")).unwrap();
-        fs::create_dir_all(directory.path().join("root/bin")).unwrap();
-        let compiler = directory.path().join("root/bin/rustc");
-        fs::copy(&script, &compiler).unwrap();
-        assert!(Key::of_command("q", compiler.as_os_str()).is_none());
-        fs::write(&compiler, "\x7fELF").unwrap();
-        assert!(Key::of_command("q", compiler.as_os_str()).is_some());
     }
 }

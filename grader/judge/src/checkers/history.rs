@@ -4,7 +4,7 @@
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use crate::contrast::contrast;
+use crate::contrast;
 use crate::diagram::{Diagram, Operation, Placement};
 use crate::sanitize::{MAX_CHARS, sanitize};
 use crate::violation::Violation;

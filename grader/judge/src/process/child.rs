@@ -13,10 +13,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::error::{ReceiveError, StartError};
-use super::launcher::{FolderUse, Launcher};
-use super::monitor::{Monitor, Wait};
 use super::pipes::Pipes;
 use crate::disk::OutOfDisk;
+use crate::launcher::{FolderUse, Launcher};
+use crate::monitor::{Monitor, Wait};
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
 use crate::timeouts::Timeouts;

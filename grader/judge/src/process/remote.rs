@@ -9,8 +9,8 @@ use runner::Protocol;
 
 use super::child::Process;
 use super::error::StartError;
-use super::launcher::Launcher;
 use crate::in_process::InProcess;
+use crate::launcher::Launcher;
 use crate::subject::{Subject, Termination, Traced, Transcript};
 use crate::timeouts::{Hangs, Timeouts};
 

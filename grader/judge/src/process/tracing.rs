@@ -7,7 +7,7 @@ use runner::trace::{Event, MAX_EVENTS};
 use runner::wire::{Answer, Batch, Reply};
 
 use super::child::Process;
-use super::launcher::Launcher;
+use crate::launcher::Launcher;
 use crate::subject::Traced;
 use crate::timeouts::Timeouts;
 

@@ -1,7 +1,7 @@
 //! Divides a request between the hand-written checks of a judge and those of a `checks.rs`, which
 //! have a protocol of their own.
 
-use crate::process::launcher::Launcher;
+use crate::launcher::Launcher;
 use crate::wire::Request;
 
 /// The file in which a check is written.

@@ -206,7 +206,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 if self.reference_fails(script, property) {
                     return None;
                 }
-                self.run_until_failure(script, property)
+                self.run_once(script, property)
             };
             failure = shrinker::shrink_calls(&mut run_if_valid, failure, signatures, script, cases);
         }

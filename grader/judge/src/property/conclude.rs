@@ -7,7 +7,7 @@ use super::evaluate::find_unfinished_step;
 use super::failure::{Failure, Fault};
 use super::shrinker::{self, Origin};
 use super::{Property, PropertyRunner, Verdict, Violation};
-use crate::counterexample::{Counterexample, Expectation};
+use crate::counterexample::{self, Counterexample, Expectation};
 use crate::replay::StoredScript;
 use crate::subject::{Termination, Transcript};
 
@@ -101,7 +101,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         self.subject.reset_total_time();
-        let mut run_script = |script: &[L::Step]| self.run_until_failure(script, property);
+        let mut run_script = |script: &[L::Step]| self.run_once(script, property);
         let shrunk = shrinker::shrink(&mut run_script, original.clone(), origin, found_after);
         if shrunk.script == original.script {
             return shrunk;
@@ -118,7 +118,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         self.subject.reset_total_time();
         let mut run_if_valid = |script: &[L::Step]| {
-            let failure = self.run_until_failure(script, property)?;
+            let failure = self.run_once(script, property)?;
             let proves_nothing = self.fails_reference_too(&failure, property)
                 || (became_unreliable && !self.recurs_alone(&failure, property));
             (!proves_nothing).then_some(failure)
@@ -147,7 +147,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         self.subject.restart();
-        let repetition = self.run_until_failure(&failure.script, property);
+        let repetition = self.run_once(&failure.script, property);
         repetition.is_some_and(|repetition| repetition.is_same_kind(failure))
     }
 
@@ -168,7 +168,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             answers: &self.expected_answers(failure, property),
             from: first_compared_step,
         };
-        let mut counterexample = Counterexample::render::<L>(
+        let mut counterexample = counterexample::render::<L>(
             &failure.script,
             &failure.transcript,
             expectation,
@@ -179,14 +179,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // If the property was violated, use the violation's own message. The violation may also
         // supply the expected value of the step that it blames.
         if let Fault::Violation(violation) = &failure.fault {
-            counterexample.describe::<L>(&failure.script, &failure.transcript, violation);
+            counterexample::describe::<L>(
+                &mut counterexample,
+                &failure.script,
+                &failure.transcript,
+                violation,
+            );
             if self.is_shown_by_its_prefix(failure, violation, property) {
                 counterexample.end_at(violation.step);
             } else {
                 counterexample.mark_wrong_call(violation.step);
             }
         } else if let Some(step) = failure.fault.unfinished_step() {
-            counterexample.describe_unfinished(&failure.transcript, step);
+            counterexample::describe_unfinished(&mut counterexample, &failure.transcript, step);
         }
 
         // Insert the code that sets up the script before its calls. Then shorten the
@@ -194,7 +199,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // middle.
         let shown_steps = &failure.script[..counterexample.lines.len()];
         let setup_lines = L::setup(shown_steps);
-        counterexample.prepend_and_shorten(setup_lines);
+        counterexample::prepend_and_shorten(&mut counterexample, setup_lines);
         counterexample
     }
 

@@ -22,7 +22,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         message: &str,
     ) -> Option<String> {
         // `cargo test` cannot repeat the thread schedule of a race.
-        let is_race = self.runs_per_script > 1 || schedule_of::<L>(&failure.script).is_some();
+        let is_race = schedule_of::<L>(&failure.script).is_some();
         if is_race {
             return None;
         }

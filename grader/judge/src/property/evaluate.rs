@@ -40,8 +40,8 @@ enum Outcome {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Runs one script on the subject up to `tries` times, and returns the first failure.
-    pub(super) fn run_until_failure(
+    /// Runs one script on the subject, and returns its failure, if any.
+    pub(super) fn run_once(
         &mut self,
         script: &[L::Step],
         property: Property<'_, L>,
@@ -51,14 +51,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return None;
         }
 
-        for _ in 0..self.runs_per_script {
-            self.runs += 1;
-            let transcript = self.subject.run(script);
-            if let Some(failure) = self.find_failure(script, transcript, property) {
-                return Some(failure);
-            }
-        }
-        None
+        self.runs += 1;
+        let transcript = self.subject.run(script);
+        self.find_failure(script, transcript, property)
     }
 
     /// Runs a script on the reference, and returns whether that fails.

@@ -106,8 +106,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         };
 
         let started = Instant::now();
-        for run in 0..max_rounds * self.runs_per_script {
-            if run >= min_rounds * self.runs_per_script && started.elapsed() > MAX_QUICK_TIME {
+        for run in 0..max_rounds {
+            if run >= min_rounds && started.elapsed() > MAX_QUICK_TIME {
                 break;
             }
             self.runs += 1;

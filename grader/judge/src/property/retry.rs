@@ -46,7 +46,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
             // The attempts that the host has spoilt must not use up the check's time.
             self.subject.reset_total_time();
-            let Some(failure) = self.run_until_failure(script, property) else {
+            let Some(failure) = self.run_once(script, property) else {
                 break;
             };
 

@@ -1,7 +1,5 @@
 //! Runs scripts in batches until one fails.
 
-use std::iter::repeat_n;
-
 use runner::Protocol;
 
 use super::failure::Failure;
@@ -57,20 +55,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
-        // The responses to a script may vary between runs, so a batch holds consecutive copies of
-        // each script.
-        let runs_per_script = self.runs_per_script as usize;
-        let max_cases_per_batch = BATCH.div_ceil(runs_per_script);
-
         let mut passed_cases = 0;
         while passed_cases < origin.cases {
             // Batches grow from one script, because unfinished code fails on the first script.
-            let cases_per_batch = max_cases_per_batch.min(passed_cases as usize + 1);
+            let cases_per_batch = BATCH.min(passed_cases as usize + 1);
             let remaining_cases = (origin.cases - passed_cases) as usize;
             let mut batch = Vec::new();
             for _ in 0..cases_per_batch.min(remaining_cases) {
                 let Some(script) = next() else { break };
-                batch.extend(repeat_n(script, runs_per_script));
+                batch.push(script);
             }
             if let Some(verdict) = self.omissions.unmet_need() {
                 return verdict;
@@ -80,10 +73,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             }
 
             match self.run_batch(&batch, property) {
-                BatchOutcome::Passed => passed_cases += (batch.len() / runs_per_script) as u32,
+                BatchOutcome::Passed => passed_cases += batch.len() as u32,
                 BatchOutcome::Failed { index, failure } => {
                     // Count the scripts up to the failing script.
-                    let found_after = passed_cases + (index / runs_per_script) as u32 + 1;
+                    let found_after = passed_cases + index as u32 + 1;
                     return self.conclude(failure, Some(origin), found_after, property);
                 }
                 BatchOutcome::NothingRan => return Verdict::Error(NOTHING_RAN.to_owned()),

@@ -5,8 +5,8 @@ use std::time::Duration;
 use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 
 use super::error::BenchError;
+use crate::launcher::Launcher;
 use crate::process::child::Process;
-use crate::process::launcher::Launcher;
 use crate::reason::Reason;
 use crate::sanitize::sanitize;
 use crate::subject::Termination;

@@ -57,6 +57,7 @@ provisional-notice = Provisional: the lower mark counts inconclusive checks as f
 own-error = error: { $text }
 own-error-place = at { $place }
 completion-missing = add these declarations, which the checks need
+completion-cut = The command `explain` shows all the declarations.
 completion-cause = Cause: { $cause }
 completion-notice = Provisional: { $exercise } lacks declarations that its checks need; the lower mark counts those checks as failed, the upper as passed; add the declarations and grade again
 lacks-crate = Provisional: the course does not offer { $names }
@@ -89,8 +90,8 @@ gates-failed =
     }
 gates-undecided =
     { $count ->
-        [one] could not decide the gate { $gates }; grade again
-       *[other] could not decide the gates { $gates }; grade again
+        [one] could not decide the gate { $gates }
+       *[other] could not decide the gates { $gates }
     }
 gates-met = Gates met: { $gates }
 gate = Gate { $gate }: { $text }
@@ -155,7 +156,7 @@ days =
     }
 days-of-24-hours = 24-hour days
 calendar-days = calendar days in { $zone }
-lateness = submitted { $days } late ({ $kind }, rounded up; due { $due }): { $points } lost, { $kept } % of the mark kept
+lateness = submitted { $days } late: { $points } lost, { $kept } % of the mark kept ({ $kind }, rounded up; due { $due })
 
 ## One check
 
@@ -237,6 +238,7 @@ budget-allocations =
 budget-at-size = { $limit } (measured at size { $size })
 budget-at-sizes = { $limit } (growth exponent { $exponent }, measured from size { $first } to { $last })
 budget-limit-too-low = the limit of { $limit } is too low, since the reference solution measures { $value }; the instructor must raise `{ $check }` in the rubric of { $exercise }
+budget-limit-too-close = the reference solution measures { $value }, which is not clearly below the limit of { $limit }; grade again on an idle machine, or have the instructor raise `{ $check }` in the rubric of { $exercise }
 budget-count-limit = at most { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = expected -, actual +
@@ -390,7 +392,7 @@ runtime-phrases =
     .forbidden-call = { $count } (a forbidden system call)
     .payload = (the panic payload is not a string)
     .missed-deadline = a test case missed a deadline on the real clock in every repetition, because the host is busy or the code is very slow
-    .no-races = races cannot be checked, because this Rust toolchain failed to find a known race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/races.md lists
+    .no-races = races cannot be checked, because this Rust toolchain failed to find a known race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/checks.md lists
     .stale = the stored counterexample does not apply to this check any more; grade again
     .omitted-lines = { $count } lines omitted
     .omitted-variant = { $count } characters, variant { $variant }
@@ -440,7 +442,7 @@ other-findings =
     }
 other-undocumented = and { $count } more without documentation; `#![warn(missing_docs)]` lists them all
 earlier-steps = earlier steps: see `explain`
-unwritten-heading = next functions to write
+unwritten-heading = functions left to write
 same-cause = Same cause: { $names }
 one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }
@@ -528,11 +530,10 @@ replay-written =
 
 ## Progress
 
-kit-started = building the kit ({ $count } packages, once per course version)
+kit-started = compiling the checks and their libraries ({ $count } packages, once per course version)
 kit-damaged = `{ $file }` was changed since it was built; building it again
-kit-queued = waiting for its kit to be built
-kit-ready = kit ready
-kit-ready-with-more = kit ready, { $count } more to build
+kit-queued = waiting for its checks to be compiled
+kit-ready = checks compiled
 waiting-slots = waiting for other graders, which are using all CPUs of this host
 waiting-lock = waiting for another grader, which holds `{ $path }`
 waiting-lock-process = waiting for another grader (process { $pid }), which holds `{ $path }`
@@ -541,11 +542,10 @@ graded = graded
 graded-from-cache = unchanged, from the cache
 stage-load = load
 stage-policy = policy
-stage-kit = kit
+stage-kit = preparing the checks
 stage-build = build
 stage-checks = checks
 stage-budgets = budgets
-stage-control = control
 
 ## Watch
 
@@ -586,7 +586,10 @@ statement-extensions-uncounted = The extensions do not count towards your mark. 
 statement-uncounted = does not count
 statement-cap = Unless all critical checks pass, the exercise is capped: its points are scaled from { $scale } to { $cap }.
 statement-by-hand = marked by hand
-cap-row = Maximum unless all critical checks pass
+cap-row = Factor on the points if a critical check does not pass
+warning-row = Each compiler warning (at most { $cap } in all)
+missing-docs-row = Each missing doc comment (at most { $cap } in all)
+policy-row = Each policy violation (at most { $cap } in all)
 cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from { $scale } to { $cap }:
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = The core operations must be there and make progress, or the work is capped too: { $operations }.
@@ -659,7 +662,6 @@ init-removed = removed `{ $path }`, which the course no longer has
 init-edited = the course has changed `{ $path }`, which you have edited; yours was kept, and the new one is `{ $copy }`
 init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run the same command again
 init-obsolete = the course no longer has `{ $path }`; delete it unless your work needs it
-init-unknown = the course has no `{ $path }`; delete it unless you wrote it
 init-later = { $exercise } already has the tests of `{ $assignment }`, so it was left as it is; to update it, give this command the latest `--assignment`
 init-separate =
     { $count ->
@@ -773,6 +775,14 @@ files-large-file = it is larger than { $kib } KiB
 files-large-exercise = the exercise exceeds { $files } files or { $kib } KiB; remove the files that it does not need
 files-encoding = line { $line } is not valid UTF-8; save the file as UTF-8
 files-case = file names are case-sensitive here; rename `{ $path }` to `{ $lower }`
+# The reasons that a build error can quote as plain text.
+file-phrases =
+    .linked-file = { files-linked-file }
+    .special-file = { files-special-file }
+    .large-file = { files-large-file }
+    .large-exercise = { files-large-exercise }
+    .encoding = { files-encoding }
+    .case = { files-case }
 files-build-script = build scripts are not run; put the code or values that this one generates in `src/`
 files-unreadable-manifest = cannot read the manifest: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }
@@ -789,7 +799,9 @@ files-ambiguous-file = `{ $name }` could be any of { $paths }; submit it inside 
 files-repeated-file = `{ $name }` and `{ $other }` differ, and both would be `{ $path }`; submit only one
 files-no-known-file = the starter has no file named like { $names }; give each file the name and the folder of the one that it replaces: { $paths }
 files-extra-crate = the course does not offer the crate `{ $name }`; code that needs the crate earns points only if your instructor allows it
-files-later-release = you ask for `{ $package }` { $wanted }, and the grader has { $linked }
+files-later-release = cargo may give you `{ $package }` { $wanted } or later, and the grader has { $linked }
+files-repeated-crate = several of your crates are named `{ $name }`, so none of them was read; give each package a name of its own
+files-invalid-lockfile = this file is invalid or unreadable, so its versions were ignored; delete the file, and run `cargo check` to write a new one
 files-missing-folder = `{ $package }` comes from a folder that is outside the submission or unreadable
 files-other-source = the grader cannot get `{ $package }` from where you ask
 files-unknown-file = `{ $name }` was not graded: the starter has no such file, and no module declares it

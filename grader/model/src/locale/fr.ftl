@@ -32,7 +32,7 @@ no-mark = Pas de note : la correction est incomplète
 no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `{ $command }`
 mark = Note { $mark } / { $scale }
 mark-automatic = Partie automatique { $mark } / { $scale } (ramenée au maximum ; en attente de la correction manuelle)
-mark-letter = lettre { $letter }
+mark-letter = mention { $letter }
 mark-passed = validé (seuil { $threshold })
 mark-not-passed = non validé (seuil { $threshold })
 mark-undecided = indécis (seuil { $threshold })
@@ -61,6 +61,7 @@ provisional-notice = Note provisoire : la borne basse compte les vérifications 
 own-error = erreur : { $text }
 own-error-place = dans { $place }
 completion-missing = ajoutez ces déclarations, dont les vérifications ont besoin
+completion-cut = La commande `explain` affiche toutes les déclarations.
 completion-cause = Cause : { $cause }
 completion-notice = Note provisoire : il manque à { $exercise } des déclarations dont ses vérifications ont besoin ; la borne basse compte ces vérifications comme échouées, la borne haute comme réussies ; ajoutez les déclarations et relancez la correction
 lacks-crate = Note provisoire : le cours ne propose pas { $names }
@@ -93,8 +94,8 @@ gates-failed =
     }
 gates-undecided =
     { $count ->
-        [one] condition { $gates } indécise ; relancez la correction
-       *[other] conditions { $gates } indécises ; relancez la correction
+        [one] condition { $gates } indécise
+       *[other] conditions { $gates } indécises
     }
 gates-met = Conditions remplies : { $gates }
 gate = Condition { $gate } : { $text }
@@ -121,7 +122,7 @@ summary-graded =
     }
 summary-refused = refusé, donc aucune vérification n'a été lancée
 summary-penalised = { $summary }, mais { $points } en moins pour { $causes }
-cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } sans plafond, soit { $scaled })
+cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } avant plafond, { $scaled } après)
 cap-cuts = Plafonné à { $limit } ({ $uncapped } sans plafond)
 before-cap = { $mark } avant plafond
 capped =
@@ -163,7 +164,7 @@ days =
     }
 days-of-24-hours = jours de 24 heures
 calendar-days = jours calendaires, fuseau { $zone }
-lateness = rendu avec { $days } de retard ({ $kind }, tout jour entamé compte ; échéance { $due }) : { $points } en moins, { $kept } % de la note conservés
+lateness = rendu avec { $days } de retard : { $points } en moins, { $kept } % de la note conservés ({ $kind }, tout jour entamé compte ; échéance { $due })
 
 ## One check
 
@@ -245,6 +246,7 @@ budget-allocations =
 budget-at-size = { $limit } (mesure à la taille { $size })
 budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesure de la taille { $first } à { $last })
 budget-limit-too-low = la limite de { $limit } est trop basse, car la solution de référence atteint { $value } ; l'enseignant doit relever `{ $check }` dans le barème de { $exercise }
+budget-limit-too-close = la solution de référence atteint { $value }, ce qui n'est pas nettement sous la limite de { $limit } ; relancez la correction sur une machine au repos, ou demandez à l'enseignant de relever `{ $check }` dans le barème de { $exercise }
 budget-count-limit = au plus { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = attendu -, obtenu +
@@ -394,7 +396,7 @@ runtime-phrases =
     .forbidden-call = { $count } (appel système interdit)
     .payload = (la valeur de la panique n'est pas un texte)
     .missed-deadline = un cas a manqué une échéance en temps réel à chaque répétition, car la machine est chargée ou le code est très lent
-    .no-races = les situations de compétition ne peuvent pas être vérifiées, car cette version de Rust en a manqué une connue à la construction du kit ; lancez `moulinette kit clean`, puis corrigez avec une version citée dans docs/races.md
+    .no-races = les situations de compétition ne peuvent pas être vérifiées, car cette version de Rust en a manqué une connue à la construction du kit ; lancez `moulinette kit clean`, puis corrigez avec une version citée dans docs/checks.md
     .stale = le contre-exemple enregistré ne s'applique plus à cette vérification ; relancez la correction
     .omitted-lines = { $count } lignes omises
     .omitted-variant = { $count } caractères, variante { $variant }
@@ -444,7 +446,7 @@ other-findings =
     }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
 earlier-steps = étapes précédentes : voir `explain`
-unwritten-heading = prochaines fonctions à écrire
+unwritten-heading = fonctions à écrire
 same-cause = Même cause : { $names }
 one-check-in-full = Le détail d'une vérification : { $command }
 run-public-test = À lancer dans votre crate : { $command }
@@ -532,11 +534,10 @@ replay-written =
 
 ## Progress
 
-kit-started = compilation du kit ({ $count } paquets, une fois par version du cours)
+kit-started = compilation des vérifications et de leurs bibliothèques ({ $count } paquets, une fois par version du cours)
 kit-damaged = `{ $file }` a changé depuis sa compilation ; nouvelle compilation
-kit-queued = en attente de la compilation de son kit
-kit-ready = kit prêt
-kit-ready-with-more = kit prêt, encore { $count } à compiler
+kit-queued = en attente de la compilation de ses vérifications
+kit-ready = vérifications compilées
 waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
 waiting-lock = en attente d'un autre correcteur, qui détient `{ $path }`
 waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qui détient `{ $path }`
@@ -545,11 +546,10 @@ graded = corrigé
 graded-from-cache = inchangé, repris du cache
 stage-load = lecture
 stage-policy = règles
-stage-kit = kit
+stage-kit = préparation des vérifications
 stage-build = compilation
 stage-checks = vérifications
 stage-budgets = budgets
-stage-control = contrôle
 
 ## Watch
 
@@ -590,7 +590,10 @@ statement-extensions-uncounted = Les extensions ne comptent pas dans votre note.
 statement-uncounted = ne compte pas
 statement-cap = Si une vérification critique ne passe pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de { $scale }.
 statement-by-hand = corrigé à la main
-cap-row = Note maximale si une vérification critique ne passe pas
+cap-row = Coefficient appliqué aux points si une vérification critique ne passe pas
+warning-row = Chaque avertissement du compilateur (au plus { $cap } en tout)
+missing-docs-row = Chaque commentaire de documentation manquant (au plus { $cap } en tout)
+policy-row = Chaque infraction aux règles (au plus { $cap } en tout)
 cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de { $scale } :
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
@@ -663,7 +666,6 @@ init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
 init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre version est conservée, et la nouvelle est `{ $copy }`
 init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez la même commande
 init-obsolete = `{ $path }` ne fait plus partie du cours ; supprimez-le, sauf si votre travail en a besoin
-init-unknown = `{ $path }` ne fait pas partie du cours ; supprimez-le, sauf si vous l'avez écrit
 init-later = { $exercise } contient déjà les tests de `{ $assignment }` et reste donc inchangé ; pour le mettre à jour, donnez à cette commande le dernier devoir avec `--assignment`
 init-separate =
     { $count ->
@@ -777,6 +779,13 @@ files-large-file = il dépasse { $kib } Kio
 files-large-exercise = l'exercice dépasse { $files } fichiers ou { $kib } Kio ; retirez les fichiers inutiles
 files-encoding = la ligne { $line } n'est pas en UTF-8 ; enregistrez le fichier en UTF-8
 files-case = la casse des noms de fichiers compte ici ; renommez `{ $path }` en `{ $lower }`
+file-phrases =
+    .linked-file = { files-linked-file }
+    .special-file = { files-special-file }
+    .large-file = { files-large-file }
+    .large-exercise = { files-large-exercise }
+    .encoding = { files-encoding }
+    .case = { files-case }
 files-build-script = les scripts de compilation ne sont pas exécutés ; placez dans `src/` le code ou les valeurs que celui-ci génère
 files-unreadable-manifest = impossible de lire le manifeste : { $reason }
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }
@@ -793,7 +802,9 @@ files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } 
 files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous deux `{ $path }` ; n'en rendez qu'un
 files-no-known-file = le code de départ n'a aucun fichier nommé comme { $names } ; donnez à chaque fichier le nom et le dossier de celui qu'il remplace : { $paths }
 files-extra-crate = le cours ne propose pas la crate `{ $name }`. Le code qui en a besoin ne rapporte des points que si votre enseignant l'autorise
-files-later-release = vous demandez `{ $package }` { $wanted }, et le correcteur a la version { $linked }
+files-later-release = cargo peut vous fournir `{ $package }` { $wanted } ou une version ultérieure, et le correcteur a la version { $linked }
+files-repeated-crate = plusieurs de vos crates s'appellent `{ $name }`, donc aucune n'a été lue ; donnez un nom distinct à chaque paquet
+files-invalid-lockfile = ce fichier est invalide ou illisible, donc ses versions ont été ignorées ; supprimez-le, puis lancez `cargo check` pour le recréer
 files-missing-folder = `{ $package }` vient d'un dossier extérieur au rendu ou illisible
 files-other-source = le correcteur ne peut pas obtenir `{ $package }` de la source demandée
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare

@@ -249,9 +249,14 @@ fn runtime_patterns(language: Language) -> &'static [Pattern] {
     static PATTERNS: [OnceLock<Vec<Pattern>>; Language::ALL.len()] = [const { OnceLock::new() }; _];
 
     PATTERNS[language as usize].get_or_init(|| {
-        let originals = attributes("runtime-phrases", Language::English);
-        let translations = attributes("runtime-phrases", language);
-        std::iter::zip(originals, translations)
+        let list = |it| {
+            [
+                attributes("runtime-phrases", it),
+                attributes("file-phrases", it),
+            ]
+            .concat()
+        };
+        std::iter::zip(list(Language::English), list(language))
             .filter_map(|(original, translation)| Pattern::new(&original, &translation))
             .collect()
     })

@@ -456,10 +456,7 @@ fn grade(source: &str, version: u8) -> Record {
         .and_then(|it| it.parse::<u8>().ok())
     {
         Some(99) => return Record::Failed(format!("the judge panicked on {PRIVATE_INPUT}")),
-        Some(passes) => RunResults::Graded {
-            checks: records(passes ^ (version % 2)),
-            findings: Vec::new(),
-        },
+        Some(passes) => RunResults::graded(records(passes ^ (version % 2)), Vec::new()),
         None => RunResults::Missing,
     };
 

@@ -1,13 +1,11 @@
 //! Random histories of a term, with uploads, teachers' edits, edits of the course, faults and kills.
 //! This module has the events and the checks of one week.
-//!
-//! `MOULINETTE_TESTS_HISTORIES=0..1000` chooses the seeds.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::{env, fs};
 
 use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload};
 use super::safety::assert_entries_are_intact;
@@ -362,9 +360,7 @@ fn check_grades(fixture: &Fixture, world: &mut World) {
 
 #[test]
 fn random_histories_do_no_damage_and_end_with_all_reports() {
-    let range = env::var("MOULINETTE_TESTS_HISTORIES").unwrap_or_else(|_| "0..50".to_owned());
-    let (start, end) = range.split_once("..").expect("a range such as `0..1000`");
-    let seeds: std::ops::Range<u64> = start.parse().unwrap()..end.parse().unwrap();
+    let seeds = moulinette_course::testing::seeds(50);
 
     let mut events = BTreeMap::new();
     for seed in seeds.clone() {

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use super::{Ratio, Row};
-use crate::failures::Failure;
+use crate::failures::{Failure, lacks_code};
 use crate::{escape, values, view};
 use moulinette_model::ids::CheckId;
 use moulinette_model::verdict::Verdict;
@@ -151,11 +151,8 @@ impl ExerciseStats {
             // The recorded results serve to find unfair checks, and code that was never written
             // says nothing about fairness. So a failure is recorded only if the student has begun
             // the exercise, the check ran, and the check did not end in a `todo!()`.
-            let is_written = passed
-                || (is_started
-                    && check.verdict != Verdict::NotRun
-                    && check.verdict != Verdict::Unwritten
-                    && !Failure::from_check(check).is_todo());
+            let has_run = is_started && check.verdict != Verdict::NotRun;
+            let is_written = passed || (has_run && !lacks_code(exercise, check));
             if is_written {
                 self.checks[position]
                     .results

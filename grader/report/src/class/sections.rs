@@ -34,7 +34,7 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
         sections.push((
             "uncounted",
             "Checks that do not count",
-            page.uncounted.render(&page.rows),
+            page.uncounted.render(page),
         ));
     }
     sections.push(("similarity", "Similarity", similarity));
@@ -173,7 +173,7 @@ fn check_ids(stats: &ExerciseStats, positions: &[usize]) -> Markup {
 
 /// Renders a link to the exercise `id` in the report of each of the students in `rows`, which are
 /// indices into `page.rows`.
-fn report_links<'a>(
+pub(super) fn report_links<'a>(
     page: &ClassPage,
     id: &ExerciseId,
     rows: impl IntoIterator<Item = &'a usize>,

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::Row;
+use super::ClassPage;
 use super::layout::text;
+use super::sections::report_links;
 use crate::failures::Failure;
 use crate::{count, view};
 use moulinette_model::ids::{CheckId, ExerciseId};
@@ -60,15 +61,15 @@ impl Checks {
         }
     }
 
-    /// Renders each check with the students who fail it. `rows` are all students of the page.
-    pub(super) fn render(&self, rows: &[Row]) -> Markup {
+    /// Renders each check with the students who fail it.
+    pub(super) fn render(&self, page: &ClassPage) -> Markup {
         html! {
             p.faint { "These checks ran, but affect no mark. Compare the failures with the statement before you let a check count." }
             @for ((exercise, check), results) in &self.0 {
                 details open[!results.failures.is_empty()] {
                     summary { (exercise) " " code { (text(&check.to_string())) } ": " (results.summarize()) }
                     p.faint { "Reason: " (text(&results.reason)) }
-                    (results.render_failures(rows))
+                    (results.render_failures(page, exercise))
                 }
             }
         }
@@ -90,7 +91,7 @@ impl Results {
     }
 
     /// Renders the groups of students who fail in the same way, largest group first.
-    fn render_failures(&self, rows: &[Row]) -> Markup {
+    fn render_failures(&self, page: &ClassPage, id: &ExerciseId) -> Markup {
         let mut groups = Vec::from_iter(&self.failures);
         groups.sort_by_key(|(_, members)| Reverse(members.len()));
 
@@ -98,22 +99,12 @@ impl Results {
         let others = Vec::from_iter(rare.iter().flat_map(|(_, members)| *members).copied());
         html! {
             @for (lines, members) in shown {
-                p.members { (count(members.len(), "student")) ": " (links(members, rows)) }
+                p.members { (count(members.len(), "student")) ": " (report_links(page, id, *members)) }
                 pre { @for line in *lines { (line) "\n" } }
             }
             @if !others.is_empty() {
-                p.members { "With other failures: " (links(&others, rows)) }
+                p.members { "With other failures: " (report_links(page, id, &others)) }
             }
-        }
-    }
-}
-
-fn links(members: &[usize], rows: &[Row]) -> Markup {
-    html! {
-        @for (at, &member) in members.iter().enumerate() {
-            @let student = &rows[member].student;
-            @if at > 0 { " · " }
-            a href=(student.report) { (text(&student.name)) }
         }
     }
 }

@@ -8,7 +8,7 @@ use moulinette_model::run_results::Counterexample;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
-use super::{Failure, group, is_todo, possible_requirements};
+use super::{Failure, group, lacks_code, possible_requirements};
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -59,7 +59,7 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
         does_not_cap: !check.triggers_cap(),
         is_lint: check.id.kind() == CheckKind::Lint,
         is_budget: check.id.kind() == CheckKind::Budget,
-        is_unwritten: check.verdict == Verdict::Unwritten || is_todo(check),
+        is_unwritten: lacks_code(exercise, check),
         gives_no_answer: matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted),
         has_needless_threads: has_threads && !is_race,
         is_race,

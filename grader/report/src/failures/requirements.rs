@@ -22,11 +22,8 @@ pub(crate) fn possible_requirements<'c>(
         tested.retain(|requirement| !requirement.only_lists_api);
     }
 
-    // A judge's message may name the violated requirement, and a compiler's message may quote a
-    // missing item that a requirement lists.
-    let named = tested.iter().find(|requirement| {
-        is_named_by_rule(requirement, check) || lists_missing_item(requirement, check)
-    });
+    // A judge's message may name the violated requirement.
+    let named = tested.iter().find(|it| is_named_by_rule(it, check));
     match named {
         Some(requirement) => vec![*requirement],
         None => tested,
@@ -83,22 +80,4 @@ fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool 
     let rule = check.reason.as_ref().and_then(|it| it.rule.as_deref());
     let label = rule.and_then(|rule| rule.split_once(':'));
     label.is_some_and(|(id, _)| id == requirement.id)
-}
-
-/// Returns whether `requirement` lists the item that a compiler's message quotes first, as in
-/// ``no method named `split` found``.
-fn lists_missing_item(requirement: &RequirementScore, check: &CheckScore) -> bool {
-    if !requirement.only_lists_api {
-        return false;
-    }
-    let Some(missing) = quoted_names(&check.detail).next() else {
-        return false;
-    };
-    quoted_names(&requirement.text).any(|listed| listed == missing)
-}
-
-/// Returns the last segment of each path that `text` has in backticks.
-fn quoted_names(text: &str) -> impl Iterator<Item = &str> {
-    let paths = text.split('`').skip(1).step_by(2);
-    paths.filter_map(|path| path.rsplit("::").next())
 }

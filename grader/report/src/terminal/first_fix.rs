@@ -42,7 +42,7 @@ fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
         };
         return tr!("labelled", label = tr!("state-build-failed"), text = text);
     }
-    if starts_with_unwritten(failures) {
+    if starts_with_unwritten(exercise, failures) {
         return tr!("unwritten-heading");
     }
     if let Some(failure) = failures.first() {
@@ -66,42 +66,53 @@ fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     )
 }
 
-fn starts_with_unwritten(failures: &[Failure<'_>]) -> bool {
-    failures.first().and_then(Failure::unwritten_at).is_some()
+fn starts_with_unwritten(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> bool {
+    let first = failures.first();
+    first.is_some_and(|it| failures::reaches_unwritten(exercise, it.first()))
 }
 
 /// Writes the first thing to fix in `exercise`, with a heading and a remark on other problems, in
-/// at most `max_rows` rows. Only a missing completion is never cut, since the student must copy it.
+/// at most `max_rows` rows.
 pub(crate) fn write_first_fix(
     page: &mut Page,
     card: &Scorecard,
     exercise: &ExerciseScore,
     max_rows: usize,
 ) {
+    let mut draft = page.draft();
+    let mut remark = page.draft();
+    write_heading(&mut draft, exercise);
+
     if let Some(missing) = &exercise.missing_completion {
-        write_heading(page, exercise);
-        completion::write(page, missing);
+        completion::write(&mut draft, missing);
 
         // The code may also have an error of its own.
         let of_compiler = exercise.errors.iter().find(|it| !it.rendered.is_empty());
         let lines = of_compiler.map(view::compile_error).unwrap_or_default();
         for line in lines.iter().take(MAX_ERROR_LINES) {
-            page.clipped(2, PLAIN, line);
+            remark.clipped(2, PLAIN, line);
         }
+
+        if draft.height() + remark.height() > max_rows {
+            remark.text(2, WARNING, &tr!("completion-cut"));
+        }
+        page.append_start(&draft, max_rows.saturating_sub(remark.height()));
+        page.append(&remark);
         return;
     }
 
     let failures = failures::by_priority(exercise);
-    let mut draft = page.draft();
-    write_heading(&mut draft, exercise);
     if !exercise.errors.is_empty() || !failures.is_empty() {
         write_likely_cause(&mut draft, exercise);
     }
 
-    let mut remark = page.draft();
     let others = further_problems(exercise, &failures);
     if !others.is_empty() {
-        let text = tr!("also", text = view::join_phrases(others));
+        let mut text = view::join_phrases(others);
+        let is_only_late = view::is_solved(exercise) && exercise.findings.is_empty();
+        if !is_only_late {
+            text = tr!("also", text = text);
+        }
         remark.excerpt(2, DIM, &text, MAX_REMARK_ROWS);
     }
 
@@ -146,8 +157,8 @@ fn write_problem(
         for line in view::compile_error(error).iter().skip(1) {
             draft.clipped(2, PLAIN, line);
         }
-    } else if starts_with_unwritten(failures) {
-        unwritten::write(&mut draft, &unwritten::list(failures), max_rows);
+    } else if starts_with_unwritten(exercise, failures) {
+        unwritten::write(&mut draft, &unwritten::list(exercise), max_rows);
     } else if let Some(failure) = failures.first() {
         let check = failure.first();
         let rule = view::rule(exercise, check);
@@ -175,8 +186,8 @@ fn write_problem(
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
     if !failures.is_empty() {
         let mut remarks = view::deductions(exercise);
-        let functions = unwritten::list(failures);
-        if !functions.is_empty() && !starts_with_unwritten(failures) {
+        let functions = unwritten::list(exercise);
+        if !functions.is_empty() && !starts_with_unwritten(exercise, failures) {
             let label = tr!("unwritten-heading");
             remarks.push(tr!("labelled", label = label, text = functions.join(", ")));
         }

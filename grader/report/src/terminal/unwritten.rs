@@ -1,30 +1,26 @@
-//! Lists the unwritten functions that have kept checks from passing.
-
-use std::collections::BTreeMap;
+//! Lists the unwritten functions of a submission.
 
 use moulinette_model::locale::tr;
+use moulinette_score::scorecard::ExerciseScore;
 
-use crate::failures::Failure;
+use crate::failures::{lacks_code, location};
 use crate::page::{DIM, PLAIN, Page};
 
-/// Returns a line with the place and the name of each unwritten function among `failures`, in the
-/// order of the source. An old scorecard has only the place.
-pub(crate) fn list(failures: &[Failure<'_>]) -> Vec<String> {
-    let mut names = BTreeMap::new();
-    for failure in failures {
-        if let Some(location) = failure.unwritten_at() {
-            let mut reasons = failure.checks.iter().filter_map(|it| it.reason.as_ref());
-            let name = reasons.find_map(|reason| reason.unwritten.as_deref());
-            let known = names.entry((&location.file, location.line)).or_insert(name);
-            *known = known.or(name);
-        }
+/// Returns the name and the place of each unwritten function, or nothing if no check lacks code.
+pub(crate) fn list(exercise: &ExerciseScore) -> Vec<String> {
+    if !exercise.checks.iter().any(|it| lacks_code(exercise, it)) {
+        return Vec::new();
     }
 
-    let mut lines = Vec::new();
-    for ((file, line), name) in names {
-        lines.push(format!("{} ({file}:{line})", name.unwrap_or("todo!()")));
-    }
-    lines
+    // A function that no check has reached comes last, since it may belong to a later exercise.
+    let reached = Vec::from_iter(exercise.checks.iter().filter_map(location));
+    let mut functions = Vec::from_iter(&exercise.unwritten);
+    functions.sort_by_key(|it| !reached.contains(&&it.location));
+
+    functions
+        .iter()
+        .map(|it| format!("{} ({})", it.name, it.location))
+        .collect()
 }
 
 /// Writes the [`list`] in `max_rows` rows, of which the last counts the functions that do not fit.

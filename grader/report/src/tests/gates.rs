@@ -61,7 +61,7 @@ fn last_line_names_the_unmet_gate_at_any_width() {
         (GateOutcome::Failed, ", failed the gate --fail-under 71.5\n"),
         (
             GateOutcome::Undecided,
-            ", could not decide the gate --fail-under 71.5; grade again\n",
+            ", could not decide the gate --fail-under 71.5\n",
         ),
     ] {
         let text = crate::render(&gated(outcome), Format::Terminal, &options);
@@ -70,6 +70,15 @@ fn last_line_names_the_unmet_gate_at_any_width() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn threshold_is_echoed_on_the_scale() {
+    let mut card = gated(GateOutcome::Failed);
+    card.scale = 20.0.try_into().unwrap();
+
+    let text = render(&card, Format::Terminal);
+    assert_eq!(text.matches("--fail-under 14.3/20").count(), 2, "{text}");
 }
 
 #[test]

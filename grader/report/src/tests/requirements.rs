@@ -4,7 +4,7 @@
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
-use moulinette_model::reason::{Location, Reason};
+use moulinette_model::reason::Reason;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CapScore, CheckScore, InvariantScore, Scorecard};
 
@@ -200,20 +200,12 @@ fn a_list_of_items_is_blamed_only_for_code_that_does_not_compile() {
     let mut card = solved();
     let api = &mut card.exercises[0].requirements[3];
     api.only_lists_api = true;
-    api.text = "The API also has `Ring::split`.".to_owned();
 
     fail(&mut card, NODES, &["R3", "R4"]);
     assert_hints(&card, &["R3"]);
 
-    for (message, expected) in [
-        ("no method named `split` found for `Ring`", &["R4"][..]),
-        ("mismatched types", &["R3", "R4"]),
-    ] {
-        let check = fail(&mut card, NODES, &["R3", "R4"]);
-        check.verdict = Verdict::NotCompiled;
-        check.detail = message.to_owned();
-        assert_hints(&card, expected);
-    }
+    fail(&mut card, NODES, &["R3", "R4"]).verdict = Verdict::NotCompiled;
+    assert_hints(&card, &["R3", "R4"]);
 }
 
 #[test]
@@ -255,20 +247,14 @@ fn the_summary_keeps_the_difference_between_long_values() {
 }
 
 #[test]
-fn a_check_that_could_not_run_names_its_function_in_place_of_values() {
+fn a_check_that_could_not_run_names_its_function() {
     let mut card = solved();
-    let file = "src/lib.rs".to_owned();
     let check = fail(&mut card, MERGE, &["R2"]);
     check.verdict = Verdict::Unwritten;
-    check.reason = Some(Box::new(Reason {
-        location: Some(Location { file, line: 3 }),
-        unwritten: Some("merge".to_owned()),
-        ..Reason::from_panic("not yet implemented")
-    }));
+    check.detail = "`merge` is not written yet".to_owned();
 
     let text = explained(&card);
 
-    assert!(text.contains("\n    merge (src/lib.rs:3)\n"), "{text}");
+    assert!(text.contains("`merge` is not written yet"), "{text}");
     assert!(text.contains("hint-R2"), "{text}");
-    assert!(!text.contains("expected:"), "{text}");
 }

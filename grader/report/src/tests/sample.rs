@@ -359,7 +359,7 @@ fn graded() -> RunResults {
             "missing documentation for a method",
         ),
     ];
-    RunResults::Graded { checks, findings }
+    RunResults::graded(checks, findings)
 }
 
 fn build_failed() -> RunResults {
@@ -403,13 +403,13 @@ pub fn card() -> Scorecard {
             .map(|name| format!("cargo test {name}")),
         ..CheckInfo::new(id(check), vec![requirement.to_owned()], summary.to_owned())
     });
-    let passed = RunResults::Graded {
-        checks: checks
+    let passed = RunResults::graded(
+        checks
             .iter()
             .map(|check| record(&check.id.to_string(), Verdict::Passed, ""))
             .collect(),
-        findings: Vec::new(),
-    };
+        Vec::new(),
+    );
     let given = [
         ("ex00", "VectorClock", graded()),
         ("ex01", "ConsistentHash", passed),

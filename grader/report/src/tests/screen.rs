@@ -10,8 +10,8 @@ use super::{Format, Options, render, student};
 use crate::watch::{Log, Overview, Update};
 use moulinette_model::locale::{self, Language, tr};
 use moulinette_model::reason::{Location, Reason};
-use moulinette_model::run_results::{Counterexample, CounterexampleStep};
-use moulinette_score::scorecard::Scorecard;
+use moulinette_model::run_results::{Counterexample, CounterexampleStep, UnwrittenFunction};
+use moulinette_score::scorecard::{MissingCompletion, Scorecard};
 
 /// The position of a hidden check in the sample.
 const HIDDEN: usize = 2;
@@ -132,7 +132,7 @@ fn every_shape_of_failure_fits_and_keeps_its_parts_in_order() {
                 add_failure(&mut card, &reason, earlier_steps, &text);
                 assert_fits(
                     &card,
-                    &["> failing(", "expected:", "actual:", "rule:", "the cap"],
+                    &["> failing(", "expected:", "actual:", "rule:", "Capped:"],
                 );
                 locale::with(Language::French, || {
                     assert_fits(
@@ -196,18 +196,46 @@ fn the_calls_have_their_responses_and_end_at_the_failure() {
 }
 
 #[test]
-fn each_unwritten_function_has_its_name_and_its_line() {
+fn a_long_completion_fits_and_tells_where_the_rest_is() {
     let mut card = one_exercise();
-    for (index, name, line) in [(0, "twice", 12), (1, "next", 3), (2, "twice", 12)] {
-        fail(&mut card, index, &["R1"]).reason = Some(Box::new(Reason {
-            location: at_line(line),
-            unwritten: Some(name.to_owned()),
-            ..Reason::from_panic("not implemented")
-        }));
+    fail(&mut card, HIDDEN, &["R2"]);
+    card.exercises[0].missing_completion = Some(MissingCompletion {
+        text: String::new(),
+        text_translations: Default::default(),
+        declarations: "fn open();\n".repeat(40),
+        cause: String::new(),
+    });
+
+    assert_fits(&card, &["fn open();", &tr!("completion-cut")]);
+}
+
+#[test]
+fn a_panic_has_no_rule_once_an_unrelated_check_shares_it() {
+    let mut card = one_exercise();
+    for (index, id, has_rule) in [(0, "R1", true), (1, "R1", true), (2, "R2", false)] {
+        let [_, _, panic, _] = reasons("x");
+        fail(&mut card, index, &[id]).reason = Some(Box::new(panic));
+
+        assert_eq!(render(&card, Format::Terminal).contains("rule:"), has_rule);
     }
+}
+
+#[test]
+fn each_unwritten_function_has_its_line_and_reached_functions_come_first() {
+    let mut card = one_exercise();
+    for (name, line) in [("twice", 2), ("next", 3)] {
+        card.exercises[0].unwritten.push(UnwrittenFunction {
+            name: name.to_owned(),
+            location: at_line(line).unwrap(),
+        });
+    }
+    fail(&mut card, 0, &["R1"]).reason = Some(Box::new(Reason {
+        location: at_line(3),
+        ..Reason::from_panic("not implemented")
+    }));
     assert_fits(
         &card,
-        &["\n  next (src/lib.rs:3)\n  twice (src/lib.rs:12)\n\n"],
+        &["\n  next (src/lib.rs:3)\n  twice (src/lib.rs:2)\n\n"],
     );
 
     fail(&mut card, 3, &["R2"]);

@@ -22,12 +22,17 @@ fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
         cap: points(99.96),
     });
     let results = [subject.graded(Verdict::Passed, &[("hidden/sorts", hidden)], Vec::new())];
+
+    let mut submitted = session();
+    if rules.late.percent_per_day > 0.0 {
+        submitted.submitted_at = now.parse().ok();
+    }
     Scorecard {
         before_due: score::before_due(&results, rules, &session(), |id| {
             rules.withheld_until(id, now.parse().unwrap())
         })
         .map(Box::new),
-        ..score::score(&results, rules, &session())
+        ..score::score(&results, rules, &submitted)
     }
 }
 
@@ -95,6 +100,22 @@ fn criteria_and_caps_are_shown_on_the_scale_and_stored_out_of_100() {
 
     assert!(render(&card, Format::Json).contains(r#""limit": 99.96"#));
     assert!(render(&card, Format::Junit).contains(r#"name="uncapped" value="50""#));
+}
+
+#[test]
+fn lateness_is_neither_blamed_on_the_cap_nor_a_second_problem() {
+    let mut rules = CourseRules::default();
+    rules.late.due = "2026-12-31T12:00Z".parse().ok();
+    rules.late.percent_per_day = 10.0;
+
+    for (verdict, is_capped) in [(Verdict::Failed, true), (Verdict::Passed, false)] {
+        let card = card(&rules, verdict, "2027-01-01T00:00Z");
+        let text = render(&card, Format::Terminal);
+        assert!(text.contains("submitted 1 day late: "), "{text}");
+        assert!(!text.contains("before the cap"), "{text}");
+        assert_eq!(text.contains("Capped:"), is_capped, "{text}");
+        assert_eq!(text.contains("Also:"), is_capped, "{text}");
+    }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurem
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
-use crate::failures::{Failure, Section, likely_requirements, possible_requirements};
+use crate::failures::{Failure, Section, likely_requirements, possible_requirements, shares_panic};
 use crate::reason::{self, Facts, Row};
 use crate::{escape, lints};
 
@@ -135,23 +135,25 @@ pub fn hint(
 
 /// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
-    Facts::of_score(check, sentence(check), measurement(card, exercise, check)).rows()
+    let rule = sentence(exercise, check).unwrap_or_default();
+    Facts::of_score(check, rule, measurement(card, exercise, check)).rows()
 }
 
 /// Returns the rule that `check` tests: the sentence of its author, or else its only requirement.
 pub(crate) fn rule(exercise: &ExerciseScore, check: &CheckScore) -> String {
     match (
-        sentence(check),
+        sentence(exercise, check),
         possible_requirements(exercise, check).as_slice(),
     ) {
-        ("", [only]) => on_one_line(&only.text),
-        (sentence, _) => sentence.to_owned(),
+        (Some(""), [only]) => on_one_line(&only.text),
+        (sentence, _) => sentence.unwrap_or_default().to_owned(),
     }
 }
 
-/// Returns the author's sentence on the outcome of `check`, which may be empty.
-fn sentence(check: &CheckScore) -> &str {
-    reason::sentence(check.reason.as_deref(), &check.summary)
+/// Returns the author's sentence on `check`, which may be empty, or `None` if no rule applies.
+fn sentence<'c>(exercise: &ExerciseScore, check: &'c CheckScore) -> Option<&'c str> {
+    let text = reason::sentence(check.reason.as_deref(), &check.summary);
+    (!shares_panic(exercise, check)).then_some(text)
 }
 
 /// Returns the figures of `check`, if it is a budget that was measured.

@@ -4,7 +4,7 @@ use super::{ExerciseScore, Scorecard};
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
-use moulinette_model::verdict::Verdict;
+use moulinette_model::verdict::{CLOSE_LIMIT, LOW_LIMIT, Verdict};
 
 impl Scorecard {
     /// Returns whether a check that counts was inconclusive.
@@ -14,12 +14,12 @@ impl Scorecard {
     }
 
     /// Returns a message for each budget that is inconclusive because the reference misses its
-    /// limit. Grading again does not settle such a budget.
+    /// limit. Each message names the next step.
     pub fn list_low_limits(&self) -> Vec<&Message> {
         let checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
         let messages = checks.filter_map(|check| check.reason.as_ref()?.actual.as_ref());
         messages
-            .filter(|message| message.id.as_deref() == Some("budget-limit-too-low"))
+            .filter(|message| matches!(message.id.as_deref(), Some(LOW_LIMIT | CLOSE_LIMIT)))
             .collect()
     }
 

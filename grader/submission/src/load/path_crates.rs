@@ -8,11 +8,13 @@ use std::path::{Path, PathBuf};
 
 use super::{LoadError, LoadLimits, LoadOutcome, partial, read};
 use crate::locate::{Folder, Layout, is_spare_copy, package_name};
-use crate::sources::Sources;
+use crate::sources::{Sources, note};
 use crate::student_manifest::{StudentManifest, is_crate_name};
 use moulinette_course::manifest::{self, Manifest};
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::exercise::Exercise;
+use moulinette_model::locale::msg;
+use moulinette_model::verdict::MISPLACED_ENTRY;
 
 /// The most path crates of one exercise, besides earlier labs.
 const MAX_ADDED_CRATES: usize = 20;
@@ -37,6 +39,7 @@ pub(super) fn add(
         crates: BTreeMap::new(),
         visited: BTreeSet::from([folder.path.clone()]),
         outside: Vec::new(),
+        repeated: BTreeSet::new(),
     };
     loader.follow_paths(&folder.path, sources)?;
 
@@ -51,6 +54,16 @@ pub(super) fn add(
             let request = CrateRequest::new(lab.id.as_str(), CrateRequest::FOLDER);
             sources.findings.push(request.to_finding(0, None));
         }
+    }
+
+    // The build knows a crate only by its name, and would link the wrong code for some users.
+    for name in &loader.repeated {
+        loader.crates.remove(name);
+
+        let message = msg!("files-repeated-crate", name = name.as_str());
+        let request = CrateRequest::new(name, CrateRequest::FOLDER);
+        sources.findings.push(note(MISPLACED_ENTRY, "", message));
+        sources.findings.push(request.to_finding(0, None));
     }
 
     sources.path_crates = loader.crates;
@@ -69,6 +82,8 @@ struct Loader<'a> {
     visited: BTreeSet<PathBuf>,
     /// The folders outside the upload that manifests refer to.
     outside: Vec<PathBuf>,
+    /// The keys of `crates` that several folders have.
+    repeated: BTreeSet<String>,
 }
 
 impl Loader<'_> {
@@ -134,9 +149,11 @@ impl Loader<'_> {
     /// Records the `outcome` of reading the crate `name` from `folder`, and loads its dependencies.
     fn insert(&mut self, name: &str, folder: &Path, outcome: LoadOutcome) -> Result<(), LoadError> {
         self.visited.insert(folder.to_owned());
-        if let LoadOutcome::Received(sources) = outcome
-            && !self.crates.contains_key(name)
-        {
+
+        let is_same = |other: &&String| other.replace('-', "_") == name.replace('-', "_");
+        if let Some(first) = self.crates.keys().find(is_same) {
+            self.repeated.insert(first.clone());
+        } else if let LoadOutcome::Received(sources) = outcome {
             self.crates.insert(name.to_owned(), sources.clone());
             self.follow_paths(folder, &sources)?;
         }

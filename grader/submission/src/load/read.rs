@@ -273,9 +273,15 @@ impl<'a> Reader<'a> {
             }
         }
 
-        if let Ok(lockfile) = read_inside(lockfile_folder, "Cargo.lock", self.limits.file_bytes) {
+        let file = "Cargo.lock";
+        if let Ok(bytes) = read_inside(lockfile_folder, file, self.limits.file_bytes)
+            && let Ok(lockfile) = toml::from_slice(&bytes)
+        {
             let locked = student_manifest::read_locked(&lockfile, manifest);
             self.sources.locked = locked.unwrap_or_default();
+        } else if lockfile_folder.join(file).symlink_metadata().is_ok() {
+            let finding = note("lockfile", file, msg!("files-invalid-lockfile"));
+            self.sources.findings.push(finding);
         }
     }
 

@@ -71,6 +71,23 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
 }
 
 #[test]
+fn only_an_invalid_lockfile_gets_a_note() {
+    let root = TempDir::new().unwrap();
+    write(&root, "ex00/src/lib.rs", b"");
+    write(&root, "ex00/Cargo.toml", b"package.name = 'ex00'");
+
+    for (text, is_invalid) in [("version = 4", false), ("<<<<<<< HEAD", true)] {
+        write(&root, "ex00/Cargo.lock", text.as_bytes());
+        let LoadOutcome::Received(sources) = &read_all(&root).exercises[&id("ex00")] else {
+            panic!("not loaded")
+        };
+
+        let has_note = sources.findings.iter().any(|it| it.rule == "lockfile");
+        assert_eq!(has_note, is_invalid);
+    }
+}
+
+#[test]
 fn a_folder_of_one_exercise_is_a_submission_of_it() {
     let root = TempDir::new().expect("a directory");
     write(&root, "src/lib.rs", b"pub fn f() {}\n");

@@ -11,11 +11,10 @@ use moulinette_course::manifest::CargoManifest;
 const MAX_LOCKED: usize = 200;
 
 /// Returns the name and the release of each direct dependency that `lockfile` has for the package
-/// with this `manifest`. Returns `None` if a file is invalid, or if the package is not locked.
-pub(crate) fn read_locked(lockfile: &[u8], manifest: &str) -> Option<Vec<(String, String)>> {
+/// with this `manifest`. Returns `None` if the manifest is invalid, or the package is not locked.
+pub(crate) fn read_locked(lockfile: &Lockfile, manifest: &str) -> Option<Vec<(String, String)>> {
     let manifest = CargoManifest::parse(manifest).ok()?;
     let own_name = &manifest.package.as_ref()?.name;
-    let lockfile: Lockfile = toml::from_slice(lockfile).ok()?;
     let own = lockfile
         .package
         .iter()

@@ -1,36 +1,10 @@
 //! Commands that write leave a user's own files alone.
+//!
+//! The target `commands` tests the same for `mark`, `replay`, `sample`, `sync` and `verify`.
 
-use std::fs::{self, File};
-use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::fs;
 
-use walkdir::WalkDir;
-
-use crate::support::{Site, accessible_dir, copy};
-
-const TEXT: &str = "my own notes";
-
-/// Writes an old file into `root` and into each folder below `root`. Returns the files.
-fn add_own_files(root: &Path) -> Vec<PathBuf> {
-    let entries = WalkDir::new(root).into_iter().flatten();
-    let folders = entries.filter(|entry| entry.file_type().is_dir());
-    let files = Vec::from_iter(folders.map(|folder| folder.path().join("my-own-notes.txt")));
-
-    for path in &files {
-        fs::write(path, TEXT).expect("the folder is writable");
-        let file = File::open(path).expect("the file was written");
-        file.set_modified(SystemTime::UNIX_EPOCH)
-            .expect("the file is ours");
-    }
-    files
-}
-
-fn assert_intact(files: &[PathBuf], command: &str) {
-    for file in files {
-        let text = fs::read_to_string(file).unwrap_or_default();
-        assert_eq!(text, TEXT, "`{command}` changed `{}`", file.display());
-    }
-}
+use crate::support::{OwnFiles, Site, accessible_dir, copy};
 
 #[test]
 fn a_course_a_repository_and_a_class_keep_other_files() {
@@ -54,11 +28,37 @@ fn a_course_a_repository_and_a_class_keep_other_files() {
         ("class", "rescore class", 0),
         ("course", "new exercise second", 0),
     ] {
-        let files = add_own_files(&site.path(folder));
+        let files = OwnFiles::add(&site.path(folder));
         site.run(&format!("{command} --course course"))
             .expect(status);
-        assert_intact(&files, command);
+        files.assert_intact(command);
     }
+}
+
+#[test]
+fn a_second_adoption_removes_only_adopted_files() {
+    let site = Site::new();
+    for (folder, body) in [("starters", "todo!()"), ("solutions", "2")] {
+        let manifest = "[package]\nname = 'lab'\nedition = '2024'";
+        site.write(&format!("{folder}/lab/Cargo.toml"), manifest);
+        let code = format!("pub fn two() -> u8 {{ {body} }}");
+        site.write(&format!("{folder}/lab/src/lib.rs"), code);
+    }
+    let test = "#[test] fn two() { assert_eq!(lab::two(), 2); }";
+    site.write("solutions/lab/tests/two.rs", test);
+    site.write("starters/lab/data/old.txt", "old");
+
+    let adopt = "new course course --starters starters --solutions solutions";
+    site.run(adopt).expect(0);
+    let adopted_file = site.path("course/templates/lab/data/old.txt");
+    assert!(adopted_file.exists());
+
+    let files = OwnFiles::add(&site.path("course"));
+    fs::remove_dir_all(site.path("starters/lab/data")).unwrap();
+    site.run(adopt).expect(0);
+
+    files.assert_intact(adopt);
+    assert!(!adopted_file.exists());
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn a_cache_keeps_other_files() {
     for folder in ["results/2025", "results/ab", "toolchain/arm", "kit/week-1"] {
         fs::create_dir_all(cache.path().join(folder)).unwrap();
     }
-    let files = add_own_files(cache.path());
+    let files = OwnFiles::add(cache.path());
 
     let old_kit = cache.path().join("kit/0123456789abcdef");
     for command in ["kit prune", "kit clean"] {
@@ -78,7 +78,7 @@ fn a_cache_keeps_other_files() {
         let arguments = format!("{command} --cache-dir {}", cache.path().display());
         site.run(&arguments).expect(0);
 
-        assert_intact(&files, command);
+        files.assert_intact(command);
         assert!(!old_kit.exists(), "{command}");
     }
 }

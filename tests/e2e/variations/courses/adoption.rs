@@ -402,7 +402,7 @@ fn the_summary_explains_unit_tests_that_the_solution_changes() {
     let lines = [
         "blank: the starter would get full marks: it passes the solution's tests, which replace its own",
         "the starter never mentions `shift`, so complete work may fail `spec/tests::two`",
-        "syntax: 1 test; the starter does not compile\n    the starter already has the solution's code",
+        "syntax: 1 test; the starter does not compile\n    work inside tests is not graded",
     ];
     assert_has(&adopt(root, "").expect(0).stdout, &lines);
 }

@@ -117,11 +117,8 @@ fn is_even(property: &mut PropertyRunner<Script>) -> Verdict { loop {} }\n";
         "removed `reference/lab/tests/old.rs`\n",
         "kept `reference/lab/tests/own.rs`, which only the course has",
         "kept your `exercises/lab/statement.md`, although",
-        "`tests.secret`",
         "its old text is in `replaced/1/templates/lab/src/lib.rs`",
-        "new tests: spec/renamed\n",
         "`spec/two` matches no check",
-        "no criterion selects `spec/renamed`",
         "kept its hidden checks",
     ];
     assert_has(&summary, &lines);
@@ -147,7 +144,7 @@ fn a_course_without_a_record_is_updated_with_backups() {
     example.correct();
 
     let lines = [
-        "changed `exercises/lab/statement.md`\n",
+        "kept your `exercises/lab/statement.md`, although",
         "its old text is in `replaced/1/reference/lab/tests/all.rs`",
         "kept `reference/lab/tests/old.rs`, which only the course has",
     ];
@@ -207,7 +204,6 @@ fn init_updates_unedited_files_and_names_the_others() {
     let warnings = [
         "kept `lab/tests/all.rs`, which differs",
         "kept `lab/STATEMENT.md`, which differs",
-        "the course has no `lab/tests/old.rs`",
     ];
     assert_has(&example.run("init unrecorded").expect(0).stderr, &warnings);
     assert!(!example.read("unrecorded/lab/tests/all.rs").contains("42"));

@@ -245,8 +245,8 @@ fn summary_names_replaced_tests_and_a_test_file_that_does_not_compile() {
     let summary = adopt(root, "").expect(0).stdout;
 
     let lines = [
-        "the solution's own: `tests/own.rs`, unit tests, doctests\n",
-        "correct `tests/broken.rs`, or remove it",
+        "replace the solution's own, and only these kinds are graded: integration\n",
+        "tests/broken.rs",
     ];
     assert_has(&summary, &lines);
 }

@@ -170,6 +170,20 @@ fn crate_that_the_course_supplies_comes_from_the_course() {
 }
 
 #[test]
+fn two_crates_with_one_name_give_no_final_mark() {
+    let example = example("", "../common");
+    let dependencies = "[dependencies]\ncommon.path = '../common'
+        newer = { package = 'common', path = '../newer/common' }";
+    write_crate(&example, "work/lists", dependencies, "pub use newer::*;");
+    write_crate(&example, "work/common", "", &ANSWER.replace("42", "7"));
+    write_crate(&example, "work/newer/common", "", ANSWER);
+
+    let card = grade(&example);
+    assert_eq!(card["mark_at_most"], 100.0, "{card}");
+    assert_contains(&card.to_string(), "crates are named `common`");
+}
+
+#[test]
 fn cycle_is_a_compile_error() {
     let example = example("", "../common");
     for (name, other) in [("common", "base"), ("base", "common")] {

@@ -184,7 +184,7 @@ fn adoption_lists_the_work_and_the_tests_that_need_a_secret_folder() {
     write(
         &root.join("all/week"),
         &[
-            ("README.md", "# Vowels\n\nCount them.\n"),
+            ("exercise/README.md", "# Vowels\n\nCount them.\n"),
             ("exercise/tests/vowels.rs", VOWEL_TESTS),
             (
                 "solution/tests/vowels.rs",

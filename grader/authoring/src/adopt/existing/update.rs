@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::merge::{Merged, Outcome};
-use super::{AdoptError, Existing, Files, NewExercise, RECORD, checks, paths, settings};
+use super::{AdoptError, Existing, Files, NewExercise, RECORD, paths};
 use crate::adopt::error::ExistingError;
 use crate::written;
 use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, Invalid};
 use moulinette_course::files::embedded::Blob;
 use moulinette_course::starters::published_starters;
 use moulinette_model::ids::ExerciseId;
@@ -61,14 +62,14 @@ impl Update {
         let kept_starters = self.keep_old_starters(root)?;
         self.write(root, &backups)?;
 
-        let Some((_, old_course)) = &self.existing.course else {
+        if self.existing.course.is_none() {
             return Ok(String::new());
-        };
+        }
         let new_course = Course::read(root, runtimes).map_err(ExistingError::Unreadable)?;
 
         let mut report = String::new();
         for id in self.exercises.keys() {
-            report += &self.describe_exercise(id, old_course, &new_course, &backups)?;
+            report += &self.describe_exercise(id, &new_course, &backups);
             if kept_starters.contains(id) {
                 let path = published_starters::path(id);
                 report += &format!(
@@ -108,27 +109,31 @@ impl Update {
     /// heading, and an indented line for each change. An added exercise usually has nothing to
     /// report, and then gets an empty text.
     ///
-    /// `old_course` and `new_course` are the course before and after the adoption. `backups` is the
-    /// folder with the copies of replaced files.
-    fn describe_exercise(
-        &self,
-        id: &ExerciseId,
-        old_course: &Course,
-        new_course: &Course,
-        backups: &str,
-    ) -> Result<String, AdoptError> {
+    /// `new_course` is the course after the adoption. `backups` is the folder with the copies of
+    /// replaced files.
+    fn describe_exercise(&self, id: &ExerciseId, new_course: &Course, backups: &str) -> String {
         let merged = &self.exercises[id];
         let was_in_course = self.existing.exercises.contains_key(id);
-        let changed_settings = describe_changed_settings(id, merged)?;
-        let has_changed = !merged.changed_paths().is_empty() || !changed_settings.is_empty();
+        let settings = paths::settings_path(id);
+        let changes_settings = merged.old.get(&settings) != merged.files.get(&settings);
+        let has_changed = !merged.changed_paths().is_empty() || changes_settings;
 
-        // List the files, the changed settings, the settings in which the instructor's value won,
-        // and the new and removed tests.
         let mut lines = describe_files(id, merged, backups, was_in_course);
-        lines.extend(changed_settings);
-        lines.extend(describe_kept_settings(id, merged)?);
-        if was_in_course {
-            lines.extend(checks::compare(old_course, new_course, id));
+        if was_in_course && changes_settings {
+            lines.push(format!("changed `{settings}`, apart from your own edits"));
+        }
+
+        // The instructor's rubric may name a test that is gone.
+        if was_in_course
+            && let Err(Invalid(problems)) =
+                Catalog::read_with_extensions(new_course, std::slice::from_ref(id))
+        {
+            for problem in problems {
+                lines.push(format!(
+                    "correct `{}` before grading: {}; {}",
+                    problem.file, problem.message, problem.remedy
+                ));
+            }
         }
         if has_changed && new_course.has_judge(id) {
             lines.push("kept its hidden checks and budgets; `verify` tries them".to_owned());
@@ -146,7 +151,7 @@ impl Update {
         for line in lines {
             report += &format!("  {line}\n");
         }
-        Ok(report)
+        report
     }
 
     /// Writes the merged files of all exercises into the course at `root`, and removes the files
@@ -230,34 +235,4 @@ fn describe_files(
         });
     }
     lines
-}
-
-/// Returns a line for each key of exercise.toml that the update changes.
-fn describe_changed_settings(id: &ExerciseId, merged: &Merged) -> Result<Vec<String>, AdoptError> {
-    let path = paths::settings_path(id);
-    let (Some(old), Some(new)) = (merged.old.get(&path), merged.files.get(&path)) else {
-        return Ok(Vec::new());
-    };
-
-    let mut lines = Vec::new();
-    for (key, value) in settings::differences(old, new)? {
-        lines.push(match value {
-            Some(value) => format!("set `{key} = {value}`"),
-            None => format!("removed the setting `{key}`"),
-        });
-    }
-    Ok(lines)
-}
-
-/// Returns a line that lists the keys of exercise.toml in which the instructor's value has won over
-/// the adopted value. Returns `None` if there are no such keys.
-fn describe_kept_settings(id: &ExerciseId, merged: &Merged) -> Result<Option<String>, AdoptError> {
-    let path = paths::settings_path(id);
-    let differences = settings::differences(&merged.adopted[&path], &merged.files[&path])?;
-
-    let keys: Vec<String> = differences.into_keys().collect();
-    if keys.is_empty() {
-        return Ok(None);
-    }
-    Ok(Some(format!("kept your settings `{}`", keys.join("`, `"))))
 }

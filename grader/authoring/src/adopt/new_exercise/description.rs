@@ -26,8 +26,6 @@ pub(super) struct Description {
     pub(super) summary: String,
     /// The root file of the solution, such as `src/lib.rs`.
     pub(super) entry: String,
-    /// The README beside the crates, which is the statement if the starter has no README.
-    pub(super) shared_readme: Option<Vec<u8>>,
     /// The files that a statement without a README asks students to complete.
     task_files: Vec<String>,
 }
@@ -40,7 +38,6 @@ impl Description {
         Ok(Self {
             title: title(pair),
             summary: summary(pair).to_owned(),
-            shared_readme: None,
             task_files: vec![entry.clone()],
             entry,
         })
@@ -65,7 +62,7 @@ impl Description {
     /// Returns the text of statement.md: the starter's `readme` and a table of points. Without a
     /// README, a title and one sentence take its place.
     pub(super) fn statement(&self, readme: Option<&[u8]>) -> String {
-        let text = match readme.or(self.shared_readme.as_deref()) {
+        let text = match readme {
             // A line that starts with `{{` would be read as a placeholder. A space prevents that.
             Some(bytes) => String::from_utf8_lossy(bytes).replace("\n{{", "\n {{"),
             None => match self.task_files.as_slice() {

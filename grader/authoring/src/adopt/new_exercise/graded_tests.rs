@@ -5,10 +5,9 @@
 
 use std::path::Path;
 
-use crate::adopt::crate_copy::{CrateCopy, is_test_file};
+use crate::adopt::crate_copy::CrateCopy;
 use crate::adopt::crates::{Crate, Pair};
-use crate::adopt::differences::{has_test_functions, rust_texts};
-use crate::adopt::{AdoptError, Files, Inputs, standalone_manifest, tests_crate, tests_folder};
+use crate::adopt::{AdoptError, Inputs, standalone_manifest, tests_crate, tests_folder};
 use moulinette_course::manifest::TargetList;
 
 /// Describes the tests that [`install`] has chosen. The default stands for the solution's own tests.
@@ -18,12 +17,6 @@ pub(super) struct GradedTests<'p> {
     pub kinds: Vec<&'static str>,
     /// The crate that the tests come from, if that crate tests the exercise from outside.
     pub separate_crate: Option<&'p Crate>,
-    /// Whether the separate crate has doctests, which cannot be graded.
-    pub drops_doctests: bool,
-    /// The solution's own tests that are no longer graded: file names, `unit tests` and `doctests`.
-    pub replaced: Vec<String>,
-    /// The solution's test files that the given tests have in another version.
-    pub overwritten: Vec<String>,
 }
 
 /// Replaces the tests of `reference` with the tests that the instructor has given for `pair`.
@@ -39,26 +32,15 @@ pub(super) fn install<'p>(
         return Ok(graded);
     }
 
-    let solution_files = reference.files.clone();
     if let Some(tests) = &pair.tests
         && tests_crate::is_separate(tests, pair)
     {
         tests_crate::merge(tests, pair, template, reference)?;
         graded.kinds = vec!["integration"];
         graded.separate_crate = Some(tests);
-        graded.drops_doctests =
-            tests.library().is_some() && tests_folder::has_examples(&rust_texts(&tests.files()?));
     } else {
         let tests_root = inputs.tests.unwrap_or(inputs.solutions);
         graded.kinds = copy_from_folder(tests_root, pair, reference)?;
-    }
-
-    graded.replaced = describe_replaced(&solution_files, &reference.files, &graded.kinds);
-    for (path, bytes) in &solution_files {
-        let is_overwritten = reference.files.get(path).is_some_and(|it| it != bytes);
-        if is_test_file(path) && is_overwritten {
-            graded.overwritten.push(format!("`{path}`"));
-        }
     }
     Ok(graded)
 }
@@ -90,29 +72,4 @@ fn copy_from_folder(
         manifest.copy_targets(TargetList::Tests, &tests_manifest);
     }
     Ok(kinds)
-}
-
-/// Names the solution's own tests that are not graded: each test file that the reference lacks, and
-/// the unit tests and doctests unless `graded_kinds` lists them.
-fn describe_replaced(solution: &Files, reference: &Files, graded_kinds: &[&str]) -> Vec<String> {
-    let mut replaced = Vec::new();
-    for (path, bytes) in solution {
-        if !is_test_file(path) || reference.contains_key(path) {
-            continue;
-        }
-        let file = Files::from([(path.clone(), bytes.clone())]);
-        if has_test_functions(&file) {
-            replaced.push(format!("`{path}`"));
-        }
-    }
-
-    let mut sources = solution.clone();
-    sources.retain(|path, _| path.starts_with("src/"));
-    if !graded_kinds.contains(&"unit") && has_test_functions(&sources) {
-        replaced.push("unit tests".to_owned());
-    }
-    if !graded_kinds.contains(&"doc") && tests_folder::has_examples(&rust_texts(&sources)) {
-        replaced.push("doctests".to_owned());
-    }
-    replaced
 }

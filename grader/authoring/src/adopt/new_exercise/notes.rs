@@ -1,27 +1,16 @@
 //! The facts about an exercise's crates that may surprise the instructor.
 
-use std::collections::BTreeSet;
-
-use crate::adopt::differences::Differences;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts that were noticed while the crates were read. They become warnings in the summary if
 /// the exercise is adopted, and likely causes if the exercise fails its trial.
 pub(in crate::adopt) struct Notes {
-    /// The differences between the starter's tests and the graded tests.
-    pub(crate) differences: Differences,
+    /// For each file, the test functions whose code differs between the starter and the solution.
+    pub(crate) changed_tests: BTreeMap<String, Vec<String>>,
     /// The starter's test files that are not graded, because the reference lacks them.
     pub(crate) ungraded_test_files: Vec<String>,
-    /// The solution's own tests that were replaced by other tests. Each string is a file name,
-    /// `unit tests` or `doctests`.
-    pub(crate) replaced_tests: Vec<String>,
-    /// The solution's test files that are graded in the version of the given tests.
-    pub(crate) overwritten_tests: Vec<String>,
-    /// A line that says whether the README beside the crates is the statement.
-    pub(crate) readme_remark: Option<String>,
     /// The lines about the files of cases that were not taken as they are.
     pub(crate) case_remarks: Vec<String>,
-    /// Whether the exercise's crate of tests has doctests, which are not graded.
-    pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
     pub(crate) config_warnings: BTreeSet<String>,
     /// The platform that `.cargo/config.toml` builds for, unless that is this host.
@@ -34,23 +23,6 @@ pub(in crate::adopt) struct Notes {
 }
 
 impl Notes {
-    /// Returns a further line for the error that the starter passes every test, if the two crates
-    /// differ only in their tests. Otherwise returns an empty text.
-    pub(super) fn explain_equal_code(&self) -> &'static str {
-        let differences = &self.differences;
-        if differences.changes_code {
-            ""
-        } else if !differences.changed_tests.is_empty() {
-            "\nthe crates differ only inside test functions; move the task into a function \
-             that the tests call"
-        } else if differences.adds_test_files {
-            "\nthe crates differ only in test files that the starter lacks; if students write code \
-             in such a file, give the starter that file without the code"
-        } else {
-            ""
-        }
-    }
-
     /// Takes the `reason` why a trial has failed, and returns it with a further line for each known
     /// fact about the crates that may explain the failure.
     pub(super) fn add_likely_causes(&self, mut reason: String) -> String {

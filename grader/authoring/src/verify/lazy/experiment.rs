@@ -64,10 +64,7 @@ impl Subject<'_> {
 
     /// Returns the percentage of work that `passes` these checks and has no penalties.
     pub(super) fn mark(&self, passes: &Passes) -> Points {
-        let results = RunResults::Graded {
-            checks: self.records(passes),
-            findings: Vec::new(),
-        };
+        let results = RunResults::graded(self.records(passes), Vec::new());
         score_results(self.package, self.rules, &results).percentage
     }
 

@@ -76,10 +76,7 @@ impl Study {
 
 /// Returns the percentage that the starter's results earn, without penalties.
 fn mark_of_starter(package: &Package, rules: &CourseRules, starter: &[CheckRecord]) -> Points {
-    let results = RunResults::Graded {
-        checks: starter.to_vec(),
-        findings: Vec::new(),
-    };
+    let results = RunResults::graded(starter.to_vec(), Vec::new());
     score_results(package, rules, &results).percentage
 }
 

@@ -6,14 +6,14 @@ use moulinette_course::catalog::Catalog;
 #[test]
 fn the_shipped_course_is_fully_translated() {
     let course = moulinette_course::testing::built_in_course();
-    let Catalog { packages, rules } = Catalog::read_with_extensions(&course, &[]).unwrap();
+    let Catalog { packages, rules } = moulinette_course::testing::built_in_catalog();
     assert_eq!(rules.languages, Language::ALL);
 
     let found: Vec<String> = packages
         .values()
         .flat_map(|package| {
             [
-                problems(&course, package),
+                problems(&course, &package.exercise),
                 find_missing(&course, package, &rules),
             ]
         })

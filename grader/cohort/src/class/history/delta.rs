@@ -1,9 +1,9 @@
 //! The difference between the texts of two states of a class.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use similar::{Algorithm, DiffTag};
+use similar::{DiffTag, TextDiff};
 
 use crate::disk::storage;
 use crate::{ClassState, Revision};
@@ -42,17 +42,13 @@ impl Delta {
     pub(super) fn between(old: &[u8], new: &[u8], state: &ClassState) -> Option<Self> {
         let old_pieces = split(str::from_utf8(old).ok()?);
         let new_pieces = split(str::from_utf8(new).ok()?);
-        let deadline = Some(Instant::now() + SEARCH_TIME);
-        let steps = similar::capture_diff_slices_deadline(
-            Algorithm::Myers,
-            &old_pieces,
-            &new_pieces,
-            deadline,
-        );
+        let diff = TextDiff::configure()
+            .timeout(SEARCH_TIME)
+            .diff_slices(&old_pieces, &new_pieces);
 
         let mut parts = Vec::new();
         let mut offset = 0;
-        for step in steps {
+        for step in diff.ops() {
             let (tag, old_range, new_range) = step.as_tag_tuple();
             let length: usize = old_pieces[old_range].iter().map(|it| it.len()).sum();
             match tag {

@@ -1,4 +1,4 @@
-//! The entries of which all hand marks consist. `docs/marks-files.md` describes their format.
+//! The entries of which all hand marks consist. `docs/class-reference.md` describes their format.
 
 use std::str::FromStr;
 

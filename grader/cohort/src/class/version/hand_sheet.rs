@@ -1,8 +1,6 @@
 //! Refuses the points and comments in `hand-marks.csv`, the sheet that moulinette 3.0 read.
 
-use std::path::Path;
-
-use serde::Deserialize;
+use std::path::PathBuf;
 
 use crate::CohortError;
 use crate::class::ClassError;
@@ -11,22 +9,8 @@ use crate::disk::storage;
 
 const FILE: &str = "hand-marks.csv";
 
-/// The part of a stored state that has the applied text of the sheet. Moulinette 3.0 always writes
-/// this key, and cannot read a state without the key.
-#[derive(Deserialize)]
-struct Recorded {
-    hand_marks: String,
-}
-
-/// Fails if the class in `dir` has a sheet that is filled in, whether applied or not. `state` is
-/// the contents of `class.json`, which may be damaged or empty.
-pub(super) fn refuse_class(dir: &Path, state: &[u8]) -> Result<(), CohortError> {
-    let dir = dir.to_owned();
-    let recorded = read_recorded(state);
-    if recorded.as_deref().is_some_and(is_filled_in) {
-        return Err(ClassError::ClassWithSheet { dir }.into());
-    }
-
+/// Fails if the class in `dir` has a sheet that is filled in.
+pub(super) fn refuse_file(dir: PathBuf, is_of_version_3: bool) -> Result<(), CohortError> {
     let path = dir.join(FILE);
     if !path.is_file() {
         return Ok(());
@@ -34,7 +18,6 @@ pub(super) fn refuse_class(dir: &Path, state: &[u8]) -> Result<(), CohortError> 
 
     let bytes = storage::read(&path)?.unwrap_or_default();
     if is_filled_in(&String::from_utf8_lossy(&bytes)) {
-        let is_of_version_3 = recorded.is_some();
         return Err(ClassError::FilledSheet {
             dir,
             path,
@@ -45,22 +28,9 @@ pub(super) fn refuse_class(dir: &Path, state: &[u8]) -> Result<(), CohortError> 
     Ok(())
 }
 
-/// Fails if `state`, the state with this `number` in a history, has a sheet that is filled in.
-pub(crate) fn refuse_state(number: u32, state: &[u8]) -> Result<(), ClassError> {
-    if read_recorded(state).as_deref().is_some_and(is_filled_in) {
-        return Err(ClassError::StateWithSheet { number });
-    }
-    Ok(())
-}
-
-fn read_recorded(state: &[u8]) -> Option<String> {
-    let recorded: Recorded = serde_json::from_slice(state).ok()?;
-    Some(recorded.hand_marks)
-}
-
 /// Returns whether the sheet with this `text` may have points or comments. A sheet whose layout is
 /// unclear counts as filled in.
-fn is_filled_in(text: &str) -> bool {
+pub(super) fn is_filled_in(text: &str) -> bool {
     if text.trim().is_empty() {
         return false;
     }

@@ -10,23 +10,13 @@ use crate::class::state_diff::{concerns_class, is_graded};
 use crate::disk::layout::ADJUSTMENTS;
 use moulinette_model::removed;
 
-/// A removed key that a class depends on.
-#[derive(Debug, derive_more::Display)]
-#[display("`{name}` in {file}")]
-pub(super) struct RemovedKey {
-    /// The key's name in [`removed`].
-    name: &'static str,
-    file: String,
-}
-
-/// Returns a removed key on which the marks or the reports of `state` depend, if there is one.
-pub(super) fn find(state: &ClassState) -> Option<RemovedKey> {
+/// Names a removed key on which the marks or the reports of `state` depend, if there is one.
+pub(super) fn find(state: &ClassState) -> Option<String> {
     let adjustments = (ADJUSTMENTS, state.adjustments.as_str());
     for (file, text) in state.rubrics.files().chain([adjustments]) {
         let settings: Table = text.parse().unwrap_or_default();
         if let Some(name) = find_in_file(&settings, state) {
-            let file = file.to_owned();
-            return Some(RemovedKey { name, file });
+            return Some(format!("`{name}` in {file}"));
         }
     }
     None

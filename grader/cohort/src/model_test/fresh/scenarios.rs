@@ -193,7 +193,7 @@ fn later_work_on_an_added_exercise_is_another_attempt() {
 }
 
 #[test]
-fn refused_move_names_the_teams() {
+fn refused_move_names_the_lost_upload() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
     scene.lms.move_student(0);
     let update = Update::begin(&scene.class.fixture.path("class"), || {}).unwrap();
@@ -202,9 +202,9 @@ fn refused_move_names_the_teams() {
         .update(update, PLAN, &scene.lms.teams_alone(), true);
 
     let error = result.unwrap_err().to_string();
-    let lines = "roster: 11 team: red -> blue\n  roster: 11 loses the upload `red`";
+    let line = "roster: 11 loses the upload `red`";
     assert!(
-        error.contains(lines) && !error.contains("rubrics"),
+        error.contains(line) && !error.contains("rubrics"),
         "{error}"
     );
 }

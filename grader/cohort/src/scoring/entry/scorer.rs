@@ -242,53 +242,31 @@ impl<'a> Scorer<'a> {
     /// Returns the message that asks the instructor to choose among `candidates`, the attempts that
     /// may each be the latest.
     fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
-        if self.class.state.is_synced() {
-            return self.describe_versions(student, candidates);
-        }
-
+        let is_synced = self.class.state.is_synced();
         let mut options = Vec::new();
         for Entry { row, .. } in candidates {
             if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
                 let upload = self.class.state.upload_of(student.attempt(number));
-                options.push(format!(
-                    "attempt {number} (`{}`, mark {})",
-                    upload.label(),
-                    mark.number()
-                ));
+                let name = if is_synced {
+                    upload.found.version.clone()
+                } else {
+                    upload.label()
+                };
+                let mark = mark.number();
+                options.push(format!("`attempt = {number}` for `{name}` (mark {mark})"));
             }
         }
 
-        let owner = if student.team.is_empty() {
-            String::new()
-        } else {
-            format!(" of team {}", student.team)
-        };
-        format!(
-            "the latest upload{owner} may be {}; add a `[[choice]]` to adjustments.toml",
+        let choice = format!(
+            "add a `[[choice]]` to adjustments.toml with {}",
             options.join(" or ")
-        )
-    }
-
-    /// Like [`Self::describe_conflict`], for a synced class. Its `candidates` are the versions in
-    /// one upload, and their numbers are not those of Moodle's attempts.
-    fn describe_versions(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
-        let mut options = Vec::new();
-        for Entry { row, .. } in candidates {
-            if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
-                let upload = self.class.state.upload_of(student.attempt(number));
-                options.push(format!(
-                    "`attempt = {number}` for `{}` (mark {})",
-                    upload.found.version,
-                    mark.number()
-                ));
-            }
+        );
+        if !is_synced {
+            return format!("the latest upload is not known; {choice}");
         }
-
         format!(
-            "the last upload has several versions of the work; wait for the next upload, or add a \
-             `[[choice]]` to adjustments.toml with {}. These numbers count the versions of all \
-             uploads, and not Moodle's attempts",
-            options.join(" or ")
+            "the last upload has several versions of the work; wait for the next upload, or \
+             {choice}. These numbers count the versions of all uploads, and not Moodle's attempts"
         )
     }
 }

@@ -1,5 +1,6 @@
 //! Checks who gets which upload in random classes.
 
+use moulinette_course::testing::case_count;
 use proptest::prelude::*;
 
 use crate::export::tests::{column, files, rows, students};
@@ -22,7 +23,7 @@ fn held(student: &Student) -> Vec<usize> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: ProptestConfig::default().cases.max(4000), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(case_count(4000)))]
 
     #[test]
     fn no_student_gets_the_upload_of_another(world in worlds()) {

@@ -61,7 +61,10 @@ fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
 
 /// Returns the hidden checks that the exercise's checks.rs declares, followed by those of its
 /// hand-written judge.rs and of that file's modules.
-fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
+pub(super) fn read_hidden_checks(
+    course: &Course,
+    id: &ExerciseId,
+) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
     let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
     let is_judge_generated = expansion.as_ref().is_some_and(|it| it.is_whole_judge());
 

@@ -10,10 +10,6 @@ use crate::{Course, config};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;
 
-/// The maximum number of files and modules that an error suggests when a string in an assignment's
-/// `tests` selects nothing.
-const MAX_SUGGESTED: usize = 20;
-
 /// Returns whether any assignment counts only some tests of the exercise `id`.
 pub(in crate::catalog) fn is_divided(id: &ExerciseId, rules: &CourseRules) -> bool {
     let mut assignments = rules.assignments.iter();
@@ -138,14 +134,8 @@ impl PartReader<'_> {
             }
         }
 
-        // Otherwise suggest a place with a similar spelling, or else list some places.
-        let groups = Vec::from_iter(self.package.suite.groups().into_iter().take(MAX_SUGGESTED));
-        let fallback = if groups.is_empty() {
-            "name a file or module with tests, or a check".to_owned()
-        } else {
-            format!("name a file or module, such as `{}`", groups.join("`, `"))
-        };
-        config::suggest(entry, self.places.keys(), &fallback)
+        let fallback = "name a file or module with tests, or a check";
+        config::suggest(entry, self.places.keys(), fallback)
     }
 
     fn report(&mut self, key: &str, message: &str, remedy: &str) {

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use wildmatch::WildMatch;
 
 use super::{CriterionTable, RubricFile, SKIPPED_REMEDY};
-use crate::config::source::{Source, suggest};
+use crate::config::source::{Source, parse, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
@@ -89,7 +89,7 @@ pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
 /// Returns those of the `checks` that only `*` selects in the rubric with the given `text`. An
 /// invalid rubric selects nothing.
 pub fn left_to_star(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
-    let Ok(file) = toml::from_str::<RubricFile>(text) else {
+    let Ok(file) = parse("", text, |file: RubricFile, _| Some(file)) else {
         return Vec::new();
     };
 
@@ -109,7 +109,7 @@ pub fn left_to_star(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
 /// Returns the `checks` that `critical` selects in the rubric with the given `text`, including the
 /// checks that do not count. An invalid rubric selects nothing.
 pub fn list_critical(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
-    let Ok(file) = toml::from_str::<RubricFile>(text) else {
+    let Ok(file) = parse("", text, |file: RubricFile, _| Some(file)) else {
         return Vec::new();
     };
 

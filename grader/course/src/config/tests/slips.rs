@@ -36,6 +36,12 @@ fn only_a_record_may_have_an_ambiguous_number() {
 }
 
 #[test]
+fn a_decimal_comma_is_one_syntax_error() {
+    let problems = read_course("[penalties]\nwarning = { each = 0,5, cap = 5 }\n").unwrap_err();
+    assert_eq!(problems.len(), 1, "{problems:?}");
+}
+
+#[test]
 fn shortened_names_are_completed() {
     let criterion = "[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 1\nchecks = ['*']";
     for (top, bottom, expected) in [

@@ -14,14 +14,13 @@ use super::output::{Destination, Difference, Outputs, show_start};
 use super::{Execution, Lookup, RUN_FOLDER, Runnable, Testing, printed, written_files};
 use crate::run::RunError;
 use crate::run::check_run::CheckRun;
+use moulinette_compile::child_limits;
 use moulinette_compile::rustc::test_files;
-use moulinette_compile::{child_limits, reference};
 use moulinette_course::MAX_FILE_BYTES;
 use moulinette_course::cases::{Answer, Case, Entry};
 use moulinette_course::suite::Test;
 use moulinette_host::permissions;
 use moulinette_host::workdir::Workdir;
-use moulinette_model::comparison::Mode;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, Transcript};
 use moulinette_model::verdict::Verdict;
@@ -193,7 +192,13 @@ impl Testing<'_> {
     ) -> Result<Option<Difference>, RunError> {
         let in_stdout = match (case.output(), acceptor) {
             (None, _) => None,
-            (Some(expected), None) => self.compare_stdout(case, expected, &outcome.stdout),
+            (Some(expected), None) => Outputs {
+                destination: Destination::Stdout,
+                expected,
+                actual: &outcome.stdout,
+                comparison: case.output_comparison(),
+            }
+            .find_difference(),
             (Some(expected), Some(acceptor)) => {
                 acceptor.find_difference(case, &outcome.stdout, expected)?
             }
@@ -223,28 +228,6 @@ impl Testing<'_> {
         let folder = workdir.path().join(RUN_FOLDER);
         let in_files = written_files::find_difference(case, &folder);
         Ok(in_files.map_err(|error| workdir.error(error))?)
-    }
-
-    /// Compares standard output. If the reference fails only because its case does not turn on
-    /// patterns, the message says so.
-    fn compare_stdout(&self, case: &Case, expected: &[u8], actual: &[u8]) -> Option<Difference> {
-        let mut outputs = Outputs {
-            destination: Destination::Stdout,
-            expected,
-            actual,
-            comparison: case.output_comparison(),
-        };
-        let mut difference = outputs.find_difference()?;
-
-        let is_exact = outputs.comparison.mode == Mode::Exact;
-        outputs.comparison.mode = Mode::Pattern;
-        if is_exact
-            && reference::is_reference(self.context, &self.tests.admitted)
-            && outputs.find_difference().is_none()
-        {
-            difference.detail += "; for `[..]` and `...`, set `compare = \"pattern\"`";
-        }
-        Some(difference)
     }
 
     /// Returns the failure of a case that lacks an expected result, although the program's

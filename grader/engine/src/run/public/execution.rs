@@ -1,7 +1,7 @@
 //! Turns the finished process of a test into a verdict.
 
-use judge::Hang;
-use judge::disk::OutOfDisk;
+use judge_shared::Hang;
+use judge_shared::disk::OutOfDisk;
 use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Resource, Termination};
 
@@ -295,7 +295,7 @@ impl Execution {
 
     /// Returns the stack overflow or the signal that ended the process, or `None` if the process
     /// ended in another way.
-    pub(super) fn crash(&self) -> Option<judge::Termination> {
+    pub(super) fn crash(&self) -> Option<judge_shared::Termination> {
         let Termination::Signalled(signal) = self.outcome.termination else {
             return None;
         };
@@ -303,9 +303,9 @@ impl Execution {
         // Rust's runtime reports a stack overflow on standard error, and then aborts.
         let stderr = String::from_utf8_lossy(&self.outcome.stderr);
         if signal == SIGABRT && stderr.contains("overflowed its stack") {
-            Some(judge::Termination::StackOverflow)
+            Some(judge_shared::Termination::StackOverflow)
         } else {
-            Some(judge::Termination::Killed(signal))
+            Some(judge_shared::Termination::Killed(signal))
         }
     }
 

@@ -27,7 +27,7 @@ const CONFIRMATION_RUNS: usize = 8;
 
 /// The reason why race checks are undecided in a program that is not instrumented.
 const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain failed to find a known \
-    race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/races.md lists";
+    race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/checks.md lists";
 
 const STALLED: &str = "the order of the threads cannot be controlled, because an operation keeps blocking in a \
     system call or computing for a long time";
@@ -290,7 +290,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let mut recurrences = 0;
         for _ in 0..CONFIRMATION_RUNS {
-            if self.run_until_failure(&failure.script, property).is_some() {
+            if self.run_once(&failure.script, property).is_some() {
                 recurrences += 1;
             }
         }

@@ -28,6 +28,10 @@ fn phrases_are_found_in_rules_values_comments_and_lists() {
         ("R4: `Set { a }` is sorted.", "R4: `Set { a }` est trié."),
         ("at most 3 nodes", "3 nœuds au plus"),
         ("nobody holds \"é\"", "\"é\" est à personne"),
+        (
+            "this file was not loaded: it is larger than 9 KiB",
+            "ce fichier n'a pas été chargé : il dépasse 9 Kio",
+        ),
         ("only {1}", "seulement {1}"),
         (
             "Ok(/* nobody */) // 3 nodes",

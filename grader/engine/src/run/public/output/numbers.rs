@@ -1,61 +1,10 @@
 //! Finds and reads the numbers in an output.
 
-/// Returns the value of `token` if the whole token is a finite number.
-///
-/// The default validator of problemtools 1.20260907 reads numbers with C's `scanf`. To give the
-/// same verdicts, this function also reads hexadecimal numbers, and an exponent without digits as
-/// glibc 2.36 does. Infinity and NaN are no numbers, and are therefore compared as text.
+/// Returns the value of `token` if the whole token is a decimal number. Infinity and NaN are no
+/// numbers, and are therefore compared as text.
 pub(super) fn parse(token: &[u8]) -> Option<f64> {
-    let text = str::from_utf8(token).ok()?.to_ascii_lowercase();
-    let (sign, unsigned) = match text.strip_prefix('-') {
-        Some(rest) => (-1.0, rest),
-        None => (1.0, text.strip_prefix('+').unwrap_or(&text)),
-    };
-
-    let magnitude = match unsigned.strip_prefix("0x") {
-        Some(digits) => parse_hexadecimal(digits)?,
-        None => parse_decimal(unsigned)?,
-    };
-    magnitude.is_finite().then_some(sign * magnitude)
-}
-
-fn parse_decimal(text: &str) -> Option<f64> {
-    let (mantissa, exponent) = split_exponent(text, 'e')?;
-    let is_plain = mantissa.chars().all(|c| c.is_ascii_digit() || c == '.');
-    if !is_plain {
-        return None;
-    }
-    format!("{mantissa}e{exponent}").parse().ok()
-}
-
-/// Reads the part of a number after `0x`, such as `1.8p3`.
-fn parse_hexadecimal(text: &str) -> Option<f64> {
-    let (mantissa, exponent) = split_exponent(text, 'p')?;
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    if whole.is_empty() && fraction.is_empty() {
-        return None;
-    }
-
-    let mut value = 0.0;
-    for digit in whole.chars().chain(fraction.chars()) {
-        value = value * 16.0 + f64::from(digit.to_digit(16)?);
-    }
-
-    let exponent = exponent.parse::<f64>().ok()? - 4.0 * fraction.len() as f64;
-    Some(value * exponent.exp2())
-}
-
-/// Splits a number at the `letter` of its exponent. An exponent without digits is 0. Returns `None`
-/// if the exponent is no integer.
-fn split_exponent(text: &str, letter: char) -> Option<(&str, &str)> {
-    let (mantissa, exponent) = text.split_once(letter).unwrap_or((text, ""));
-    let digits = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
-    if digits.is_empty() {
-        return Some((mantissa, "0"));
-    }
-
-    let is_integer = digits.bytes().all(|byte| byte.is_ascii_digit());
-    is_integer.then_some((mantissa, exponent))
+    let number: f64 = str::from_utf8(token).ok()?.parse().ok()?;
+    number.is_finite().then_some(number)
 }
 
 /// Returns whether `number` has a zero in front of another digit, as in `05`.

@@ -97,9 +97,8 @@ fn exact_comparison_keeps_digits_in_names() {
     }
 }
 
-/// Each verdict is that of the default validator of problemtools 1.20260907 with the same flags.
 #[test]
-fn tokens_get_the_verdicts_of_the_problem_package_format() {
+fn tokens_are_compared_as_text_or_as_decimal_numbers() {
     let text = caseless(plain(Mode::Tokens));
     let both = caseless(within(Mode::Tokens, 1e-6, 1e-6));
     let absolute = caseless(within(Mode::Tokens, 0.01, 0.0));
@@ -115,7 +114,7 @@ fn tokens_get_the_verdicts_of_the_problem_package_format() {
         ),
         (text, "1 é", &[], &["1.0 é", "01 é", "1 É", "1\u{a0}é"]),
         (text, "", &[" \n"], &["0"]),
-        (both, "1", &["1.", "+1", "1e", "1E-", "0x1", "0x.8p1"], &[]),
+        (both, "1", &["1.", "+1", "1E0", ".1e1"], &["1e", "0x1"]),
         (
             both,
             "1",

@@ -13,7 +13,7 @@ const MAX_BYTES: usize = 64 << 10;
 pub struct StoredScript {
     /// The zero-based index of the failed property within its check. Each call of `forall` or
     /// `every` counts as one property. If the scripts are given through an option of
-    /// [`crate::shrink`], each script counts as one property instead.
+    /// `judge::shrink`, each script counts as one property instead.
     pub part: u32,
     /// The steps, as a JSON array.
     pub steps: String,
@@ -22,7 +22,7 @@ pub struct StoredScript {
 impl StoredScript {
     /// Encodes a script for storage. `part` is the index of the script's property within its check.
     /// Returns `None` if the script is too large or JSON cannot represent it.
-    pub(crate) fn encode<L: Protocol>(part: u32, script: &[L::Step]) -> Option<Self> {
+    pub fn encode<L: Protocol>(part: u32, script: &[L::Step]) -> Option<Self> {
         let mut steps = Vec::new();
         for step in script {
             steps.push(serde_json::to_value(step).ok()?);
@@ -37,7 +37,7 @@ impl StoredScript {
     }
 
     /// Decodes the stored steps. Returns `None` if they are not steps of the protocol `L`.
-    pub(crate) fn decode<L: Protocol>(&self) -> Option<Vec<L::Step>> {
+    pub fn decode<L: Protocol>(&self) -> Option<Vec<L::Step>> {
         let mut script = Vec::new();
         for step in self.values()? {
             script.push(serde_json::from_value(step).ok()?);
@@ -69,7 +69,7 @@ pub struct ReplayedCall {
 /// the end of everything that the runner printed; the beginning may have been cut off.
 ///
 /// Before each step, the runner prints a line with [`STEP_DELIMITER`] and the step's index.
-pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
+pub fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
     let output = String::from_utf8_lossy(output);
     // After a crash, the script is run a second time to locate the step. Only the last run is used,
     // which starts at the last delimiter of step 0.

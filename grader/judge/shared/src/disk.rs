@@ -152,7 +152,7 @@ impl Meter {
     /// Returns the error for a program that the kernel ended because one file grew too large.
     /// Returns `None` if the host's own limit on file sizes is below the disk limit, because the
     /// program is then not at fault.
-    pub(crate) fn oversized_file(&self) -> Option<OutOfDisk> {
+    pub fn oversized_file(&self) -> Option<OutOfDisk> {
         let (_, host_limit) = getrlimit(Resource::RLIMIT_FSIZE).ok()?;
         let limit = self.limit.bytes;
         (host_limit >= limit).then_some(OutOfDisk { limit })

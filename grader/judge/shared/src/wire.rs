@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
-use crate::process::launcher::Launcher;
+use crate::launcher::Launcher;
 use crate::reason::Reason;
 use crate::replay::{ReplayedCall, StoredScript};
-use crate::subject::Termination;
+use crate::termination::Termination;
 use crate::timeouts::Timeouts;
 
 /// The request that a judge reads from standard input.

@@ -9,9 +9,12 @@ use std::time::{Duration, Instant};
 use nix::time::{ClockId, clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-use super::children::Children;
-use super::deadlock::Detector;
 use crate::timeouts::{Hang, Timeouts};
+use children::Children;
+use deadlock::Detector;
+
+mod children;
+mod deadlock;
 
 /// The interval at which [`Wait::poll`] should be called.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -41,13 +44,13 @@ impl Monitor {
     }
 
     /// Returns the CPU time used by all threads.
-    pub(crate) fn cpu(&self) -> Duration {
+    pub fn cpu(&self) -> Duration {
         let now = self.clock.and_then(|clock| clock_gettime(clock).ok());
         now.map(Duration::from).unwrap_or_default()
     }
 
     /// Returns the number of threads.
-    pub(crate) fn threads(self) -> usize {
+    pub fn threads(self) -> usize {
         fs::read_dir(format!("/proc/{}/task", self.pid)).map_or(0, Iterator::count)
     }
 
@@ -106,7 +109,7 @@ pub struct Wait {
 
 impl Wait {
     /// Returns the time that the process has spent running or sleeping during this wait.
-    pub(crate) fn waited(&self) -> Duration {
+    pub fn waited(&self) -> Duration {
         self.waited
     }
 
@@ -118,14 +121,14 @@ impl Wait {
 
     /// Returns the time between polls. It grows during a long wait, because each poll reads several
     /// files per thread.
-    pub(crate) fn interval(&self) -> Duration {
+    pub fn interval(&self) -> Duration {
         // `poll(2)` counts whole milliseconds, and must not return before the next poll is due.
         Duration::from_millis(self.waited.as_millis() as u64 / 4)
             .clamp(POLL_INTERVAL, MAX_POLL_INTERVAL)
     }
 
     /// Returns whether it is time to inspect the process again.
-    pub(crate) fn is_due(&self) -> bool {
+    pub fn is_due(&self) -> bool {
         self.polled.elapsed() >= self.interval()
     }
 

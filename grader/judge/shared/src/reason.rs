@@ -30,7 +30,7 @@ pub struct Reason {
 
 impl Reason {
     /// Creates the reason for an untrusted `panic` of the submission.
-    pub(crate) fn from_panic(panic: &Panic) -> Self {
+    pub fn from_panic(panic: &Panic) -> Self {
         let bounded = Panic {
             message: panic.message.chars().take(MAX_PANIC_CHARS).collect(),
             place: sanitize(&panic.place),
@@ -44,7 +44,7 @@ impl Reason {
 
     /// Returns the reason as English text: one line for a panic, and otherwise a labelled line for
     /// each part.
-    pub(crate) fn message(&self) -> String {
+    pub fn message(&self) -> String {
         if self.panic.is_some() {
             return self.actual.clone();
         }

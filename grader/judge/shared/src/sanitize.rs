@@ -1,10 +1,10 @@
 //! Makes text from a submission safe to show in a report.
 
 /// The most characters of a submission's text that a report shows. A longer text is truncated.
-pub(crate) const MAX_CHARS: usize = 400;
+pub const MAX_CHARS: usize = 400;
 
 /// Truncates untrusted text and escapes its control and invisible characters.
-pub(crate) fn sanitize(text: &str) -> String {
+pub fn sanitize(text: &str) -> String {
     let mut shown = String::new();
     for (index, character) in text.chars().enumerate() {
         if index >= MAX_CHARS {

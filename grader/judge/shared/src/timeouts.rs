@@ -65,7 +65,7 @@ impl fmt::Display for Hang {
 
 /// The time that the reference needs for some work.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Cost {
+pub struct Cost {
     /// CPU time of all threads.
     pub cpu: Duration,
     /// Elapsed time.
@@ -75,14 +75,14 @@ pub(crate) struct Cost {
 /// The kinds of hang that have been confirmed in one search, and that shorten the limits of its
 /// shrinking. Deadlocks are not recorded, because they are detected without waiting for a limit.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Hangs {
+pub struct Hangs {
     busy: bool,
     idle: bool,
 }
 
 impl Hangs {
     /// Returns whether any hang is confirmed.
-    pub(crate) fn any(self) -> bool {
+    pub fn any(self) -> bool {
         self.busy || self.idle
     }
 
@@ -91,7 +91,7 @@ impl Hangs {
     ///
     /// Exceeding the CPU limit confirms a hang only if the reference needs very little CPU time.
     /// Otherwise the submission may just be slow.
-    pub(crate) fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
+    pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
         match hang {
             Hang::Deadlock => {}
             Hang::Busy => {
@@ -104,7 +104,7 @@ impl Hangs {
 
     /// Returns the time limits for an operation that takes the reference the time `reference`. The
     /// limits are `full` unless a hang is confirmed, and never exceed `full`.
-    pub(crate) fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
+    pub fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
         let mut limits = full;
         if self.busy {
             let floor = (full.cpu_ms / CPU_DIVISOR).max(MIN_CPU_MS);

@@ -12,7 +12,7 @@ use crate::disk::{self, DiskLimit, Meter};
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Launcher {
     /// The command line. The runner's channel is its standard input and output.
-    pub(super) argv: Vec<String>,
+    pub argv: Vec<String>,
     disk: Option<DiskLimit>,
     /// The number of runners that use the folder to which the disk limit applies.
     #[serde(skip)]
@@ -31,14 +31,14 @@ impl Launcher {
     }
 
     /// Makes the runners execute the steps of a `checks.rs` beside a hand-written judge.
-    pub(crate) fn select_checks_rs(&mut self) {
+    pub fn select_checks_rs(&mut self) {
         self.argv.push(runner::CHECKS_RS.to_owned());
     }
 
     /// Counts a runner that is about to start among the runners that use the folder of the disk
     /// limit. That folder is emptied when the last of them has ended. Returns `None` if there is no
     /// disk limit.
-    pub(super) fn track_disk_use(&self) -> Option<FolderUse> {
+    pub fn track_disk_use(&self) -> Option<FolderUse> {
         let limit = self.disk.clone()?;
         self.runners.fetch_add(1, Ordering::Relaxed);
         Some(FolderUse {
@@ -51,7 +51,8 @@ impl Launcher {
 
 /// One runner's use of the folder that runners write to, with the meter of its files. Drop this
 /// value after the runner has ended: the folder is emptied when no runner uses it any more.
-pub(super) struct FolderUse {
+pub struct FolderUse {
+    /// Measures the files in the folder.
     pub meter: Meter,
     limit: DiskLimit,
     runners: Arc<AtomicUsize>,
