@@ -56,7 +56,11 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let stored_course = super::sample::course_with_samples(common)?;
     let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
-    let (course, newly_listed) = selection::with_listings(&stored_course, &selected, common)?;
+    let listed = selection::with_listings(&stored_course, &selected, common);
+    if listed.is_err() {
+        print_problems_without_listings(&stored_course, &selected)?;
+    }
+    let (course, newly_listed) = listed?;
     for id in newly_listed {
         save_listing(&course, &id, common)?;
     }
@@ -98,6 +102,24 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         output::print(&format!("no samples were checked: {reason}"))?;
     }
     Ok(if is_valid { Exit::Done } else { Exit::Below })
+}
+
+/// Prints the other problems of the `selected` exercises, whose tests could not be listed.
+fn print_problems_without_listings(
+    course: &Course,
+    selected: &[ExerciseId],
+) -> Result<(), CliError> {
+    for problem in verify::files::problems_without_rubrics(course, selected) {
+        output::print(&problem.to_string())?;
+    }
+
+    if let Err(mut invalid) = Catalog::read_with_extensions(course, selected) {
+        invalid.0.retain(|it| !it.file.ends_with("tests.lock"));
+        for problem in invalid.0 {
+            output::print(&problem.to_string())?;
+        }
+    }
+    Ok(())
 }
 
 /// Verifies each exercise of `catalog`, and prints the results. Returns whether all exercises are

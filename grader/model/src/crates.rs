@@ -15,6 +15,9 @@ use crate::verdict::{Finding, FindingKind};
 /// The rule of the finding that records a [`CrateRequest`].
 const REQUEST_RULE: &str = "extra-crate";
 
+/// The rule of the finding that names the releases with which work without a lockfile was compiled.
+pub const NO_LOCKFILE_RULE: &str = "no-lockfile";
+
 /// The rule of the finding that names an extra crate with which a submission was compiled.
 const EXTRA_RULE: &str = "compiled-with-extra-crate";
 
@@ -68,7 +71,8 @@ pub fn take_extra_crates(findings: &mut Vec<Finding>) -> Vec<String> {
     notes.map(|it| it.message.text).collect()
 }
 
-fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
+/// Returns a finding that costs no points, at this `line` of the manifest.
+pub fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
     Finding {
         kind: FindingKind::Files,
         rule: rule.to_owned(),

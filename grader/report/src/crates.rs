@@ -92,6 +92,7 @@ pub(crate) fn describe_releases(exercise: &ExerciseScore) -> Vec<String> {
     for finding in &exercise.findings {
         if let Some(request) = CrateRequest::from_finding(finding)
             && request.kind() == RequestKind::LaterRelease
+            && exercise.requested_crates.contains(&request.to_string())
         {
             later.insert(request.to_string(), translate_stored(&finding.message));
         }

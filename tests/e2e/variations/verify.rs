@@ -84,6 +84,22 @@ fn a_new_exercise_gets_all_its_errors_in_one_run() {
 }
 
 #[test]
+fn a_reference_that_does_not_compile_hides_no_other_error() {
+    let site = extend_new_course(&[
+        ("reference/example/src/lib.rs", "const A: u8 = unknown;"),
+        ("exercises/example/spec.rs", "#[test]\nfn more() {}\n"),
+        ("rubrics/example.toml", "pints = 3"),
+    ]);
+    site.write("course/exercises/example/mutant.toml", "");
+
+    let outcome = site.run("verify --course course").expect(3);
+    assert_contains(&outcome.stderr, "`unknown`");
+    assert_contains(&outcome.stdout, "pints");
+    assert_contains(&outcome.stdout, "did you mean `mutants.toml`?");
+    assert!(!outcome.stdout.contains("tests.lock"), "{}", outcome.stdout);
+}
+
+#[test]
 fn init_tells_an_ungraded_test_from_a_graded_test_of_the_same_name() {
     let requirement = "[[requirement]]\nid = 'R2'\ntext = 'More.'\nextension = true\n";
     let tests = "/// R1: counts.\n#[test]\nfn same() {}

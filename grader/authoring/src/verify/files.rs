@@ -129,8 +129,8 @@ fn problems_without_checks(course: &Course, id: &ExerciseId) -> Vec<Problem> {
         format!("exercises/{id}/statement.md"),
         format!("templates/{id}/Cargo.toml"),
     ];
-    let optional = [REQUIRED, REQUIRED_FOR_JUDGE, OPTIONAL, &["workload.rs"]].concat();
-    let mut problems = check_paths(course, id, &required, &optional);
+    let known_names = [REQUIRED, REQUIRED_FOR_JUDGE, OPTIONAL, &["workload.rs"]].concat();
+    let mut problems = check_paths(course, id, &required, &known_names);
 
     // An unknown key or a refused value leaves the other settings readable.
     if let Some(text) = course.text(&format!("exercises/{id}/exercise.toml"))

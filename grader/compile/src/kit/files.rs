@@ -126,7 +126,7 @@ pub struct Library {
     pub package: String,
     /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
-    pub(crate) has_own_source: bool,
+    pub has_own_source: bool,
     /// Whether the crate is [`Rebuilt`]. `path` is then relative to the compiler's output folder.
     #[serde(default)]
     pub(crate) is_rebuilt: bool,
@@ -167,15 +167,6 @@ impl Library {
     pub fn find_later_release(&self, dependency: &ActiveDependency<'_>) -> Option<semver::Version> {
         let wanted = lower_bound(dependency.entry.try_req().ok()?)?;
         (!self.has_own_source && wanted > self.version).then_some(wanted)
-    }
-
-    /// Returns the least release after this build, if cargo may choose that release for `dependency`.
-    /// Only the registry knows whether a later release exists.
-    pub fn find_next_release(&self, dependency: &ActiveDependency<'_>) -> Option<semver::Version> {
-        let own = &self.version;
-        let next = semver::Version::new(own.major, own.minor, own.patch + 1);
-        let is_update = !self.has_own_source && Series::of(&next) == Series::of(own);
-        (is_update && dependency.entry.try_req().ok()?.matches(&next)).then_some(next)
     }
 
     /// Returns the features that `dependency` asks for and this build lacks, `default` included.

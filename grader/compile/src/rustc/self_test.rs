@@ -59,7 +59,7 @@ pub(super) enum Reason {
     },
 }
 
-/// The resources that a control program uses.
+/// A program that uses these resources, to show that the host provides them.
 pub struct ControlProgram<'a> {
     limits: &'a ProcessLimits,
     network: Network,

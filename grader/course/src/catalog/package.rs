@@ -165,8 +165,8 @@ impl Package {
     ) -> Result<Self, Vec<Diagnostic>> {
         let mut exercise = read_settings(course, id, crates)
             .map_err(|problems| add_independent_problems(course, id, problems))?;
-        let (suite, public_checks) =
-            Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
+        let (suite, public_checks) = Suite::read(course, &exercise)
+            .map_err(|problem| add_independent_problems(course, id, vec![problem]))?;
 
         // Copy into the settings what follows from the tests: the programs, whether there are
         // cases, and the files that the tests use.
@@ -324,7 +324,7 @@ impl Package {
     }
 }
 
-/// Extends the `problems` of an exercise's settings with the problems that show without settings:
+/// Extends the `problems` of an exercise's settings or tests with the problems that need neither:
 /// in the hidden checks, and in the syntax and the keys of the rubric.
 fn add_independent_problems(
     course: &Course,

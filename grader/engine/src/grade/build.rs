@@ -160,7 +160,13 @@ impl<'a> BuildStage<'a> {
                     crates.extend(needed);
                     continue;
                 }
-                notes.extend(crate_requests::find(&context, &admitted, &errors));
+
+                let requests = crate_requests::find(&context, &admitted, &errors);
+                if requests.is_empty() && built.is_err() {
+                    let note = crate_requests::note_unlocked_releases(&context, &admitted, &errors);
+                    notes.extend(note);
+                }
+                notes.extend(requests);
             }
 
             match &mut built {

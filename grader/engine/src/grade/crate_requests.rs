@@ -7,8 +7,12 @@ use std::collections::BTreeSet;
 use moulinette_compile::context::Context;
 use moulinette_compile::general_crates::{find_library, unresolved_crate, used_dependencies};
 use moulinette_compile::kit::{Library, StudentsCrate};
-use moulinette_model::crates::{CrateRequest, GeneralCrate, RequestKind, Series, note_extra_crate};
+use moulinette_model::crates::{
+    CrateRequest, GeneralCrate, NO_LOCKFILE_RULE, RequestKind, Series, note_extra_crate,
+    note_on_manifest,
+};
 use moulinette_model::exercise::Exercise;
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
@@ -38,6 +42,35 @@ pub(super) fn note_extra_crates(
         }
     }
     notes
+}
+
+/// Returns a note with our releases of the crates that `admitted` uses without a lockfile. Cargo
+/// gives such work the newest releases, which may not cause these `errors`.
+pub(super) fn note_unlocked_releases(
+    context: &Context,
+    admitted: &Admitted,
+    errors: &[CompileError],
+) -> Option<Finding> {
+    let host = context.env.toolchain.host();
+
+    let mut releases = BTreeSet::new();
+    for StudentsCrate { code, supplied, .. } in context.kit.students_crates(admitted) {
+        if !code.sources().locked.is_empty() {
+            continue;
+        }
+        for dependency in used_dependencies(code, host, errors) {
+            let linked = find_library(&dependency, supplied, &context.kit.general);
+            let from_registry = linked.filter(|it| !it.has_own_source);
+            releases.extend(from_registry.map(|it| format!("`{}` {}", it.package, it.version)));
+        }
+    }
+    if releases.is_empty() {
+        return None;
+    }
+
+    let releases = Vec::from_iter(releases).join(", ");
+    let message = msg!("files-no-lockfile", releases = releases);
+    Some(note_on_manifest(NO_LOCKFILE_RULE, 0, message))
 }
 
 /// Returns a finding for each request of `admitted`, whose build in `context` has these `errors`.
@@ -75,7 +108,7 @@ pub(super) fn find(
 
         for dependency in used_dependencies(code, host, errors) {
             let linked = find_library(&dependency, supplied, &context.kit.general);
-            let Some(request) = find_request(code, &dependency, linked, supplied) else {
+            let Some(request) = find_request(&dependency, linked, supplied) else {
                 continue;
             };
 
@@ -137,10 +170,9 @@ fn request_workspace() -> CrateRequest {
     CrateRequest::new("workspace", CrateRequest::FOLDER)
 }
 
-/// Returns a request unless the `linked` library is what the `dependency` of `code` asks for.
-/// `supplied` are the exercise's own crates.
+/// Returns a request unless the `linked` library is what `dependency` asks for. `supplied` are the
+/// exercise's own crates.
 fn find_request(
-    code: &Admitted,
     dependency: &ActiveDependency<'_>,
     linked: Option<&Library>,
     supplied: &[Library],
@@ -154,14 +186,7 @@ fn find_request(
     let Some(library) = linked.filter(|it| it.serves(dependency)) else {
         return Some(to_request(dependency));
     };
-
-    // Without a lockfile, cargo takes the newest release. An extra crate was decided on already.
-    let mut offered = code.exercise().general_crates.iter();
-    let is_extra = offered.any(|it| it.is_extra && library.is_build_of(it));
-    let is_open = code.sources().locked.is_empty() && !is_extra;
-    let next = library.find_next_release(dependency).filter(|_| is_open);
-
-    let release = library.find_later_release(dependency).or(next)?;
+    let release = library.find_later_release(dependency)?;
     Some(CrateRequest {
         version: release.to_string(),
         ..to_request(dependency)

@@ -29,7 +29,7 @@ pub enum RunError {
     Judge(#[from] JudgeError),
     /// The reference does not pass the exercise's public tests.
     #[error(
-        "the course is broken: `reference/{exercise}` does not pass its own public tests, so no mark is given\n  {}\ncorrect the reference or the tests; `{verify}` shows the details",
+        "the course is broken: `reference/{exercise}` does not pass its own public tests, so no mark is given\n  {}\ncorrect the reference or the tests, and check them with `{verify}`",
         problems.join("\n  "),
         verify = advise!("verify {}", exercise)
     )]

@@ -68,7 +68,7 @@ lacks-crate = Note provisoire : le cours ne propose pas { $names }
 lacks-crate-student = Étudiant : utilisez les crates que l'énoncé indique, ou demandez à votre enseignant
 lacks-crate-instructor = Enseignant : relancez la correction avec `{ $allow }` ; avec `--refuse-crate` à la place, la borne basse est définitive
 lacks-folder = Note provisoire : le rendu n'a pas de dossier lisible pour { $names }
-lacks-folder-student = Étudiant : donnez au correcteur un dossier parent qui contient toutes vos crates
+lacks-folder-student = Étudiant : donnez au correcteur un dossier parent qui contient toutes vos crates, chacune sous un nom distinct
 lacks-source = Note provisoire : le correcteur n'a que crates.io et son propre compilateur, et il lui manque donc { $names }
 lacks-source-student = Étudiant : modifiez Cargo.toml pour utiliser ce que l'énoncé indique
 lacks-upload-instructor = Enseignant : demandez un autre rendu, ou rendez la borne basse définitive avec `{ $refuse }`
@@ -164,7 +164,7 @@ days =
     }
 days-of-24-hours = jours de 24 heures
 calendar-days = jours calendaires, fuseau { $zone }
-lateness = rendu avec { $days } de retard : { $points } en moins, { $kept } % de la note conservés ({ $kind }, tout jour entamé compte ; échéance { $due })
+lateness = rendu avec { $days } de retard : { $points } en moins, il reste { $kept } % de la note ({ $kind }, tout jour entamé compte ; échéance { $due })
 
 ## One check
 
@@ -802,7 +802,8 @@ files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } 
 files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous deux `{ $path }` ; n'en rendez qu'un
 files-no-known-file = le code de départ n'a aucun fichier nommé comme { $names } ; donnez à chaque fichier le nom et le dossier de celui qu'il remplace : { $paths }
 files-extra-crate = le cours ne propose pas la crate `{ $name }`. Le code qui en a besoin ne rapporte des points que si votre enseignant l'autorise
-files-later-release = cargo peut vous fournir `{ $package }` { $wanted } ou une version ultérieure, et le correcteur a la version { $linked }
+files-later-release = vous demandez `{ $package }` { $wanted }, et le correcteur a la version { $linked }
+files-no-lockfile = sans `Cargo.lock`, le correcteur utilise { $releases } ; si cargo compile votre travail, rendez aussi ce fichier
 files-repeated-crate = plusieurs de vos crates s'appellent `{ $name }`, donc aucune n'a été lue ; donnez un nom distinct à chaque paquet
 files-invalid-lockfile = ce fichier est invalide ou illisible, donc ses versions ont été ignorées ; supprimez-le, puis lancez `cargo check` pour le recréer
 files-missing-folder = `{ $package }` vient d'un dossier extérieur au rendu ou illisible

@@ -1,6 +1,7 @@
 //! The first thing to fix in an exercise, as the summary and watch mode show it.
 
-use moulinette_model::locale::tr;
+use moulinette_model::crates::NO_LOCKFILE_RULE;
+use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
@@ -210,5 +211,9 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
     if let Some(late) = &exercise.late {
         remarks.push(view::lateness(late));
     }
+
+    let mut findings = exercise.findings.iter();
+    let releases = findings.find(|it| it.rule == NO_LOCKFILE_RULE);
+    remarks.extend(releases.map(|it| translate_stored(&it.message)));
     remarks
 }

@@ -431,9 +431,21 @@ fn later_release_keeps_its_mark_and_can_be_allowed() {
 
     upload(&example, "compiles", "own = '1.5'", "own::OLD");
     upload(&example, "manifest", "own = '1.5'", "own::NEW");
-    upload(&example, "open", "own = '1'", "own::NEW");
     upload(&example, "typo", "own = '1.5'", "own::ODL");
+
     upload(&example, "lockfile", "own = '1'", "own::NEW");
+    let unlocked = run(
+        &example,
+        "grade uploads/lockfile --cache-dir=cache",
+        "cargo",
+    )
+    .stdout;
+    assert_has(
+        &unlocked,
+        &["the grader uses `own` 1.0.0", "Mark 0.00 / 100"],
+    );
+    assert!(!unlocked.contains("--allow-crate"), "{unlocked}");
+
     example.write("uploads/lockfile/lists", &[("Cargo.lock", &lock("1.5.0"))]);
 
     let alone = run(
@@ -444,24 +456,18 @@ fn later_release_keeps_its_mark_and_can_be_allowed() {
     .stdout;
     assert_has(
         &alone,
-        &[
-            "`own` 1.5.0 or later, and the grader has 1.0.0",
-            "Mark 0.00 / 100",
-        ],
+        &["`own` 1.5.0, and the grader has 1.0.0", "Mark 0.00 / 100"],
     );
 
     let report = grade_class(&example, "--cache-dir=cache", "cargo")
         .expect(0)
         .stdout;
-    assert_has(
-        &report,
-        &["mean 20.0", "release: lockfile, manifest, open, typo"],
-    );
+    assert_has(&report, &["mean 25.0", "release: lockfile, manifest, typo"]);
     assert!(!report.contains("provisional"), "{report}");
 
     let report = grade_class(&example, "--cache-dir=cache --allow-crate own", "cargo");
     assert_has(
         &report.expect(0).stdout,
-        &["mean 80.0", "Nothing needs attention"],
+        &["mean 75.0", "Nothing needs attention"],
     );
 }
