@@ -117,6 +117,7 @@ fn is_even(property: &mut PropertyRunner<Script>) -> Verdict { loop {} }\n";
         "removed `reference/lab/tests/old.rs`\n",
         "kept `reference/lab/tests/own.rs`, which only the course has",
         "kept your `exercises/lab/statement.md`, although",
+        "`tests.secret`",
         "its old text is in `replaced/1/templates/lab/src/lib.rs`",
         "`spec/two` matches no check",
         "kept its hidden checks",

@@ -4,7 +4,7 @@
 //! changed a list, the list gets the additions and the removals of both. The file keeps its
 //! comments and layout.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use toml::{Table, Value};
 use toml_edit::{DocumentMut, Item, TableLike};
@@ -162,6 +162,39 @@ pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, ExistingErr
         table.remove(key);
     }
     Ok(table.to_string().into_bytes())
+}
+
+/// Returns the keys, such as `limits.threads`, in which two texts of an exercise.toml differ. Each
+/// key comes with its value in `second`, or with `None` if `second` lacks the key.
+pub(super) fn differences(
+    first: &[u8],
+    second: &[u8],
+) -> Result<BTreeMap<String, Option<Value>>, ExistingError> {
+    let first = flatten(parse(first)?);
+    let second = flatten(parse(second)?);
+
+    let mut differences = BTreeMap::new();
+    for key in first.keys().chain(second.keys()) {
+        if first.get(key) != second.get(key) {
+            differences.insert(key.clone(), second.get(key).cloned());
+        }
+    }
+    Ok(differences)
+}
+
+/// Returns the values of a table and of its subtables, by dotted key.
+fn flatten(table: Table) -> BTreeMap<String, Value> {
+    let mut values = BTreeMap::new();
+    for (key, value) in table {
+        if let Value::Table(subtable) = value {
+            for (subkey, value) in flatten(subtable) {
+                values.insert(format!("{key}.{subkey}"), value);
+            }
+        } else {
+            values.insert(key, value);
+        }
+    }
+    values
 }
 
 pub(super) fn parse(bytes: &[u8]) -> Result<Table, ExistingError> {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::merge::{Merged, Outcome};
-use super::{AdoptError, Existing, Files, NewExercise, RECORD, paths};
+use super::{AdoptError, Existing, Files, NewExercise, RECORD, paths, settings};
 use crate::adopt::error::ExistingError;
 use crate::written;
 use moulinette_course::Course;
@@ -69,7 +69,7 @@ impl Update {
 
         let mut report = String::new();
         for id in self.exercises.keys() {
-            report += &self.describe_exercise(id, &new_course, &backups);
+            report += &self.describe_exercise(id, &new_course, &backups)?;
             if kept_starters.contains(id) {
                 let path = published_starters::path(id);
                 report += &format!(
@@ -111,17 +111,20 @@ impl Update {
     ///
     /// `new_course` is the course after the adoption. `backups` is the folder with the copies of
     /// replaced files.
-    fn describe_exercise(&self, id: &ExerciseId, new_course: &Course, backups: &str) -> String {
+    fn describe_exercise(
+        &self,
+        id: &ExerciseId,
+        new_course: &Course,
+        backups: &str,
+    ) -> Result<String, AdoptError> {
         let merged = &self.exercises[id];
         let was_in_course = self.existing.exercises.contains_key(id);
-        let settings = paths::settings_path(id);
-        let changes_settings = merged.old.get(&settings) != merged.files.get(&settings);
-        let has_changed = !merged.changed_paths().is_empty() || changes_settings;
+        let changed_settings = describe_changed_settings(id, merged)?;
+        let has_changed = !merged.changed_paths().is_empty() || !changed_settings.is_empty();
 
         let mut lines = describe_files(id, merged, backups, was_in_course);
-        if was_in_course && changes_settings {
-            lines.push(format!("changed `{settings}`, apart from your own edits"));
-        }
+        lines.extend(changed_settings);
+        lines.extend(describe_kept_settings(id, merged)?);
 
         // The instructor's rubric may name a test that is gone.
         if was_in_course
@@ -151,7 +154,7 @@ impl Update {
         for line in lines {
             report += &format!("  {line}\n");
         }
-        report
+        Ok(report)
     }
 
     /// Writes the merged files of all exercises into the course at `root`, and removes the files
@@ -235,4 +238,34 @@ fn describe_files(
         });
     }
     lines
+}
+
+/// Returns a line for each key of exercise.toml that the update changes.
+fn describe_changed_settings(id: &ExerciseId, merged: &Merged) -> Result<Vec<String>, AdoptError> {
+    let path = paths::settings_path(id);
+    let (Some(old), Some(new)) = (merged.old.get(&path), merged.files.get(&path)) else {
+        return Ok(Vec::new());
+    };
+
+    let mut lines = Vec::new();
+    for (key, value) in settings::differences(old, new)? {
+        lines.push(match value {
+            Some(value) => format!("set `{key} = {value}`"),
+            None => format!("removed the setting `{key}`"),
+        });
+    }
+    Ok(lines)
+}
+
+/// Returns a line that lists the keys of exercise.toml in which the instructor's value has won over
+/// the adopted value. Returns `None` if there are no such keys.
+fn describe_kept_settings(id: &ExerciseId, merged: &Merged) -> Result<Option<String>, AdoptError> {
+    let path = paths::settings_path(id);
+    let differences = settings::differences(&merged.adopted[&path], &merged.files[&path])?;
+
+    let keys: Vec<String> = differences.into_keys().collect();
+    if keys.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(format!("kept your settings `{}`", keys.join("`, `"))))
 }
