@@ -105,9 +105,15 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
     );
     let summary = run(root.path(), "grade . -o card.json").expect(0).stdout;
     assert!(
-        summary.lines().count() <= 15 && summary.contains("VectorClock::new (src/lib.rs:"),
+        summary.contains("VectorClock::new (src/lib.rs:"),
         "{summary}"
     );
+
+    // Each of the starter's functions has a line.
+    let functions = summary.matches(" (src/lib.rs:").count();
+    assert_eq!(functions, 12, "{summary}");
+    assert!(summary.lines().count() <= functions + 6, "{summary}");
+
     let details = run(
         root.path(),
         "explain --scorecard card.json ex00 spec/test_merge",
