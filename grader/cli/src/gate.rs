@@ -23,7 +23,7 @@ pub(super) struct GateArgs {
     /// Exit with status 1 if the mark is below this threshold: 60%, 12/20 or `pass-mark`
     #[arg(long, value_name = "PCT|pass-mark", value_parser = parse_threshold, overrides_with = "fail_under")]
     fail_under: Option<Threshold>,
-    /// Exit with status 1 if a critical check does not pass, whatever the mark
+    /// Exit with status 1 if a critical check caps an exercise, whatever the mark
     #[arg(long, overrides_with = "fail_on_critical")]
     fail_on_critical: bool,
     /// Exit with status 1 if a check that passed in this JSON scorecard now fails

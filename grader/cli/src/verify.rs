@@ -58,7 +58,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
     let listed = selection::with_listings(&stored_course, &selected, common);
     if listed.is_err() {
-        print_problems_without_listings(&stored_course, &selected)?;
+        print_remaining_problems(&stored_course, &selected)?;
     }
     let (course, newly_listed) = listed?;
     for id in newly_listed {
@@ -105,15 +105,13 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 }
 
 /// Prints the other problems of the `selected` exercises, whose tests could not be listed.
-fn print_problems_without_listings(
-    course: &Course,
-    selected: &[ExerciseId],
-) -> Result<(), CliError> {
+fn print_remaining_problems(course: &Course, selected: &[ExerciseId]) -> Result<(), CliError> {
     for problem in verify::files::problems_without_rubrics(course, selected) {
         output::print(&problem.to_string())?;
     }
 
     if let Err(mut invalid) = Catalog::read_with_extensions(course, selected) {
+        // The caller's error already says why `tests.lock` is out of date.
         invalid.0.retain(|it| !it.file.ends_with("tests.lock"));
         for problem in invalid.0 {
             output::print(&problem.to_string())?;

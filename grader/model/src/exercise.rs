@@ -207,7 +207,7 @@ pub enum TestKind {
     Doc,
 }
 
-/// A module that the policy refuses unless the exercise allows it.
+/// A module that an exercise can exempt from the policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Module {
     /// Spawning processes, and exiting.

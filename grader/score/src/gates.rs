@@ -35,9 +35,9 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
     }
 }
 
-/// Requires every critical check to pass, whether or not the cap lowers the mark. An exercise that
-/// was not submitted fails all critical checks of its rubric, so that removing faulty work does not
-/// help.
+/// Requires that no critical check caps an exercise, so an `unwritten` check is accepted. An
+/// exercise that was not submitted fails all critical checks of its rubric, so that removing faulty
+/// work does not help.
 pub fn fail_on_critical<'r>(
     card: &Scorecard,
     rubric_of: impl Fn(&ExerciseId) -> &'r Rubric,

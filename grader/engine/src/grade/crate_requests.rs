@@ -45,7 +45,7 @@ pub(super) fn note_extra_crates(
 }
 
 /// Returns a note with our releases of the crates that `admitted` uses without a lockfile. Cargo
-/// gives such work the newest releases, which may not cause these `errors`.
+/// gives such work the newest releases, with which the work might compile without these `errors`.
 pub(super) fn note_unlocked_releases(
     context: &Context,
     admitted: &Admitted,

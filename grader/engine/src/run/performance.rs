@@ -260,7 +260,7 @@ impl Measuring<'_> {
 }
 
 /// Returns the exponent in the `reference`'s result, unless the reference is within the limit. An
-/// inconclusive exponent counts as a miss, so that load can delay a mark but cannot change a mark.
+/// inconclusive exponent counts as a miss, so that a busy host can delay but not change a mark.
 fn read_missed_growth(reference: CheckRecord) -> Result<Option<f64>, JudgeError> {
     match (reference.verdict, reference.measurement) {
         (Verdict::Failed | Verdict::Inconclusive, Some(growth)) => Ok(Some(growth.value)),
