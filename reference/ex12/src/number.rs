@@ -23,7 +23,7 @@ mod tests {
 
     #[test]
     fn the_round_counts_first_and_then_the_proposer() {
-        let number = |round, proposer_id| ProposalNumber { round, proposer_id };
+        let number = |round, id| ProposalNumber { round, proposer_id: id };
         assert!(number(1, 9) < number(2, 0));
         assert!(number(2, 0) < number(2, 1));
         assert_eq!(number(2, 1), number(2, 1));
