@@ -44,6 +44,9 @@ fn round_trip_of_names(names: &[String], other_name: String) -> Vec<Step> {
     for name in names {
         script.push(get(SECOND, name.clone()));
     }
+
+    // A `get` that panics on an unknown node must not fail this critical check.
+    script.push(tick(SECOND, other_name.clone()));
     script.push(get(SECOND, other_name));
     script
 }

@@ -1,7 +1,7 @@
 //! Checks of the comparison of vector clocks.
 
 use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
@@ -10,6 +10,8 @@ use crate::judge::extremes::{LAST_OF_MANY, NODES, boundary_times, many_nodes, no
 /// The nodes of the two clocks that a script compares. Neither is in [`NODES`].
 const FIRST: u32 = 1;
 const SECOND: u32 = 3;
+
+const MORE_THAN_AN_EVENT_ADDS: u64 = 1000;
 
 /// The pairs of events or clocks that a check is about.
 #[derive(Clone, Copy, PartialEq)]
@@ -20,7 +22,16 @@ enum Pairs {
 
 /// R8: `compare` puts a clock before another exactly if no entry is greater and one is smaller.
 pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
+    // Histories need `send`. This script shows a forgotten count even if `send` is unwritten.
+    let old_vector_lowers_a_count = vec![
+        vector_receive(FIRST, vec![(0, 2)]),
+        vector_receive(SECOND, vec![(0, 3), (FIRST, MORE_THAN_AN_EVENT_ADDS)]),
+        vector_receive(SECOND, vec![(0, 1)]),
+        vector_compare(FIRST, SECOND),
+    ];
+
     check_comparisons(property, Pairs::Ordered)
+        .and_then(|| property.every(shrink::never([old_vector_lowers_a_count]), matches_reference))
 }
 
 /// R8: `compare` returns `Concurrent` if each clock has an entry greater than the other's.
@@ -152,8 +163,6 @@ fn receive_and_compare(first: Entries, second: Entries) -> Vec<Step> {
 /// Returns a comparison whose result does not depend on how much an event adds. The second clock
 /// knows of every event of the first, so `difference` alone decides whether they are concurrent.
 fn compare_with_any_increment(difference: &Difference, pairs: Pairs) -> Vec<Step> {
-    const MORE_THAN_AN_EVENT_ADDS: u64 = 1000;
-
     let mut first = difference.vector_with(difference.low);
     let mut second = difference.vector_with(difference.high);
     if pairs == Pairs::Concurrent {
