@@ -123,10 +123,12 @@ fn every_wait_ends(case: &Case<'_, Script>) -> Result<(), Violation> {
     waits_end_within(case, |_| LONGEST_WAIT)
 }
 
-/// Returns whether shrinking has kept all trials. Fewer failed trials could be bad luck.
+/// Returns whether shrinking has kept all trials, each with its own delay. Fewer failed trials
+/// could be bad luck, and equal trials repeat the bad luck of members with fixed seeds.
 fn has_all_trials(steps: &[&Step]) -> bool {
-    let starts = steps.iter().filter(|step| matches!(step, Step::cluster { .. }));
-    starts.count() == usize::from(TRIALS)
+    let starts = steps.windows(2).filter(|pair| matches!(pair[0], Step::cluster { .. }));
+    let delays = starts.map(|pair| pair[1].clone());
+    delays.eq((0..TRIALS).map(run))
 }
 
 /// Returns the trials of `history` in a cluster of `size` members. Each trial starts later than the
