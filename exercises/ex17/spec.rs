@@ -39,6 +39,7 @@ fn test_happens_before() {
     let first = after(&VectorClock::new(), &[1]);
     let second = after(&first, &[1]);
     let other = after(&VectorClock::new(), &[2]);
+    assert_eq!(first.get(&2), 0, "an absent actor counts as 0");
     assert!(first.happens_before(&second));
     assert!(!second.happens_before(&first));
     assert!(!first.happens_before(&first));

@@ -69,7 +69,18 @@ fn address_records() -> impl Strategy<Value = Step> {
 
 /// Compares with the reference on scripts of `steps`.
 fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = Step>) -> Verdict {
-    property.cases(96).forall(vec(steps, 8..24), matches_reference)
+    compare_after(property.cases(96), &[], vec(steps, 8..24))
+}
+
+/// Compares with the reference on `scripts`, each of which runs after `setup`.
+fn compare_after(
+    property: &mut PropertyRunner<Script>,
+    setup: &[Step],
+    scripts: impl Strategy<Value = Vec<Step>>,
+) -> Verdict {
+    let setup = setup.to_vec();
+    let scripts = scripts.prop_map(move |steps| [setup.clone(), steps].concat());
+    property.forall(scripts, matches_reference)
 }
 
 /// Compares with the reference on a script of [`MANY`] numbered writes and one `read`.
@@ -84,8 +95,15 @@ fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> 
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
 
+    // A panic on a missing key loses no value, so such a submission gets every key first.
+    let mut setup = Vec::new();
+    if !property.returns(&[get("web".into())]) {
+        setup.extend(KEYS.iter().map(|&key| put(key.into(), "first".into())));
+    }
+
     let leased_puts = (one_of(KEYS), value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease));
-    compare(property, prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)])
+    let steps = prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)];
+    compare_after(property.cases(96), &setup, vec(steps, 8..24))
 }
 
 /// R2: `get_prefix` returns exactly the keys that start with the prefix, with the last values of
@@ -112,12 +130,25 @@ fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R4: `register_service` adds or replaces by `id`, and `healthy_services` finds by exact `name`.
 fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A panic on an unknown service loses no instance, so such a submission gets every name first.
+    let mut setup = Vec::new();
+    if !property.returns(&[healthy("web".into())]) {
+        for &name in SERVICES {
+            setup.push(register_service(Instance {
+                id: format!("{name}-first"),
+                name: name.into(),
+                address: "10.0.0.3".into(),
+                port: 80,
+            }));
+        }
+    }
+
     let steps = prop_oneof![
         instance().prop_map(register_service),
         one_of(SERVICES).prop_map(healthy)
     ];
-    let verdict = compare(property, steps);
-    let verdict = verdict.and_then(|| property.cases(4).forall(checked_replacement(), matches_reference));
+    let verdict = compare_after(property.cases(96), &setup, vec(steps, 8..24));
+    let verdict = verdict.and_then(|| compare_after(property.cases(4), &setup, checked_replacement()));
 
     let write = |port| {
         register_service(Instance {
@@ -132,8 +163,15 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
 
 /// R5: `kv_get` returns the last bytes that `kv_put` wrote to exactly that key.
 fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A panic on a missing key loses no value, so such a submission gets every key first.
+    let mut setup = Vec::new();
+    if !property.returns(&[kv_get("web".into())]) {
+        setup.extend(CONSUL_KEYS.iter().map(|&key| kv_put(key.into(), b"first".to_vec())));
+    }
+
     let writes = (one_of(CONSUL_KEYS), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value));
-    compare(property, prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)])
+    let steps = prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)];
+    compare_after(property.cases(96), &setup, vec(steps, 8..24))
 }
 
 /// R9: `update_check` and `deregister_service` act on a known ID or fail, and only `Passing` is

@@ -115,12 +115,13 @@ async fn test_consul_register() {
     assert_eq!((healthy[0].address.as_str(), healthy[0].port), ("10.0.0.2", 81));
 }
 
-/// R5: `kv_put` returns `true`, and `kv_get` then returns the bytes.
+/// R5: `kv_put` returns `true`, and `kv_get` then returns the bytes, but none for a missing key.
 #[tokio::test]
 async fn test_consul_kv() {
     let client = ConsulClient::new("localhost:8500");
     assert!(client.kv_put("mode", b"blue").await.unwrap());
     assert_eq!(client.kv_get("mode").await.unwrap(), Some(b"blue".to_vec()));
+    assert_eq!(client.kv_get("missing").await.ok().flatten(), None);
 }
 
 /// R6: `discover_srv` and `discover_a` find a simulated host for any service.

@@ -119,15 +119,18 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
 }
 
 /// Checks `contains_key` and `keys` against the calls of `get` before them. In the script, the
-/// queries of one map are consecutive, and end with `keys`.
+/// queries of one map are consecutive, and call `get` on every key.
 fn queries_agree_with_get(case: &Case<'_>) -> Result<(), Violation> {
-    // The keys of the current map for which `get` has returned a value.
+    // The keys for which the latest `get` has returned a value.
     let mut found_keys = BTreeSet::new();
 
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::map_get { key, .. }, Response::map_get(Some(_))) => {
                 found_keys.insert(key);
+            }
+            (Step::map_get { key, .. }, Response::map_get(None)) => {
+                found_keys.remove(key);
             }
             (Step::map_contains_key { key, .. }, Response::map_contains_key(answer)) => {
                 let expected = found_keys.contains(key);
@@ -145,7 +148,6 @@ fn queries_agree_with_get(case: &Case<'_>) -> Result<(), Violation> {
                     let expected = format!("{expected:?}, in agreement with `get`");
                     return Err(Violation::new(at, expected, format!("{keys:?}")));
                 }
-                found_keys.clear();
             }
             _ => {}
         }

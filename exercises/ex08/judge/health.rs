@@ -1,6 +1,6 @@
 //! Checks of `HealthCheckService`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ex08_protocol::Health::{NotServing, Serving, Unknown};
 use ex08_protocol::HealthCall::{Get, Set, Watch, WatchAndDrop};
@@ -28,8 +28,7 @@ fn any_set_or_get() -> impl Strategy<Value = HealthCall> {
 
 /// R8: `get_status` returns the last status set for the service, or else `Unknown`.
 pub fn get_status_returns_the_last_status_set(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(any_set_or_get(), 2..20).prop_map(|calls| vec![health(calls)]);
-    property.cases(48).forall(scripts, reports_health)
+    check_calls(property.cases(48), vec(any_set_or_get(), 2..20))
 }
 
 /// R8: a receiver from `watch` gets each later change that `set_status` makes to its service, in
@@ -40,8 +39,33 @@ pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Sc
         2 => any_name().prop_map(Watch),
         2 => any_name().prop_map(WatchAndDrop),
     ];
-    let scripts = vec(call, 8..24).prop_map(|calls| vec![health(calls)]);
-    property.cases(128).forall(scripts, reports_health)
+    check_calls(property.cases(128), vec(call, 8..24))
+}
+
+/// Checks [`reports_health`] on each of the `histories`.
+fn check_calls(property: &mut PropertyRunner<Script>, histories: impl Strategy<Value = Vec<HealthCall>>) -> Verdict {
+    // A panic on an unknown service reports no false status. A public test catches the panic.
+    let answers_for_unknown_services = property.returns(&[health(vec![Get(SERVICE.to_owned())])]);
+
+    let scripts = histories.prop_map(move |mut calls| {
+        if !answers_for_unknown_services {
+            remove_gets_of_unknown_services(&mut calls);
+        }
+        vec![health(calls)]
+    });
+    property.forall(scripts, reports_health)
+}
+
+fn remove_gets_of_unknown_services(calls: &mut Vec<HealthCall>) {
+    let mut known: BTreeSet<String> = BTreeSet::new();
+    calls.retain(|call| match call {
+        Set(name, _) => {
+            known.insert(name.clone());
+            true
+        }
+        Get(name) => known.contains(name),
+        Watch(_) | WatchAndDrop(_) => true,
+    });
 }
 
 /// R8: after two concurrent calls of `set_status`, a watcher's last status is the current status.

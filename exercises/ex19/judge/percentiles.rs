@@ -11,6 +11,9 @@ use std::ops::RangeInclusive;
 /// The rounding error that interpolation may have, relative to the largest magnitude of a value.
 const RELATIVE_SLACK: f64 = 1e-10;
 
+/// The median, both ends, and percentiles near the ends.
+const PERCENTS: [f64; 6] = [0.0, 0.5, 1.0, 50.0, 99.5, 100.0];
+
 /// R10: `percentile` removes no value, not even one that another thread records meanwhile.
 pub fn percentile_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![record_many(2), race_percentile(3.0, Schedule::default()), values_of_a()];
@@ -27,10 +30,25 @@ pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Sc
         1 => percent.prop_map(|percent| percentile_of_a(percent.into())),
     ];
 
-    let queries = [0.0, 0.5, 1.0, 50.0, 99.5, 100.0].map(percentile_of_a);
+    // A panic on an empty histogram is no false percentile, so such work gets a value first.
+    let queries = PERCENTS.map(percentile_of_a);
+    let answers_without_values = property.returns(&queries);
+    let scripts = vec(step, 0..40).prop_map(move |mut steps| {
+        if !answers_without_values {
+            steps.insert(0, record_in_a(10.0));
+        }
+        steps
+    });
     property
         .cases(40)
-        .forall(with_suffix(vec(step, 0..40), &queries), is_near_its_rank)
+        .forall(with_suffix(scripts, &queries), is_near_its_rank)
+}
+
+/// R10: `percentile` returns `None` until a value is recorded.
+pub fn percentile_is_none_without_values(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut script = PERCENTS.map(percentile_of_a).to_vec();
+    script.extend([record_in_a(10.0), percentile_of_a(50.0)]);
+    property.every([script], is_near_its_rank)
 }
 
 /// Checks each percentile against the values that were recorded before it.

@@ -6,6 +6,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference}
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
+/// The most spans in a trace whose root is looked up.
+const MAX_SPANS: u8 = 4;
+
 fn slots() -> impl Strategy<Value = Slot> {
     slots_on(Thread::Main)
 }
@@ -119,14 +122,25 @@ pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Scri
 /// R4: `root_span` returns the span without a parent, at any position in the trace, or `None` if
 /// there is none.
 pub fn root_span_is_the_span_without_a_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MAX_SPANS: u8 = 4;
-
     let mut scripts = Vec::new();
-    for spans in 0..=MAX_SPANS {
+    for spans in 1..=MAX_SPANS {
         for orphan in 0..spans {
             scripts.push(vec![root(spans, Some(orphan))]);
         }
-        scripts.push(vec![root(spans, None)]);
     }
+    let verdict = property.every(scripts, matches_reference);
+
+    // A panic on a trace without a root names no false root.
+    verdict.and_then(|| property.every_unless_panic(traces_without_a_root(), matches_reference))
+}
+
+/// R4: `root_span` returns `None` exactly if the trace has no root.
+pub fn root_span_is_none_without_a_root(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = traces_without_a_root();
+    scripts.push(vec![root(1, Some(0))]);
     property.every(scripts, matches_reference)
+}
+
+fn traces_without_a_root() -> Vec<Vec<Step>> {
+    (0..=MAX_SPANS).map(|spans| vec![root(spans, None)]).collect()
 }

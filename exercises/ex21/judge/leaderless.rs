@@ -1,5 +1,7 @@
 //! The checks of leaderless replication.
 
+use std::collections::BTreeSet;
+
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
 use ex21_protocol::steps::{accepts_quorums, leaderless, perform, synchronize_keys, write_many};
 use ex21_protocol::{Quorums, Response, Returned, Script, Step};
@@ -21,17 +23,20 @@ pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R10: `write` reaches `W` available nodes if there are that many, and fails if there is none.
 pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, outages(true), writes_to_a_quorum)
+    let scripts = outages(true, can_read_unknown_keys(property));
+    check(property, scripts, writes_to_a_quorum)
 }
 
 /// R10: `read` returns the last write that had a quorum, whichever nodes are available.
 pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, outages(false), reads_the_last_write).and_then(|| require_write(property))
+    let scripts = outages(false, can_read_unknown_keys(property));
+    check(property, scripts, reads_the_last_write).and_then(|| require_write(property))
 }
 
 /// R11: outages, hints and repairs lose no confirmed write.
 pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property.cases(384), outages(true), |model, call, observed| {
+    let scripts = outages(true, can_read_unknown_keys(property));
+    let verdict = check(property.cases(384), scripts, |model, call, observed| {
         delivers_hints(model, call, observed)?;
         keeps_newer_versions(model, call, observed)?;
         reads_the_last_write(model, call, observed)
@@ -94,6 +99,11 @@ fn require_write(property: &mut PropertyRunner<Script>) -> Verdict {
     )
 }
 
+/// Returns whether `read` returns for a key that no node has. A panic there loses no write.
+fn can_read_unknown_keys(property: &mut PropertyRunner<Script>) -> bool {
+    property.returns(&script(MAJORITY, Vec::new(), &[Read(0)]))
+}
+
 /// Returns the steps that create a cluster and make `calls`.
 pub fn script(quorums: Quorums, versions: Vec<Vec<u8>>, calls: &[QuorumCall]) -> Vec<Step> {
     let mut steps = vec![leaderless(quorums, versions)];
@@ -130,7 +140,8 @@ fn change_availability(before: &[bool], after: &[bool]) -> Vec<QuorumCall> {
 }
 
 /// Generates periods with different available nodes. In the end, all nodes return and are read.
-fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
+/// Without `reads_unknown_keys`, a key is read only after a write that no design may refuse.
+fn outages(has_sloppy_writes: bool, reads_unknown_keys: bool) -> impl Strategy<Value = Vec<Step>> {
     let key = || weighted(0.25).prop_map(u8::from);
     let call = prop_oneof![
         6 => (key(), 0..10_u16).prop_map(|(key, value)| Write(key, value)),
@@ -143,16 +154,29 @@ fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
         periods.push((vec![true; MAX_NODES], vec![Read(0), Read(1)]));
 
         let mut history = Vec::new();
+        let mut known_keys = BTreeSet::new();
         let mut previous = vec![true; quorums.n];
         for (mut available, mut calls) in periods {
             available.truncate(quorums.n);
-            let has_quorum = available.iter().filter(|&&is_up| is_up).count() >= quorums.w;
+            let available_count = available.iter().filter(|&&is_up| is_up).count();
+            let has_quorum = available_count >= quorums.w;
             if !has_quorum && !has_sloppy_writes {
                 calls.retain(|call| !matches!(call, Write(..)));
             }
 
             history.extend(change_availability(&previous, &available));
-            history.extend(calls);
+
+            let must_confirm = has_quorum && available_count >= quorums.r;
+            for call in calls {
+                match call {
+                    Write(key, _) if must_confirm => {
+                        known_keys.insert(key);
+                    }
+                    Read(key) if !reads_unknown_keys && !known_keys.contains(&key) => continue,
+                    _ => {}
+                }
+                history.push(call);
+            }
             previous = available;
         }
 

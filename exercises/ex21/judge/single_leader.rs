@@ -1,5 +1,6 @@
 //! The checks of single-leader replication.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use ex21_protocol::Mode::{self, Asynchronous, SemiSynchronous, Synchronous};
@@ -91,6 +92,17 @@ fn check(
     scripts: impl Strategy<Value = Vec<Step>> + 'static,
     rule: Rule,
 ) -> Verdict {
+    // A panic on an unknown key loses no write. A public test catches the panic.
+    let mut probe = cluster(Synchronous, [(0, 0), (1, 0)]);
+    probe.push(get(0));
+    let can_read_unknown_keys = property.returns(&probe);
+
+    let scripts = scripts.prop_map(move |mut script| {
+        if !can_read_unknown_keys {
+            remove_reads_of_unknown_keys(&mut script);
+        }
+        script
+    });
     let verdict = property.forall(scripts, |case: &Case<'_>| check_history(case, rule));
 
     let mut script = cluster(Synchronous, [(0, 0), (1, 0)]);
@@ -103,6 +115,37 @@ fn check(
         verdict,
         Progress::new(&script, "`write` does not return `Ok`", confirms),
     )
+}
+
+/// Keeps a read only after a write of its key that no design may refuse or lose.
+fn remove_reads_of_unknown_keys(script: &mut Vec<Step>) {
+    let Some(&Step::single_leader { mode }) = script.first() else {
+        return;
+    };
+    let mut nodes: BTreeSet<u8> = BTreeSet::new();
+    let mut known_keys: BTreeSet<u8> = BTreeSet::new();
+    let mut election_may_lose_writes = false;
+
+    script.retain(|step| {
+        match step {
+            Step::get { key } => return known_keys.contains(key),
+            Step::add_node { id, .. } => {
+                nodes.insert(*id);
+            }
+            Step::put { key, timing, .. } => {
+                let lacks_followers = matches!(mode, SemiSynchronous(min_acks) if min_acks >= nodes.len());
+                let may_refuse = lacks_followers || matches!(timing, Timing::SlowFollowers { .. });
+                if !may_refuse {
+                    known_keys.insert(*key);
+                }
+                election_may_lose_writes = matches!(mode, Asynchronous);
+            }
+            Step::settled_copies { .. } => election_may_lose_writes = false,
+            Step::elect { .. } if election_may_lose_writes => known_keys.clear(),
+            _ => {}
+        }
+        true
+    });
 }
 
 /// Writes once for each of the `masks` of slow followers. At least one write must not wait, because
