@@ -191,6 +191,8 @@ fn test_metadata_propagation() {
     let ((id1, addr1), (id2, addr2)) = (make_member("node1", 8001), make_member("node2", 8002));
     let mut node1 = GossipProtocol::new(id1.clone(), addr1, GossipConfig::default());
     let mut node2 = GossipProtocol::new(id2, addr2, GossipConfig::default());
+    assert!(node2.get_metadata(&id1).is_none(), "node1 is still unknown");
+
     for action in node1.update_metadata("role".to_owned(), "leader".to_owned()) {
         if let GossipAction::Send { message, .. } = action {
             node2.handle_message(addr1, message);

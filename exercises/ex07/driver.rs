@@ -22,7 +22,7 @@ use propagation::{Headers, members};
 use recorder::Recorder;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
-use runner::sorting::{sort, sort_by_key};
+use runner::sorting::sort;
 use sampling::ScriptedSampler;
 
 /// The state of one script.
@@ -318,17 +318,36 @@ impl Tracing for Driver {
 
     fn links(&mut self, span: Slot) -> Option<Vec<(Remote, String)>> {
         let data = slots::span_data(self, span)?;
-
-        let mut links = Vec::new();
-        for link in &data.links {
-            links.push((contexts::remote(&link.context), link.context.trace_state.clone()));
-        }
-        sort_by_key(&mut links, |(remote, _)| remote.span.clone());
-        Some(links)
+        Some(conversions::links_of(&data))
     }
 
     fn span_ids(&mut self, span: Slot) -> Option<Ids> {
         let data = slots::span_data(self, span)?;
+        Some(contexts::ids(&data.context))
+    }
+
+    fn ended_attributes(&mut self, span: Slot) -> Option<Attributes> {
+        let data = self.ended.get(&span)?;
+        Some(conversions::from_attributes(&data.attributes))
+    }
+
+    fn ended_events(&mut self, span: Slot) -> Option<Vec<Event>> {
+        let data = self.ended.get(&span)?;
+        Some(conversions::events_of(data))
+    }
+
+    fn ended_status(&mut self, span: Slot) -> Option<Status> {
+        let data = self.ended.get(&span)?;
+        conversions::status_of(data)
+    }
+
+    fn ended_links(&mut self, span: Slot) -> Option<Vec<(Remote, String)>> {
+        let data = self.ended.get(&span)?;
+        Some(conversions::links_of(data))
+    }
+
+    fn ended_ids(&mut self, span: Slot) -> Option<Ids> {
+        let data = self.ended.get(&span)?;
         Some(contexts::ids(&data.context))
     }
 

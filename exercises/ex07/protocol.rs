@@ -521,6 +521,17 @@ runner::protocol! {
         fn span_ids(span: Slot) -> Option<Ids> => {
             field_code(*span, "context")
         };
+        /// Returns the attributes that `end` returned. This step and the next four never flush.
+        fn ended_attributes(span: Slot) -> Option<Attributes> => "data{span}.attributes";
+        /// Returns the events that `end` returned.
+        fn ended_events(span: Slot) -> Option<Vec<Event>> => "data{span}.events";
+        /// Returns the status that `end` returned.
+        fn ended_status(span: Slot) -> Option<Status> => "data{span}.status";
+        /// Returns the context and `trace_state` of each link that `end` returned.
+        fn ended_links(span: Slot) -> Option<Vec<(Remote, String)>> =>
+            "data{span}.links // each context and its `trace_state`, sorted";
+        /// Returns the IDs that `end` returned.
+        fn ended_ids(span: Slot) -> Option<Ids> => "data{span}.context";
         /// Lets a span with two events last a while, and returns the mistake in its timestamps.
         fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> => {
             let events = "span.add_event(..); span.add_event_with_attrs(..);";

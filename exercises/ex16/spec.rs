@@ -38,10 +38,12 @@ async fn test_user_not_found() {
     assert_eq!(status.code(), Code::NotFound);
 }
 
-/// R2: `Request::metadata` shows a value that was inserted through `metadata_mut`.
+/// R2: `Request::metadata` shows a value only once the value was inserted through `metadata_mut`.
 #[test]
 fn test_metadata() {
     let mut request = get_request("1");
+    assert!(request.metadata().get("auth").is_none());
+
     request.metadata_mut().insert("auth", "Bearer token");
     assert_eq!(request.metadata().get("auth").unwrap(), "Bearer token");
 }

@@ -290,7 +290,7 @@ fn test_custom_crdt() {
     assert_eq!(merged, 15);
 }
 
-/// R15: `get` returns the value given to `put`.
+/// R15: `get` returns the value given to `put`, or `None` for a missing key.
 #[test]
 fn test_automerge_autocommit() {
     let mut doc = AutoCommit::new();
@@ -299,6 +299,7 @@ fn test_automerge_autocommit() {
 
     assert!(matches!(doc.get("name"), Some(Value::String(s)) if s == "Alice"));
     assert!(matches!(doc.get("age"), Some(Value::Int(30))));
+    assert!(doc.get("missing").is_none());
 }
 
 /// R15: a value of any kind replaces the previous value of its key.

@@ -249,6 +249,10 @@ impl Queues for Driver {
         stream_groups::group_read(self, stream, group, consumer, count)
     }
 
+    fn group_read_fields(&mut self, stream: Slot, group: Slot) -> Vec<BTreeMap<String, String>> {
+        stream_groups::group_read_fields(self, stream, group).unwrap_or_default()
+    }
+
     fn group_read_all(&mut self, stream: Slot, group: Slot) -> Vec<u32> {
         stream_groups::group_read_all(self, stream, group)
     }

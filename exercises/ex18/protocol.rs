@@ -436,6 +436,10 @@ runner::protocol! {
             let names = [quoted('g', group), quoted('c', consumer), quoted('x', stream)];
             format!("redis.xreadgroup({}, {count:?}).await.ok() // indices in `ids`", names.join(", "))
         };
+        /// Reads once as consumer 0, and returns the fields of the entries.
+        fn group_read_fields(stream: Slot, group: Slot) -> Vec<BTreeMap<String, String>> => {
+            format!("redis.xreadgroup({}, \"c0\", {}, None).await // the fields", quoted('g', group), quoted('x', stream))
+        };
         /// Reads as consumer 0 until nothing is returned.
         fn group_read_all(stream: Slot, group: Slot) -> Vec<u32> => {
             let read = format!("redis.xreadgroup({}, \"c0\", {}, None).await", quoted('g', group), quoted('x', stream));

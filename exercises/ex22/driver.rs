@@ -167,6 +167,10 @@ impl Gossip for Driver {
         self.averages.race(&self.runtime, first, second, schedule)
     }
 
+    fn race_sets(&mut self, replica: Replica, schedule: Schedule) -> Raced<()> {
+        self.keys.race_sets(&self.runtime, replica, schedule)
+    }
+
     fn race_keys(&mut self, first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> {
         self.keys.race(&self.runtime, first, second, schedule)
     }
@@ -202,6 +206,10 @@ impl Gossip for Driver {
 
     fn keys(&mut self, replica: Replica) -> Vec<(Id, Pairs)> {
         wait(&self.runtime, self.keys.all(replica))
+    }
+
+    fn stored_keys(&mut self, replica: Replica) -> Vec<(String, Pairs)> {
+        wait(&self.runtime, self.keys.stored(replica))
     }
 
     fn versions(&mut self, replica: Replica) -> Vec<(Id, u64)> {

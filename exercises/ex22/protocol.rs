@@ -382,6 +382,8 @@ runner::protocol! {
         fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().map(|state| state.key_values)";
         /// Returns the keys that a node knows, sorted by writer. Nodes without keys are left out.
         fn keys(replica: Replica) -> Vec<(Id, Pairs)> => "c{replica}.node_states() // (id, key_values), if not empty";
+        /// Like `keys`, but reads the public field `state`.
+        fn stored_keys(replica: Replica) -> Vec<(String, Pairs)> => "c{replica}.state.read().nodes // (id, key_values), if not empty";
         /// Returns the version of each writer that a node knows, sorted.
         fn versions(replica: Replica) -> Vec<(Id, u64)> => "c{replica}.node_states() // (id, version)";
         /// Merges a state with these IDs, versions and keys.
@@ -397,6 +399,8 @@ runner::protocol! {
         fn merge(replica: Replica, other: Replica) => "c{replica}.merge(&c{other}.state.read().clone());";
         /// Merges the state of `replica` into a new node that never writes.
         fn copy(replica: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\"); c{copy}.merge(&c{replica}.state.read().clone());";
+        /// A node writes two keys on two threads. Unlike `race_keys`, compiles without `merge`.
+        fn race_sets(replica: Replica, schedule: Schedule) -> Raced<()> => "race(|| c{replica}.set(\"k1\", \"v1\"), || c{replica}.set(\"k2\", \"v2\"));";
         /// Makes two calls on two threads.
         fn race_keys(first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
     }

@@ -105,9 +105,17 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
         queries.push(map_keys(slot));
     }
 
+    // The check stops at the first call of an unwritten `contains_key`, so `keys` is judged first.
+    let mut keys_queries = queries.clone();
+    keys_queries.retain(|step| !matches!(step, Step::map_contains_key { .. }));
+
+    let keys_scripts = with_suffix(updates(REPLICAS), &keys_queries);
     let scripts = with_suffix(updates(REPLICAS), &queries);
     let verdict = property.tolerating_panics(&[needless_removals()], |property| {
-        property.cases(128).forall(scripts, queries_agree_with_get)
+        property
+            .cases(128)
+            .forall(keys_scripts, queries_agree_with_get)
+            .and_then(|| property.cases(128).forall(scripts, queries_agree_with_get))
     });
 
     let insertion = [map_insert(A, KEY.into(), 1), map_contains_key(A, KEY.into())];

@@ -3,8 +3,11 @@
 use std::collections::HashMap;
 
 use ex07::{AttributeValue, Span, SpanKind, SpanStatus};
-use ex07_protocol::{Attributes, Event, KEYS, Kind, Status, Value};
+use ex07_protocol::{Attributes, Event, KEYS, Kind, Remote, Status, Value};
 use runner::collections::to_btree_map;
+use runner::sorting::sort_by_key;
+
+use super::contexts;
 
 pub(super) fn to_kind(kind: Kind) -> SpanKind {
     match kind {
@@ -100,4 +103,14 @@ pub(super) fn events_of(span: &Span) -> Vec<Event> {
         });
     }
     events
+}
+
+/// Returns the context and the `trace_state` of each link of a span, sorted by span ID.
+pub(super) fn links_of(span: &Span) -> Vec<(Remote, String)> {
+    let mut links = Vec::new();
+    for link in &span.links {
+        links.push((contexts::remote(&link.context), link.context.trace_state.clone()));
+    }
+    sort_by_key(&mut links, |(remote, _)| remote.span.clone());
+    links
 }

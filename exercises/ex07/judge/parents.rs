@@ -13,7 +13,9 @@ use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B};
 /// a trace.
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let shape = Shape {
+        endings: &[drop_span, end],
         context_queries: &[ids],
+        span_queries: &[ended_ids],
         ..Shape::default()
     };
 

@@ -2,8 +2,8 @@
 //!
 //! A dropped span is read from the exporter, and an ended span from the result of `end`.
 
-use ex07_protocol::{FixedContext, KEYS, Kind, Script, Slot, Step, TraceBits, Value, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex07_protocol::{FixedContext, KEYS, Kind, Script, Slot, Status, Step, TraceBits, Value, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
@@ -28,7 +28,7 @@ impl Calls {
     }
 
     /// Returns calls that are all made on the active span.
-    pub fn on_span(after_start: Vec<Step>) -> Self {
+    fn on_span(after_start: Vec<Step>) -> Self {
         Self {
             after_start,
             ..Self::default()
@@ -133,28 +133,65 @@ pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// Returns a script that links a span to each of `targets`, and reads the links.
-fn record_links(targets: Vec<FixedContext>) -> Vec<Step> {
+/// Returns the calls that link a span to each of `targets`.
+fn link_to(targets: Vec<FixedContext>) -> Calls {
     let mut calls = Vec::new();
     for (context, mut fields) in (CTX_B..).zip(targets) {
         // A design may merge links to the same span.
         fields.span = context.into();
         calls.extend([set_context(context, fields), with_link(SPAN_A, context)]);
     }
-    Calls::on_builder(calls).then_export(links)
+    Calls::on_builder(calls)
+}
+
+/// Generates links, some of which lead into the same trace.
+fn link_calls() -> impl Strategy<Value = Calls> {
+    let target = prop_oneof![any_context(), context_in(Just(TraceBits::of(1)))];
+    vec(target, 0..5).prop_map(link_to)
 }
 
 /// R6: a span keeps the context of each `with_link`, in any order.
 pub fn span_records_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
-    let target = prop_oneof![any_context(), context_in(Just(TraceBits::of(1)))];
-    let scripts = vec(target, 0..5).prop_map(record_links);
+    let scripts = link_calls().prop_map(|calls| calls.then_export(links));
 
     property.cases(96).forall(scripts, matches_reference)
 }
 
+/// Returns the ways to give a span a status.
+pub fn status_calls() -> [Calls; 3] {
+    let calls = [
+        set_status(SPAN_A, Status::Ok),
+        set_status(SPAN_A, Status::Error("refused".into())),
+        set_error(SPAN_A, "timeout".into()),
+    ];
+    calls.map(|call| Calls::on_span(vec![call]))
+}
+
+/// Like `matches_reference`, but accepts any status if an unwritten setter was left out.
+fn matches_if_status_is_set(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let is_set = case
+        .steps()
+        .any(|(_, step, _)| matches!(step, Step::set_status { .. } | Step::set_error { .. }));
+    if is_set { matches_reference(case) } else { Ok(()) }
+}
+
 /// R6: `end` returns the span with all that was recorded.
 pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = mixed_calls().prop_map(|calls| calls.script(end, &[attributes, events]));
+    let then_end = |calls: Calls| calls.script(end, &[ended_attributes, ended_events]);
 
-    property.cases(96).forall(scripts, matches_reference)
+    let status_scripts = status_calls().map(|calls| calls.script(end, &[ended_status]));
+    let single_field_scripts = prop_oneof![
+        vec(attribute(with_attribute), 0..5)
+            .prop_map(Calls::on_builder)
+            .prop_map(then_end),
+        vec(event(), 0..7).prop_map(Calls::on_span).prop_map(then_end),
+        link_calls().prop_map(|calls| calls.script(end, &[ended_links])),
+    ];
+    let mixed_scripts = mixed_calls().prop_map(then_end);
+
+    // The check stops at the first call of an unwritten `set_attribute`, so those calls come last.
+    property
+        .every(shrink::never(status_scripts), matches_if_status_is_set)
+        .and_then(|| property.cases(192).forall(single_field_scripts, matches_reference))
+        .and_then(|| property.cases(96).forall(mixed_scripts, matches_reference))
 }

@@ -1,19 +1,13 @@
 //! Checks of the status and the timestamps of spans.
 
-use ex07_protocol::{Response, Script, Status, WrongTime, steps::*};
+use ex07_protocol::{Response, Script, WrongTime, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 
-use crate::judge::SPAN_A;
-use crate::judge::recording::Calls;
+use crate::judge::recording::status_calls;
 
 /// R6: a span has the status that `set_status` or `set_error` gave it.
 pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> Verdict {
-    let calls = [
-        set_status(SPAN_A, Status::Ok),
-        set_status(SPAN_A, Status::Error("refused".into())),
-        set_error(SPAN_A, "timeout".into()),
-    ];
-    let scripts = calls.map(|call| Calls::on_span(vec![call]).then_export(status));
+    let scripts = status_calls().map(|calls| calls.then_export(status));
     property.every(shrink::never(scripts), matches_reference)
 }
 

@@ -1,7 +1,7 @@
 //! Checks that discovery follows registrations, removals and the ends of leases.
 
-use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
-use judge::{Epilogue, PropertyRunner, Verdict, shrink};
+use ex09_protocol::{Probe, Response, Script, Service, Slot, Step, steps::*};
+use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::safety::{refusals, require_progress, safe};
@@ -48,6 +48,30 @@ pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> V
             property.cases(1).epilogue(DISCOVER_AFTER_EXPIRY);
             property.forall(expiring_histories(), safe(RULE))
         })
+        .and_then(|| property.every(shrink::never(scripts_without_renewal()), ends_with_its_witness))
+}
+
+/// Returns scripts that see the end of a service's lease through an attached key. The other scripts
+/// learn the lease's duration from `lease_keepalive`, which may be unwritten.
+fn scripts_without_renewal() -> [Vec<Step>; 2] {
+    let service = service(L0, "i", "a", "p");
+    [
+        vec![limit_leases(0), outlives_lease(service.clone(), SHORT_MS.into())],
+        vec![limit_leases(0), loses_replacement(service, SHORT_MS.into())],
+    ]
+}
+
+/// The property that a service and a key of the same lease disappear together.
+fn ends_with_its_witness(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let actual = match response {
+            Response::outlives_lease(true) => "only the key has disappeared",
+            Response::loses_replacement(true) => "only the service has disappeared",
+            _ => continue,
+        };
+        return Err(Violation::new(at, "the service and the key disappear together", actual));
+    }
+    Ok(())
 }
 
 /// Returns the step that discovers `name` in the namespace `p`.

@@ -28,6 +28,40 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
     property.require_progress(verdict, progress)
 }
 
+/// Returns a script in which a read panics only because its key was never written. Such a panic
+/// shows no stale value. `Eventual` reads of an AP system are left out, since I2 demands an answer.
+fn find_panic_on_a_missing_key(property: &mut PropertyRunner<Script>) -> Option<Vec<Step>> {
+    for kind in [Kind::CP, Kind::AP, Kind::CA] {
+        for level in LEVELS {
+            if kind == Kind::AP && level == Level::Eventual {
+                continue;
+            }
+
+            let missing_key = vec![simulate_plain(kind, 3), read(1, "x".into(), level)];
+            let written_key = [
+                simulate_plain(kind, 3),
+                write(1, "x".into(), 1),
+                read(1, "x".into(), level),
+            ];
+            if !property.returns(&missing_key) {
+                return property.returns(&written_key).then_some(missing_key);
+            }
+        }
+    }
+    None
+}
+
+/// Checks `rule` on the `histories`, which may read missing keys. [`connected_systems_answer`]
+/// reports the panics that are tolerated here.
+fn check_reads(
+    property: &mut PropertyRunner<Script>,
+    histories: impl Strategy<Value = Vec<Step>>,
+    rule: Rule,
+) -> Verdict {
+    let probe = find_panic_on_a_missing_key(property);
+    property.tolerating_panics(probe.as_slice(), |property| property.forall(histories, obeys(rule)))
+}
+
 /// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition.
 pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![3 => default_system(Kind::AP), 1 => strong_cp_system()];
@@ -39,7 +73,7 @@ pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Ve
         read(10, "x".into(), Level::Eventual),
     ];
 
-    let verdict = property.forall(histories, obeys(reads_its_own_side));
+    let verdict = check_reads(property, histories, reads_its_own_side);
     let verdict = verdict.and_then(|| property.every([names_match_by_prefix], obeys(reads_its_own_side)));
     require_storage(property, verdict, Kind::AP)
 }
@@ -73,7 +107,13 @@ fn may_result_from(value: &[u8], writes: &[&Write]) -> bool {
 pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP), default_system(Kind::CA)];
     let histories = history(systems, |n| write_or_read(n, &LEVELS));
-    property.forall(histories, obeys(answers_without_a_partition))
+
+    // An AP system may refuse the levels above `Eventual`, but must not panic.
+    let mut missing_key_panics = vec![simulate_plain(Kind::AP, 3)];
+    missing_key_panics.extend(LEVELS[1..].iter().map(|&level| read(1, "x".into(), level)));
+
+    let verdict = property.forall(histories, obeys(answers_without_a_partition));
+    verdict.and_then(|| property.every(shrink::never([missing_key_panics]), |_| Ok(())))
 }
 
 fn is_refusal(response: &Response) -> bool {
@@ -123,9 +163,8 @@ pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>)
         reads_the_latest_write(model, step, response)?;
         reads_its_own_side(model, step, response)
     };
-    let verdict = property
-        .forall(with_healing, obeys(rule))
-        .and_then(|| property.cases(576).forall(with_shifting_sides, obeys(rule)))
+    let verdict = check_reads(property, with_healing, rule)
+        .and_then(|| check_reads(property.cases(576), with_shifting_sides, rule))
         .and_then(|| property.every([empty_value_is_lost], obeys(rule)));
     require_storage(property, verdict, Kind::CP)
 }
@@ -180,8 +219,7 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     let lacks_the_value = |response: &Response| matches!(response, Response::read(Ok(None) | Err(_)));
     let diverges = Progress::new(&divergence, "`read` finds a value from the other side", lacks_the_value);
 
-    let verdict = property
-        .forall(generated, obeys(converges))
+    let verdict = check_reads(property, generated, converges)
         .and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)))
         .and_then(|| property.burst(&repair_log_overflows, obeys(converges)));
     let verdict = property.require_progress(verdict, diverges);
@@ -237,7 +275,17 @@ pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRu
     });
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey, is_consistent]));
 
-    let verdict = property.forall(generated, obeys(compares_all_nodes));
+    // This script makes no read, so no panic of `check_consistency` is tolerated.
+    let nodes_lack_the_key = vec![
+        simulate_plain(Kind::AP, 3),
+        is_consistent("x".into()),
+        partition(vec![1]),
+        write(1, "x".into(), 1),
+        is_consistent("x".into()),
+    ];
+
+    let verdict = check_reads(property, generated, compares_all_nodes);
+    let verdict = verdict.and_then(|| property.every([nodes_lack_the_key], obeys(compares_all_nodes)));
     require_storage(property, verdict, Kind::AP)
 }
 

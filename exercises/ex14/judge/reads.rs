@@ -8,18 +8,37 @@ use crate::judge::VALUE_RULE;
 use crate::judge::metric::{any_id, fixed_key};
 use crate::judge::network::{FARTHEST, Model, Read, SIZE, any_key, introduce, ranked};
 
-/// The value that each `get` must return in the scripts that [`finds_the_marked_value`] checks.
-const MARKED_VALUE: [u8; 1] = [7];
+/// The rank of a reader that keeps no copy.
+const READER_RANK: usize = 25;
 
-/// Checks that each `get` returns [`MARKED_VALUE`]. The script must not be shrunk.
-fn finds_the_marked_value(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected: Read = Ok(Some(MARKED_VALUE.to_vec()));
-    for (at, _, response) in case.steps() {
+/// Checks that each `get` returns the value of the script's last `Store`. The script must use one
+/// key, and must not be shrunk.
+fn finds_the_stored_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut expected: Read = Ok(None);
+    for (at, step, response) in case.steps() {
+        if let Step::handle { message, .. } = step
+            && let Message::Store(_, value) = message
+        {
+            expected = Ok(Some(value.clone()));
+        }
         if let Response::get(actual) = response {
             ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
         }
     }
     Ok(())
+}
+
+/// Returns the steps that build a network, and send a `Store` to the 20 nodes closest to `key`.
+/// These steps let a check judge `get` while `put` is unwritten.
+fn network_with_replicas(key: Id, value: &[u8]) -> Vec<Step> {
+    let nodes = ranked(0..SIZE, &key);
+    let writer = node_id(nodes[FARTHEST]);
+
+    let mut steps = vec![network(SIZE)];
+    for &holder in &nodes[..K] {
+        steps.push(handle(holder, writer, Message::Store(key, value.to_vec())));
+    }
+    steps
 }
 
 /// The results that `get` may give for a key that was never put.
@@ -73,11 +92,13 @@ fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation>
 
 /// R11: `get` finds a value from any node, by following `closer_nodes`.
 pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
+    let without_put = [closer_nodes_are_not_followed(), empty_value_is_missing()];
+
     property
         .cases(8)
         .forall(writes_then_reads(), gets_the_last_value)
         .and_then(|| property.every(shrink::if_short(mistakes_in_reads()), gets_the_last_value))
-        .and_then(|| property.every(shrink::never([closer_nodes_are_not_followed()]), finds_the_marked_value))
+        .and_then(|| property.every(shrink::never(without_put), finds_the_stored_value))
 }
 
 /// Generates a network in which one node writes a key once or twice. Then several nodes read the
@@ -146,6 +167,16 @@ fn mistakes_in_reads() -> [Vec<Step>; 4] {
     ]
 }
 
+/// Returns a script in which far and near nodes read an empty value that came in a `Store`.
+fn empty_value_is_missing() -> Vec<Step> {
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+
+    let mut script = network_with_replicas(key, &[]);
+    script.extend([FARTHEST, READER_RANK, 0].map(|rank| get(nodes[rank], key)));
+    script
+}
+
 /// Returns a script with a chain of nodes, each of which knows only the next closer node. Only the
 /// closest node has the value, and the farthest node reads it.
 fn closer_nodes_are_not_followed() -> Vec<Step> {
@@ -158,19 +189,14 @@ fn closer_nodes_are_not_followed() -> Vec<Step> {
     for rank in 1..LENGTH {
         script.push(introduce(chain[rank], chain[rank - 1]));
     }
-    script.push(handle(
-        chain[0],
-        node_id(chain[1]),
-        Message::Store(key, MARKED_VALUE.to_vec()),
-    ));
+    script.push(handle(chain[0], node_id(chain[1]), Message::Store(key, vec![7])));
     script.push(get(chain[LENGTH - 1], key));
     script
 }
 
 /// R11, R9: `get` finds a value even if only one of its 20 replicas is alive.
 pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// The rank of a reader that keeps no copy.
-    const READER_RANK: usize = 25;
+    const SPARED_RANKS: [usize; 4] = [0, 1, K - 2, K - 1];
 
     let choices = (any_id(), 0..SIZE, 0..SIZE, 0..K);
     let scripts =
@@ -178,13 +204,32 @@ pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Scr
 
     let key = fixed_key();
     let nodes = ranked(0..SIZE, &key);
-    let first_or_last_replica_is_missed = [0, 1, K - 2, K - 1]
-        .map(|spared_rank| read_after_failures(key, nodes[FARTHEST], nodes[READER_RANK], spared_rank));
+    let first_or_last_replica_is_missed =
+        SPARED_RANKS.map(|spared_rank| read_after_failures(key, nodes[FARTHEST], nodes[READER_RANK], spared_rank));
+    let without_put = SPARED_RANKS.map(read_the_last_replica);
 
     property
         .cases(12)
         .forall(scripts, gets_the_last_value)
         .and_then(|| property.every(shrink::if_short(first_or_last_replica_is_missed), gets_the_last_value))
+        .and_then(|| property.every(shrink::never(without_put), finds_the_stored_value))
+}
+
+/// Returns a script in which the 20 closest nodes receive a `Store`, and all but the node at
+/// `spared_rank` die. Then a node without a copy reads the value, and so does the survivor.
+fn read_the_last_replica(spared_rank: usize) -> Vec<Step> {
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+    let spared = nodes[spared_rank];
+
+    let mut script = network_with_replicas(key, &[7]);
+    for &holder in &nodes[..K] {
+        if holder != spared {
+            script.push(kill(holder));
+        }
+    }
+    script.extend([get(nodes[READER_RANK], key), get(spared, key)]);
+    script
 }
 
 /// Returns a script in which `writer` puts a value, the 20 closest nodes die, and `reader` gets the

@@ -88,17 +88,29 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
         document_merge(READER, OLD),
         get_x(READER),
     ];
+    let merge_loses_a_key = [
+        put(WRITER, 0, 1),
+        put(READER, 1, 2),
+        document_merge(READER, WRITER),
+        get_x(READER),
+        document_get(READER, "y".into()),
+    ];
 
     let float = || select(&["0.25", "0.5", "NaN"]).prop_map(str::to_owned);
     let floats_tie = [float(), float()].prop_map(|floats| vec![document_merge_floats(floats)]);
 
-    let predicate = illustrated(DOCUMENT, follows_one_order);
-    let verdict = property.cases(160).forall(observed_changes(), predicate);
+    // A panic on a missing key loses no update. The check above catches the panic.
+    let verdict = property.tolerating_panics(&[[get_x(WRITER)]], |property| {
+        let predicate = illustrated(DOCUMENT, follows_one_order);
+        let verdict = property.cases(160).forall(observed_changes(), predicate);
+        verdict
+            .and_then(|| HISTORIES.check(property, DOCUMENT, [put, put], follows_one_order))
+            .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
+            .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
+    });
     verdict
-        .and_then(|| HISTORIES.check(property, DOCUMENT, [put, put], follows_one_order))
         .and_then(|| property.every(shrink::never([merge_skips_an_equal_value]), matches_reference))
-        .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
-        .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
+        .and_then(|| property.every(shrink::never([merge_loses_a_key]), matches_reference))
         .and_then(|| property.cases(32).forall(floats_tie, matches_reference))
 }
 
@@ -134,5 +146,15 @@ pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script
         (REPLICAS, key()).prop_map(|(slot, key)| commit_get(slot, key)),
         REPLICAS.prop_map(commit_keys),
     ];
-    property.cases(192).forall(some(step), matches_reference)
+
+    // A panic on a missing key loses no update, so such a submission gets every key first.
+    let mut setup = Vec::new();
+    if !property.returns(&[commit_get(WRITER, "x".into())]) {
+        for slot in REPLICAS {
+            setup.extend(KEYS.map(|key| commit_put(slot, key.into(), 0)));
+        }
+    }
+
+    let scripts = some(step).prop_map(move |steps| [setup.clone(), steps].concat());
+    property.cases(192).forall(scripts, matches_reference)
 }

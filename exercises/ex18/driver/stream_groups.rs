@@ -5,9 +5,10 @@ use super::job::Job;
 use super::redis::{UNKNOWN_ENTRY, added_ids, as_strs, entry_numbers, id_text, parse_id, server};
 use ex18::{ConsumerGroup, StreamEntry};
 use ex18_protocol::{Outcome, Pending, Slot, StreamId, name};
-use runner::collections::VecSet;
+use runner::collections::{VecSet, to_btree_map};
 use runner::sorting::sort;
 use runner::trace;
+use std::collections::BTreeMap;
 
 /// A valid ID that no entry has.
 const UNUSED_ID: &str = "1-1";
@@ -54,6 +55,24 @@ pub(super) fn group_read(
         format_args!("xreadgroup: {numbers:?}"),
     );
     Some(numbers)
+}
+
+/// Returns the fields of the entries that `xreadgroup` delivers to consumer 0, or `None` on error.
+pub(super) fn group_read_fields(
+    driver: &mut Driver,
+    stream: Slot,
+    group: Slot,
+) -> Option<Vec<BTreeMap<String, String>>> {
+    let server = server(driver)?;
+    let stream = name('x', stream);
+    let group = name('g', group);
+    let result = driver.runtime.block_on(server.xreadgroup(&group, "c0", &stream, None));
+
+    let mut fields = Vec::new();
+    for entry in result.ok()? {
+        fields.push(to_btree_map(entry.fields));
+    }
+    Some(fields)
 }
 
 /// Reads as consumer 0 until a read returns nothing, or more entries have arrived than exist.

@@ -114,15 +114,19 @@ pub fn rabbit_races() -> Vec<Vec<Step>> {
 }
 
 /// Returns races among additions to a stream and the reads of its group.
-pub fn redis_races() -> Vec<Vec<Step>> {
-    let read_after_each_id = [START, StreamId::Entry(0), StreamId::Entry(1)].map(|id| read(STREAM, id, None));
+pub fn stream_group_races() -> Vec<Vec<Step>> {
     let unread_entries = [add(STREAM, 2), create_stream_group()];
     let ending = [group_read_all(STREAM, GROUP)];
     vec![
-        racing(&[], Op::Add, &[Op::Add], &read_after_each_id),
         racing(&unread_entries, Op::Add, &[Op::Add, Op::GroupRead(0)], &ending),
         racing(&unread_entries, Op::GroupRead(0), &[Op::GroupRead(1)], &ending),
     ]
+}
+
+/// Returns a race of two calls of `xadd` on a new stream, which `xread` observes.
+pub fn xadd_race() -> Vec<Step> {
+    let read_after_each_id = [START, StreamId::Entry(0), StreamId::Entry(1)].map(|id| read(STREAM, id, None));
+    racing(&[], Op::Add, &[Op::Add], &read_after_each_id)
 }
 
 /// Requires that no schedule of the races in `scripts` loses or repeats a message.

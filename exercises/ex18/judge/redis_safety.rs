@@ -1,15 +1,15 @@
 //! The critical check of Redis Streams.
 
 use ex18_protocol::{Script, Slot, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::{BURST, loses_no_message};
 use crate::judge::model::delivers_once;
-use crate::judge::races::{check_races, redis_races};
+use crate::judge::races::{check_races, stream_group_races, xadd_race};
 use crate::judge::redis::count;
-use crate::judge::safety::{Scripts, check_delivery};
+use crate::judge::safety::{CASES, Scripts, check_delivery};
 use crate::judge::scripts::*;
 
 /// A group of a stream.
@@ -130,29 +130,55 @@ fn target_of(step: &Step) -> Option<Target> {
 
 /// R13, R10, R11, R12: `xread` and each group receive a stream's entries once each, in order.
 pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = Scripts {
+        ending: for_each_group(group_read_all),
+        progress: vec![add(STREAM, 1), read(STREAM, START, None)],
+        fixed: vec![sequence_numbers_compare_as_text(), similar_streams_are_confused()],
+    };
+
+    // An unwritten `xread` ends the check, so the scripts without `xread` come first.
+    check_groups(property)
+        .and_then(|| check_delivery(property, histories(stream_step()), scripts))
+        .and_then(|| check_races(property, vec![xadd_race()]))
+}
+
+/// Helper: checks that each group receives each entry once, in scripts that never call `xread`.
+fn check_groups(property: &mut PropertyRunner<Script>) -> Verdict {
+    let ending = for_each_group(group_read_all);
+    let group_histories = with_suffix(histories(stream_step()).prop_map(remove_xread), &ending);
+
     let mut similar_groups_are_confused = vec![add(STREAM, 1)];
     similar_groups_are_confused.extend(for_related(&[
         |slot| group(STREAM, slot, START),
         |slot| group_read_all(STREAM, slot),
     ]));
-
-    let scripts = Scripts {
-        ending: for_each_group(group_read_all),
-        progress: vec![add(STREAM, 1), read(STREAM, START, None)],
-        fixed: vec![
-            sequence_numbers_compare_as_text(),
-            similar_streams_are_confused(),
-            similar_groups_are_confused,
-        ],
-    };
+    let fixed = [
+        remove_xread(sequence_numbers_compare_as_text()),
+        similar_groups_are_confused,
+    ];
 
     let create_and_read = [create_stream_group(), group_read_all(STREAM, GROUP)];
     let second_creation_resets_the_group = [&[add(STREAM, 2)][..], &create_and_read, &create_and_read].concat();
+    let similar_streams_share_entries = for_related(&[
+        |stream| add(stream, 1),
+        |stream| group(stream, GROUP, START),
+        |stream| group_read_all(stream, GROUP),
+    ]);
+    let with_refusals = [second_creation_resets_the_group, similar_streams_share_entries];
 
-    check_delivery(property, histories(stream_step()), scripts)
-        .and_then(|| property.every_unless_panic([second_creation_resets_the_group], delivers_once))
-        .and_then(|| check_races(property, redis_races()))
+    property
+        .cases(CASES)
+        .forall(group_histories, delivers_once)
+        .and_then(|| property.every(shrink::never(fixed), delivers_once))
+        .and_then(|| property.every_unless_panic(with_refusals, delivers_once))
+        .and_then(|| check_races(property, stream_group_races()))
         .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
+}
+
+/// Returns `script` without its calls of `xread`.
+fn remove_xread(mut script: Vec<Step>) -> Vec<Step> {
+    script.retain(|step| !matches!(step, Step::read { .. } | Step::read_several { .. }));
+    script
 }
 
 /// Returns a script that reads across the places where a sequence number gains a digit.

@@ -15,7 +15,7 @@ use crate::judge::scripts::*;
 use crate::judge::waiters::{check_waiting_polls, check_waiting_subscribers};
 
 /// The number of histories that a critical check generates.
-const CASES: u32 = 96;
+pub const CASES: u32 = 96;
 
 /// The scripts of a critical check, apart from its generated histories.
 pub struct Scripts {

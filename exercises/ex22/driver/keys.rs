@@ -123,6 +123,16 @@ impl Keys {
         runtime.race(schedule, || keys.perform(first), || keys.perform(second))
     }
 
+    /// Writes two keys of `replica` on two threads, which `schedule` interleaves.
+    pub(super) fn race_sets(&mut self, runtime: &Runtime, replica: Replica, schedule: Schedule) -> Raced<()> {
+        let node = self.get_or_create(replica);
+        runtime.race(
+            schedule,
+            || node.set("k1".to_owned(), "v1".to_owned()),
+            || node.set("k2".to_owned(), "v2".to_owned()),
+        )
+    }
+
     /// Makes one call in a race. The nodes must exist.
     async fn perform(&self, call: KeyCall) {
         match call {
@@ -142,6 +152,18 @@ impl Keys {
     pub(super) async fn all(&mut self, replica: Replica) -> Vec<(Id, Pairs)> {
         let mut writers = self.read_writers(replica, pairs).await;
         writers.retain(|(_, keys)| !keys.is_empty());
+        writers
+    }
+
+    /// Returns the keys in the field `state`, sorted by writer. Nodes without keys are left out.
+    pub(super) async fn stored(&mut self, replica: Replica) -> Vec<(String, Pairs)> {
+        let mut writers = Vec::new();
+        for (id, state) in copy_state(self.get_or_create(replica)).await.nodes {
+            if !state.key_values.is_empty() {
+                writers.push((id, pairs(&state)));
+            }
+        }
+        sort(&mut writers);
         writers
     }
 

@@ -15,7 +15,7 @@ use std::ops::Range;
 const KEYS: Replicas<Script> = Replicas {
     copy,
     merge,
-    look: |replica| vec![keys(replica)],
+    look: |replica| vec![keys(replica), stored_keys(replica)],
 };
 
 /// Generates a write of one of three keys by one of these `replicas`.
@@ -79,13 +79,37 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R12: `set` writes under a higher version, and `merge` adopts exactly the unknown or higher
 /// states, whole.
 pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut reads: Vec<Step> = REPLICAS.map(keys).collect();
+    let mut reads: Vec<Step> = REPLICAS.flat_map(KEYS.look).collect();
     reads.extend([set(0, 0, 0), own_keys(0)]);
 
-    property
-        .cases(112)
-        .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
+    // An unwritten `merge` ends the check, so the scripts without `merge` come first.
+    check_writes(property)
+        .and_then(|| {
+            property
+                .cases(112)
+                .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
+        })
         .and_then(|| property.every(shrink::never([large_state_is_truncated()]), matches_reference))
+}
+
+/// Helper: checks that a node that never merges keeps the keys that it writes.
+fn check_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![3 => writes(0..1), 1 => Just(stored_keys(0))];
+
+    // A node that knows itself only after a write loses no key, so a write precedes `own_keys`.
+    let reads = [keys(0), stored_keys(0), set(0, 0, 0), own_keys(0)];
+    let mut many_keys_are_dropped = write_many_keys();
+    many_keys_are_dropped.extend_from_slice(&reads);
+
+    property
+        .cases(32)
+        .forall(with_suffix(some(step), &reads), matches_reference)
+        .and_then(|| property.every(shrink::never([many_keys_are_dropped]), matches_reference))
+}
+
+/// Returns the steps in which c0 writes 256 keys.
+fn write_many_keys() -> Vec<Step> {
+    (0..=u8::MAX).map(|key| set(0, key, 0)).collect()
 }
 
 /// Returns a script that merges a node with many keys, and then a state with many nodes.
@@ -96,9 +120,9 @@ fn large_state_is_truncated() -> Vec<Step> {
         keys: owned_pairs(&[("a", "1")]),
     });
 
-    let mut script: Vec<Step> = (0..=u8::MAX).map(|key| set(0, key, 0)).collect();
-    script.extend([merge(1, 0), keys(1)]);
-    script.extend([merge_nodes(2, many_nodes.collect()), other_nodes(2)]);
+    let mut script = write_many_keys();
+    script.extend([merge(1, 0), keys(1), stored_keys(1)]);
+    script.extend([merge_nodes(2, many_nodes.collect()), other_nodes(2), stored_keys(2)]);
     script
 }
 
@@ -143,7 +167,12 @@ pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> V
         race_script(Set(0, 1, 1), Merge(2, 0)),
         race_script(Merge(0, 1), Merge(0, 2)),
     ];
-    let verdict = property.atomic(scripts);
+
+    // An unwritten `merge` ends the check, so the script without `merge` comes first.
+    let write_is_lost = vec![race_sets(0, Schedule::default()), stored_keys(0)];
+    let verdict = property
+        .atomic(vec![write_is_lost])
+        .and_then(|| property.atomic(scripts));
     property.require_progress(verdict, About::Keys.progress())
 }
 
@@ -152,6 +181,6 @@ pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> V
 fn race_script(first: KeyCall, second: KeyCall) -> Vec<Step> {
     let mut script = vec![set(1, 0, 0), merge(2, 1), set(1, 0, 1), set(2, 0, 0)];
     script.push(race_keys(first, second, Schedule::default()));
-    script.extend([merge(2, 0), keys(0), keys(2)]);
+    script.extend([merge(2, 0), keys(0), keys(2), stored_keys(0), stored_keys(2)]);
     script
 }

@@ -33,7 +33,7 @@ impl About {
             ),
             Self::Versions => (vec![versions(0)], "the node has no version"),
             Self::Keys => (
-                vec![set(0, 1, 1), merge(1, 0), keys(0), keys(1)],
+                vec![set(0, 1, 1), merge(1, 0), stored_keys(0), stored_keys(1)],
                 "no node has any state",
             ),
         }
@@ -45,7 +45,7 @@ fn shows_progress(response: &Response) -> bool {
     match response {
         Response::own(own) => own.is_some(),
         Response::versions(versions) => !versions.is_empty(),
-        Response::keys(keys) => !keys.is_empty(),
+        Response::stored_keys(keys) => !keys.is_empty(),
         _ => false,
     }
 }

@@ -68,6 +68,17 @@ pub fn counter_equality_compares_every_node_count(property: &mut PropertyRunner<
         .and_then(|| property.every(totals_or_orders_are_compared, matches_reference))
 }
 
+/// R2: without merges, `value` is the number of calls to `increment`.
+pub fn value_counts_each_increment(property: &mut PropertyRunner<Script>) -> Verdict {
+    let round =
+        (0..COUNTERS, select(SCATTERED_IDS)).prop_map(|(counter, node)| [increment(counter, node), value(counter)]);
+    let scripts = vec(round, 1..24).prop_map(|rounds| rounds.concat());
+    let count_is_truncated = vec![increment_many(FIRST, 1, PAST_16_BITS), value(FIRST)];
+
+    let verdict = property.cases(32).forall(scripts, matches_reference);
+    verdict.and_then(|| property.every([count_is_truncated], matches_reference))
+}
+
 /// R3: `value` counts each `increment` once, and `merge` keeps the larger count of each node.
 pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let counts_are_truncated = vec![

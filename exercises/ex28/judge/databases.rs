@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex28_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::one_of;
@@ -90,4 +90,15 @@ fn reads_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
     }
     Ok(())
+}
+
+/// R6: `write` fails after `enable_fail`, and succeeds again after `disable_fail`.
+pub fn disable_fail_undoes_enable_fail(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [
+        enable_fail("db_write_fail".into()),
+        write("a".into(), "first".into()),
+        disable_fail("db_write_fail".into()),
+        write("a".into(), "second".into()),
+    ];
+    property.every(shrink::never([script]), matches_reference)
 }
