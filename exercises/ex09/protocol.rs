@@ -209,10 +209,10 @@ runner::protocol! {
         /// Like `await_expiry`, and also waits for the services of the short leases to disappear.
         fn await_service_expiry() -> Expiry => "/* wait until the short leases have expired */";
         /// Returns whether a service with a `Ttl` check of `millis` outlives a key of its lease.
-        fn outlives_lease(service: Service, millis: u32) -> bool => "let lease = registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; /* attach a key to the lease, wait, and discover */";
+        fn outlives_lease(service: Service, millis: u32) -> bool => "let lease = registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; /* does the service outlive a key of this lease? */";
         /// Replaces a service that has a `Ttl` check of `millis`. Returns whether the replacement
         /// disappears before a key of its lease.
-        fn loses_replacement(service: Service, millis: u32) -> bool => "registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; let lease = registry.register_service({{ {service}, health_checks: [Ttl(3600000 ms)], .. }}).await?; /* attach a key to the lease, wait, and discover */";
+        fn loses_replacement(service: Service, millis: u32) -> bool => "registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; let lease = registry.register_service({{ {service}, health_checks: [Ttl(3600000 ms)], .. }}).await?; /* does a key of this lease outlive the service? */";
         /// Removes a service.
         fn deregister(id: String, namespace: String) -> Result<(), ErrorKind> => "registry.deregister_service({id:?}, {namespace:?}).await";
         /// What is known of the services of a name. Sorted by id.

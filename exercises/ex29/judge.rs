@@ -95,7 +95,7 @@ fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> 
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
 
-    // A panic on a missing key loses no value, so such a submission gets every key first.
+    // A panic on a missing key loses no value, so the script then writes every key first.
     let mut setup = Vec::new();
     if !property.returns(&[get("web".into())]) {
         setup.extend(KEYS.iter().map(|&key| put(key.into(), "first".into())));
@@ -163,7 +163,7 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
 
 /// R5: `kv_get` returns the last bytes that `kv_put` wrote to exactly that key.
 fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on a missing key loses no value, so such a submission gets every key first.
+    // A panic on a missing key loses no value, so the script then writes every key first.
     let mut setup = Vec::new();
     if !property.returns(&[kv_get("web".into())]) {
         setup.extend(CONSUL_KEYS.iter().map(|&key| kv_put(key.into(), b"first".to_vec())));

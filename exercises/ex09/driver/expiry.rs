@@ -179,7 +179,7 @@ pub(super) fn await_service_expiry(driver: &mut Driver) -> Expiry {
 /// Registers `service`, and attaches [`SERVICE_WITNESS`] to its lease. Returns whether both calls
 /// succeeded.
 fn register_with_witness(driver: &mut Driver, service: &Service, check: HealthCheckDef) -> bool {
-    // Work without leases cannot attach a key, so the calling step must be unavailable for such work.
+    // Work without leases cannot attach a key. This line keeps the step from compiling for such work.
     let _ = ServiceRegistry::lease_grant;
 
     let slot = service.number;
@@ -211,7 +211,8 @@ pub(super) fn outlives_lease(driver: &mut Driver, service: &Service, millis: u32
 }
 
 /// Registers `service` with a `Ttl` check of `millis`, and again with a long check. Returns whether
-/// the service disappears while the witness of its second lease stays.
+/// the service disappears while the witness of its second lease stays. `millis` must be below
+/// [`MAX_SHORT_TTL`].
 pub(super) fn loses_replacement(driver: &mut Driver, service: &Service, millis: u32) -> bool {
     let timeout = Duration::from_millis(millis.into());
     let started = Instant::now();
@@ -232,5 +233,6 @@ pub(super) fn loses_replacement(driver: &mut Driver, service: &Service, millis: 
     }
 
     // The second lease may be short too.
-    !poll_until(&driver.runtime, &mut || !keys::exists(driver, SERVICE_WITNESS))
+    let witness_expires = poll_until(&driver.runtime, &mut || !keys::exists(driver, SERVICE_WITNESS));
+    !witness_expires
 }

@@ -10,7 +10,7 @@ const VALUES: &[&str] = &["a", "A", "b", "a, b"];
 
 /// R2: `MetadataMap::get` returns the last value that `insert` gave to that key, or `None`.
 pub fn metadata_get_returns_the_last_inserted_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on a missing key loses no value, so such a submission gets every key first.
+    // A panic on a missing key loses no value, so the script then writes every key first.
     let mut setup = Vec::new();
     if !property.returns(&[get("auth")]) {
         setup.extend(LOWER_CASE_KEYS.iter().map(|key| insert(key, "first")));

@@ -38,9 +38,12 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
     let lookups = Vec::from_iter((0..USERS).map(get));
     let full_table_loses_users = |count| vec![create_user(1), census(count), get(1)];
 
-    property
-        .cases(48)
-        .forall(with_suffix(vec(step, 2..32), &lookups), keeps_users)
+    // A panic on an unknown ID returns no wrong user. The fixed scripts ask only for known IDs.
+    let histories = with_suffix(vec(step, 2..32), &lookups);
+    let verdict = property.tolerating_panics(&[[get(1)]], |property| {
+        property.cases(48).forall(histories, keeps_users)
+    });
+    verdict
         .and_then(|| property.every([full_table_loses_users(1025)], keeps_users))
         .and_then(|| property.burst(&full_table_loses_users(BURST), keeps_users))
 }
@@ -49,9 +52,12 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
 fn races() -> Vec<Vec<Step>> {
     let race_with = |call| {
         let race = race(Call::Create(1), call, Schedule::default());
-        vec![create_user(0), race, create_user(3), get(0), get(1), get(2)]
+        vec![create_user(0), race, create_user(3), get(0), get(1)]
     };
-    vec![race_with(Call::Create(2)), race_with(Call::Get(0))]
+
+    let mut two_creations = race_with(Call::Create(2));
+    two_creations.push(get(2));
+    vec![two_creations, race_with(Call::Get(0))]
 }
 
 /// R6: even in concurrent calls, `create_user` gives each user its own ID, under which `get_user`

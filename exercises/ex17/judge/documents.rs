@@ -147,7 +147,7 @@ pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script
         REPLICAS.prop_map(commit_keys),
     ];
 
-    // A panic on a missing key loses no update, so such a submission gets every key first.
+    // A panic on a missing key loses no update, so the script then writes every key first.
     let mut setup = Vec::new();
     if !property.returns(&[commit_get(WRITER, "x".into())]) {
         for slot in REPLICAS {

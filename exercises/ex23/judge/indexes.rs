@@ -46,7 +46,7 @@ fn first_entry(key: u32) -> Entry {
 
 /// Compares an index with the reference, on a few entries and then on very many.
 fn check_index(property: &mut PropertyRunner<Script>, add: fn(Entry) -> Step, query: fn(u32) -> Step) -> Verdict {
-    // A panic on an unknown key loses no entry, so such a submission gets every key first.
+    // A panic on an unknown key loses no entry, so the script then writes every key first.
     let mut setup: Vec<Step> = Vec::new();
     if !property.returns(&query_unknown_keys(add, query)) {
         setup.extend(KEYS.map(first_entry).map(add));
