@@ -457,7 +457,7 @@ mod tests {
                         requirement.id
                     );
                 }
-                assert!(text.contains("* | × 70/100 | R"), "{id}");
+                assert!(text.contains("* | × 80/100 | R"), "{id}");
                 assert_eq!(
                     text.contains("ne passe pas* |"),
                     language == Language::French,

@@ -21,8 +21,8 @@ mod course_change;
 
 use course_change::CourseChange;
 
-const NEW_SCORING: &str = "The class was scored by an earlier version. Capped work is now marked \
-    out of `critical_cap`, and a budget counts only if the checks that it needs pass.";
+const NEW_SCORING: &str = "The class was scored by an earlier version. Caps and budgets now \
+    depend only on which checks pass, so an unwritten critical check caps too.";
 
 #[derive(Debug, Args)]
 pub(super) struct RescoreArgs {

@@ -379,7 +379,7 @@ pub(super) fn build_checks(
 
 /// Returns the value of [`Programs::placeholders`] for `sources`.
 pub fn find_placeholders(exercise: &Exercise, sources: &Sources) -> Arc<BTreeSet<String>> {
-    if exercise.side.is_empty() {
+    if exercise.listed_functions().next().is_none() {
         return Arc::default();
     }
 

@@ -18,7 +18,7 @@ use crate::subject::Subject;
 use crate::test_case::SELECT_CHECKS_RS;
 use crate::timeouts::Timeouts;
 use crate::timing::{Bench, InternalError, Settings};
-use crate::wire::{Budget, Event, Request, SideFunctions, Status, Study, Survey};
+use crate::wire::{Budget, Event, Needs, Request, Status, Study, Survey};
 
 mod check_result;
 mod error;
@@ -132,12 +132,12 @@ fn answer_request<L: Protocol>(
         Request::Check {
             launcher,
             checks: names,
-            side,
+            needs,
             seed,
             shrinks,
             timeouts,
         } => {
-            judge.side = side;
+            judge.needs = needs;
 
             // While a hang is shrunk, the timeouts are shortened according to the time that a
             // second copy of the reference takes.
@@ -154,11 +154,11 @@ fn answer_request<L: Protocol>(
             launcher,
             reference: reference_launcher,
             cases,
-            side,
+            needs,
             timeouts,
             detailed,
         } => {
-            judge.side = side;
+            judge.needs = needs;
             judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
         }
         Request::Study { checks: names } => {
@@ -222,7 +222,7 @@ struct Judge<'a, L: Protocol> {
     reference: Driver<L>,
     source: Source,
     events: &'a mut Events,
-    side: SideFunctions,
+    needs: Needs,
     pending: Pending<L>,
 }
 
@@ -238,7 +238,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
             reference,
             source,
             events,
-            side: SideFunctions::new(),
+            needs: Needs::new(),
             pending: Pending::default(),
         }
     }
@@ -365,8 +365,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let started = Instant::now();
 
         let mut runner = task.into_runner(name, &mut *submission, reference);
-        let side_functions = self.side.get(name).cloned().unwrap_or_default();
-        let raw_verdict = runner.run_without_unwritten(check.run, &side_functions);
+        let needs = self.needs.get(name).cloned().unwrap_or_default();
+        let raw_verdict = runner.run_with_needs(check.run, needs);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 

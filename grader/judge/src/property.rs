@@ -3,28 +3,33 @@
 //! A check takes its scripts from `generated`, `calls`, `listed`, `explore` or `races`. `search`
 //! runs them, and `evaluate` decides whether a run has failed. `conclude` turns the first failure
 //! into a verdict, after the `shrinker` has shortened its script.
+//!
+//! In unfinished work, `omissions` leaves steps out before a script runs, and `dropping` removes a
+//! call that has not returned.
 
+mod burst;
 mod calls;
 mod case;
 mod conclude;
 mod confirmation;
 mod derived_test;
+mod dropping;
 mod epilogue;
 mod evaluate;
 mod explore;
 mod failure;
 mod generated;
 mod listed;
+mod omissions;
 mod progress;
 mod races;
+mod refusal;
 mod replaying;
 mod retry;
 mod search;
 pub mod shrink;
 mod shrinker;
 mod survey;
-mod tolerance;
-mod unwritten;
 mod verdict;
 
 use std::collections::HashMap;
@@ -38,6 +43,7 @@ use crate::subject::Subject;
 use crate::wire::Answers;
 
 pub use crate::violation::Violation;
+pub use burst::BURST;
 pub use case::{Case, assuming, matches_reference};
 pub(crate) use confirmation::Confirmation;
 pub use epilogue::Epilogue;
@@ -46,7 +52,6 @@ pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
 pub use progress::Progress;
 pub use races::pairs;
-pub use tolerance::BURST;
 pub use verdict::Verdict;
 
 /// Default number of scripts per check.
@@ -84,10 +89,14 @@ pub struct PropertyRunner<'a, L: Protocol> {
     undecided: Option<String>,
     /// Whether a race could not be checked, because the runner is not instrumented.
     has_skipped_race: bool,
-    /// The faults for which a script is skipped.
-    tolerance: tolerance::Tolerance,
-    /// The steps that are left out, because they call an unwritten side function.
-    omissions: Rc<unwritten::Omissions>,
+    /// Whether the current script is a burst, which may reach any limit.
+    is_in_burst: bool,
+    /// The kinds of step that are left out of all scripts.
+    omissions: Rc<omissions::Omissions>,
+    /// The calls that were dropped from single scripts.
+    drops: dropping::Drops<L>,
+    /// Whether the subject has passed a script in which a step returned a value.
+    has_observed: bool,
     /// The steps that follow each generated or listed script.
     epilogue: Option<Epilogue<L::Step>>,
     replaying: Option<replaying::Replaying>,
@@ -120,23 +129,16 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             parts_begun: 0,
             undecided: None,
             has_skipped_race: false,
-            tolerance: tolerance::Tolerance::Nothing,
+            is_in_burst: false,
             omissions: Rc::default(),
+            drops: dropping::Drops::default(),
+            has_observed: false,
             epilogue: None,
             replaying: None,
             survey: None,
             study: None,
             confirmations: HashMap::new(),
         }
-    }
-
-    /// Forgets the settings and the progress of the check, so that the check can start again.
-    fn restart(&mut self) {
-        self.subject.reset_total_time();
-        self.cases = DEFAULT_CASES;
-        self.parts_begun = 0;
-        self.undecided = None;
-        self.epilogue = None;
     }
 
     /// Sets whether failing scripts are shrunk.

@@ -44,7 +44,7 @@ fn check(fault: &str) -> Status {
         checks: vec!["sums".to_owned()],
         seed: 1,
         shrinks: false,
-        side: Default::default(),
+        needs: Default::default(),
         timeouts: TIMEOUTS,
     })
 }

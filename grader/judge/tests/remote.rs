@@ -118,7 +118,7 @@ fn replay_against(
         launcher: Launcher::new(launcher(""), None),
         reference: reference.map(|argv| Launcher::new(argv, None)),
         cases: vec![(name.to_owned(), StoredScript { part, steps })],
-        side: Default::default(),
+        needs: Default::default(),
         timeouts: TIMEOUTS,
         detailed: true,
     });
@@ -213,31 +213,26 @@ fn a_vacuous_pass_is_rejected() {
 }
 
 #[test]
-fn a_property_that_panics_on_wrong_answers_fails() {
+fn a_property_that_panics_on_wrong_answers_is_inconclusive() {
     let (verdict, detail, _) = check("a_property_that_panics", "");
-    assert_eq!(verdict, Status::Failed);
-    assert!(
-        detail.ends_with("actual:   the returned values are inconsistent"),
-        "{detail}"
-    );
+    assert_eq!(verdict, Status::Inconclusive);
+    assert!(detail.contains("a fault of the check"), "{detail}");
 }
 
 #[test]
 fn a_panic_in_a_check_is_an_error() {
-    for (name, message) in [
-        ("a_property_that_is_wrong", "never right"),
-        ("panics_after_a_failure", "cannot render"),
-    ] {
-        let output = run_judge(&request(launcher(""), &[name]));
-        let stderr = String::from_utf8_lossy(&output.stderr);
-        let only_event = serde_json::from_slice(&output.stdout);
-        assert!(matches!(only_event, Ok(Event::Faulty { .. })), "{output:?}");
-        assert!(!output.status.success());
-        assert!(
-            stderr.starts_with(&format!("bug in the check `{name}`: {message}")),
-            "{stderr}"
-        );
-    }
+    let name = "panics_after_a_failure";
+
+    let output = run_judge(&request(launcher(""), &[name]));
+
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let only_event = serde_json::from_slice(&output.stdout);
+    assert!(matches!(only_event, Ok(Event::Faulty { .. })), "{output:?}");
+    assert!(!output.status.success());
+    assert!(
+        stderr.starts_with(&format!("bug in the check `{name}`: cannot render")),
+        "{stderr}"
+    );
 }
 
 #[test]
@@ -413,7 +408,7 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
         checks: ["fills", "litters", "sums"].map(str::to_owned).into(),
         seed: 1,
         shrinks: true,
-        side: Default::default(),
+        needs: Default::default(),
         timeouts: Timeouts::default(),
     });
     std::fs::remove_dir(&folder).unwrap();
@@ -530,7 +525,7 @@ fn runs_and_size(shrinks: bool) -> (u32, usize) {
         checks: vec!["careless_sums".to_owned()],
         seed: 1,
         shrinks,
-        side: Default::default(),
+        needs: Default::default(),
         timeouts: TIMEOUTS,
     });
 

@@ -84,13 +84,15 @@ pub struct Exercise {
     /// Compiler lints without a penalty, because the required API triggers them.
     #[serde(default)]
     pub allowed_lints: Vec<String>,
-    /// The operations without which the main invariants cannot be observed, as `Type::method` or
-    /// `function`.
+    /// The operations of the main subject, as `Type::method` or `function`.
     #[serde(default)]
     pub core: Vec<String>,
     /// The other functions that hidden checks call, by name. A student may leave these unwritten.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub side: BTreeMap<String, SideFunction>,
+    pub side: BTreeMap<String, FunctionSteps>,
+    /// The core operations that some hidden checks call but do not need, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub core_steps: BTreeMap<String, FunctionSteps>,
     /// Resource limits per process.
     #[serde(default)]
     pub limits: ProcessLimits,
@@ -266,7 +268,13 @@ impl Exercise {
     /// checks of extensions are for finished work, and leave out nothing.
     pub fn omits_unwritten_in(&self, check: &CheckInfo) -> bool {
         let is_extension = self.has_extension_among(&check.requirements);
-        !self.side.is_empty() && check.id.kind() == CheckKind::Hidden && !is_extension
+        let lists_functions = self.listed_functions().next().is_some();
+        lists_functions && check.id.kind() == CheckKind::Hidden && !is_extension
+    }
+
+    /// Returns the entries of `[side]` and `[core_steps]`.
+    pub fn listed_functions(&self) -> impl Iterator<Item = (&String, &FunctionSteps)> {
+        self.side.iter().chain(&self.core_steps)
     }
 
     /// Returns the settings for a library with the root file `entry` that this exercise depends on.
@@ -426,10 +434,10 @@ impl ProcessLimits {
     }
 }
 
-/// A function outside `core`. If the function is unwritten, only the checks that need it are lost.
+/// The steps of a function. If these steps do not return, only the checks that need them are lost.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
-pub struct SideFunction {
+pub struct FunctionSteps {
     /// The steps that call the function: `step`, `prefix*`, or `step:Variant` for the steps that have
     /// this variant of an enum among their arguments.
     pub steps: Vec<String>,
@@ -438,7 +446,7 @@ pub struct SideFunction {
     pub needed_by: Vec<String>,
 }
 
-impl SideFunction {
+impl FunctionSteps {
     /// Returns whether `check` cannot be decided without this function.
     pub fn is_needed_by(&self, check: &CheckInfo) -> bool {
         self.needed_by.iter().any(|it| Self::selects(it, check))

@@ -43,7 +43,7 @@ pub enum Verdict {
     Exhausted,
     /// The part of the submission that the check needs is missing or does not compile.
     NotCompiled,
-    /// The check needs a side function that is absent or a placeholder. The check does not cap.
+    /// The check needs a function that is absent or a placeholder.
     Unwritten,
     /// The check was not run; the detail says why.
     NotRun,
@@ -55,12 +55,6 @@ impl Verdict {
     /// Returns whether the check passed.
     pub fn is_pass(self) -> bool {
         self == Self::Passed
-    }
-
-    /// Returns whether a check of an invariant that has this verdict counts against the invariant.
-    /// A side function that is unwritten does no harm.
-    pub fn may_show_harm(self) -> bool {
-        !matches!(self, Self::Passed | Self::Unwritten)
     }
 
     /// Returns whether the submission lacks code that the check needs.

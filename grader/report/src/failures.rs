@@ -110,7 +110,9 @@ pub(crate) fn reaches_unwritten(exercise: &ExerciseScore, check: &CheckScore) ->
 
 /// Returns whether `check` did not pass because the student has yet to write some code.
 pub(crate) fn lacks_code(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    check.verdict == Verdict::Unwritten || is_todo(check) || reaches_unwritten(exercise, check)
+    let is_unimplemented = message(check).contains("panicked: not implemented");
+    let reaches_placeholder = is_todo(check) || is_unimplemented;
+    check.verdict == Verdict::Unwritten || reaches_placeholder || reaches_unwritten(exercise, check)
 }
 
 /// Returns whether a check of unrelated requirements panics at the same line as `check`. The panic
@@ -191,7 +193,7 @@ impl<'c> Failure<'c> {
             others => tr!("and-more", names = self.first().id, count = others),
         };
         let title = tr!("failure-title", checks = checks, outcome = self.outcome());
-        if self.first().critical && self.first().verdict != Verdict::Unwritten {
+        if self.first().critical {
             tr!("critical", text = title)
         } else {
             title

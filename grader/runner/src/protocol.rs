@@ -10,6 +10,8 @@
 /// a counterexample shows first: objects and settings that the driver provides by default. See
 /// [`default_setup`](crate::default_setup).
 ///
+/// `refusal = FUNCTION;` may come last. See [`Protocol::is_refusal`](crate::Protocol::is_refusal).
+///
 /// Generates the trait, the enums `Step` and `Response`, constructors in `steps`, the unit type
 /// `Script`, the step names in `STEPS`, and the entry point `serve`.
 #[macro_export]
@@ -20,6 +22,7 @@ macro_rules! protocol {
             $( $(#[$doc:meta])* fn $step:ident ( $($arg:ident : $ty:ty),* $(,)? ) $(-> $ret:ty)? => $text:tt ; )*
         }
         $(setup = $setup:expr;)?
+        $(refusal = $refusal:expr;)?
     ) => {
         $(#[$about])*
         pub trait $Trait {
@@ -70,6 +73,11 @@ macro_rules! protocol {
             $(fn setup(script: &[Step]) -> Vec<String> {
                 let setup: fn(&[Step]) -> Vec<String> = $setup;
                 setup(script)
+            })?
+
+            $(fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
+                let is_refusal: fn(&[Step], &[Response]) -> Option<bool> = $refusal;
+                is_refusal(script, responses)
             })?
 
             fn perform(driver: &mut Self::Driver, step: Step) -> Response {

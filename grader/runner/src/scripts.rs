@@ -46,6 +46,14 @@ pub trait Protocol: 'static {
         Vec::new()
     }
 
+    /// Returns whether the reference refuses the last step of `script`, or answers that step with
+    /// nothing. `responses` has the reference's response to each step.
+    ///
+    /// With `None`, the last response decides: an error, `None`, `false` or an empty collection.
+    fn is_refusal(_script: &[Self::Step], _responses: &[Self::Response]) -> Option<bool> {
+        None
+    }
+
     /// Executes one step.
     fn perform(driver: &mut Self::Driver, step: Self::Step) -> Self::Response;
 

@@ -33,12 +33,7 @@ pub(crate) fn apply_needs(
         Some(needed) => needed.verdict,
         None => Verdict::NotRun,
     };
-    let mut needed = rubric.needed_by(&record.id);
-    // An unwritten side function costs no budget merely because one of its checks is critical.
-    if !rubric.budget_needs().contains_key(&record.id) {
-        let is_critical = |id| rubric.critical().checks.contains(id);
-        needed.retain(|&id| !(is_critical(id) && verdict_of(id) == Verdict::Unwritten));
-    }
+    let needed = rubric.needed_by(&record.id);
 
     let failed = needed
         .iter()
@@ -132,13 +127,10 @@ mod tests {
     }
 
     #[test]
-    fn unwritten_critical_check_costs_only_a_budget_that_names_it() {
+    fn unwritten_critical_check_costs_the_budget() {
         let unwritten = [("hidden/b", Verdict::Unwritten)];
-        let mut subject = with_critical(&["spec/a", "hidden/b"]);
-        assert_eq!(budget_verdict(&subject, &unwritten), Verdict::Passed);
+        let subject = with_critical(&["spec/a", "hidden/b"]);
 
-        let needs = [(check_id(BUDGET), [check_id("hidden/b")].into())];
-        subject.rubric = subject.rubric.with_budget_needs(needs.into());
         assert_eq!(budget_verdict(&subject, &unwritten), Verdict::NotRun);
     }
 

@@ -250,7 +250,7 @@ proptest! {
             for criterion in subject.rubric.criteria() {
                 earned = earned.plus(&super::criteria::score(criterion, None, verdict_of, &Default::default()).earned);
             }
-            let caps = critical.checks.contains(id) && !matches!(verdict, Some(Verdict::Passed | Verdict::Unwritten));
+            let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
             let expected = if caps { earned.over(&Exact::hundred()).min(Exact::ONE).times(&critical.cap.into()) } else { earned.clone() };
 
             prop_assert_eq!(&exercise.exact, &expected);
@@ -269,6 +269,18 @@ proptest! {
         for (before, after) in before.exercises[0].criteria.iter().zip(&after.exercises[0].criteria) {
             prop_assert!(after.points.earned >= before.points.earned);
         }
+    }
+
+    #[test]
+    fn equal_sets_of_passed_checks_earn_equal_points((subject, verdicts, found) in graded_subjects()) {
+        let mut only_failures = verdicts.clone();
+        for verdict in only_failures.iter_mut().filter(|it| !it.is_pass()) {
+            *verdict = Verdict::Failed;
+        }
+
+        let mixed = graded(&subject, records(&subject, &verdicts), found.clone());
+        let failed = graded(&subject, records(&subject, &only_failures), found);
+        prop_assert_eq!(&mixed.exercises[0].exact, &failed.exercises[0].exact);
     }
 
     #[test]

@@ -113,6 +113,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         requirements: vec![requirement],
         core: Vec::new(),
         side: Default::default(),
+        core_steps: Default::default(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

@@ -34,7 +34,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
     let checking = Checking {
         program: &program,
         own_files: &Default::default(),
-        side: &Default::default(),
+        needs: &Default::default(),
         kit: &ExerciseKit::default(),
         sandbox: &sandbox,
         scratch: Path::new("/"),

@@ -22,7 +22,7 @@ use moulinette_submission::load::Sources;
 const MIN_HARMLESS: usize = 3;
 
 /// Returns the problems that show without running anything: unknown core operations, invariants
-/// that need an extension, and too few `mutants` with `harmless = true`.
+/// that need an extension or a side function, and too few `mutants` with `harmless = true`.
 pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<Problem> {
     let mut problems = check_core_names(course, package);
 
@@ -32,6 +32,17 @@ pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -
             let message = format!(
                 "`{}` tests an extension, and a missing extension must not cap; remove the check from `{invariant}`",
                 check.id
+            );
+            problems.push(Problem::new(settings_path(package), message));
+        }
+    }
+
+    for check in package.checks.iter().filter(|it| !it.invariants.is_empty()) {
+        for function in side_functions::needs(package, check) {
+            let message = format!(
+                "`{}` needs the side function `{function}`, and a missing side function must not cap; \
+                 remove the check from `{}`, or move the function to `core`",
+                check.id, check.invariants[0]
             );
             problems.push(Problem::new(settings_path(package), message));
         }
@@ -92,7 +103,8 @@ pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
 ///
 /// - `harmless`: the mistake must not trigger the cap. The mutant must keep all invariants.
 /// - `safety`: the mistake must trigger the cap. The mutant must violate an invariant, even if
-///   the side functions that neither the check nor the mistake needs are `todo!()`.
+///   the side functions that the mistake does not need are `todo!()`, and other functions have
+///   the harmless panics of the mutants with `panics = true`.
 pub(super) fn mutant_cases<'p>(
     course: &Course,
     package: &Package,
@@ -116,19 +128,14 @@ pub(super) fn mutant_cases<'p>(
             let mut first_check = mutant.invariant_checks(package);
             first_check.truncate(1);
 
-            let mut written = core_api::changed_names(&reference, &mutant.sources);
-            written.extend(mutant.declared.needs.iter().cloned());
-            for check in &package.checks {
-                if first_check.contains(&check.id) {
-                    written.extend(side_functions::needs(package, check));
-                }
-            }
+            let written = mutant.harmful_functions(&reference);
+            let sources = mutant.add_panics(mutants, &reference);
 
             cases.push(VerifyCase {
                 location: format!(
-                    "{location} with `todo!()` in the side functions outside its `needs`"
+                    "{location} with harmless panics, and `todo!()` in the side functions outside its `needs`"
                 ),
-                sources: core_api::stub(&mutant.sources, &(&side - &written)),
+                sources: core_api::stub(&sources, &(&side - &written)),
                 ..mutant.case_failing_any(first_check)
             });
         }

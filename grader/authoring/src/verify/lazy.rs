@@ -33,6 +33,7 @@ mod functions;
 mod literal;
 mod one_function;
 mod program;
+mod side_functions;
 mod solution;
 mod summary;
 mod types;
@@ -110,9 +111,10 @@ pub(super) async fn study(
     };
 
     // 3. Try the bodies all together, and one at a time.
-    let (together, alone) = tokio::try_join!(
+    let (together, alone, capping) = tokio::try_join!(
         all_functions::find(&experiment),
-        one_function::find(&experiment)
+        one_function::find(&experiment),
+        side_functions::find(&experiment)
     )?;
 
     // 4. Describe the results.
@@ -120,6 +122,7 @@ pub(super) async fn study(
         best: None,
         warnings: describe_functions(&subject, &alone, together.as_ref()),
     };
+    study.warnings.extend(capping);
     if let Some(together) = &together {
         study.best = Some(describe_best(&subject, together).await?);
         study.warnings.extend(describe_checks(&subject, together));
@@ -134,7 +137,7 @@ pub(super) async fn study(
     }
     for (check, reason) in experiment.faults.borrow().iter() {
         let cause = reason.lines().next().unwrap_or_default();
-        let message = "the check breaks on lazy work, which then gets no mark";
+        let message = "the check breaks on lazy work, which then gets no final mark";
         study
             .warnings
             .push(Warning::new("broken", check, message).with_detail(cause));

@@ -1,11 +1,11 @@
 //! Curated mutants: incorrect versions of the reference that specific checks must catch.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
 use super::case::VerifyCase;
-use super::{Problem, results};
+use super::{Problem, core_api, results};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -44,13 +44,16 @@ pub struct Declaration {
     /// Whether the mistake does harm, so that the mutant must fail a check of an invariant.
     #[serde(default)]
     pub(super) safety: bool,
-    /// The side functions without which the harm does not show, apart from the functions that the
-    /// mutant changes or that its check needs.
+    /// The functions without which the harm does not show, apart from the functions that the
+    /// mutant changes.
     #[serde(default)]
     pub(super) needs: Vec<String>,
     /// Whether the mistake is minor, so that the mutant must pass the checks of all invariants.
     #[serde(default)]
     pub(super) harmless: bool,
+    /// Whether the mistake is a harmless panic, which must not hide the harm of a `safety` mutant.
+    #[serde(default)]
+    panics: bool,
     /// Whether the mistake shows only in some interleavings of threads.
     #[serde(default)]
     race: bool,
@@ -223,6 +226,36 @@ impl Mutant {
         }
     }
 
+    /// Returns whether the mistake must violate an invariant.
+    pub fn breaks_safety(&self) -> bool {
+        self.declared.safety
+    }
+
+    /// Returns the names of the functions without which the mistake does no harm: the functions
+    /// that differ from the `reference`, and those of `needs`.
+    pub fn harmful_functions(&self, reference: &Sources) -> BTreeSet<String> {
+        let mut names = core_api::changed_names(reference, &self.sources);
+        names.extend(self.declared.needs.iter().cloned());
+        names
+    }
+
+    /// Returns this mutant's sources, with the harmless panics among `mutants` added. A panic is
+    /// left out if it lies in a harmful function, or if its text has been replaced already.
+    pub fn add_panics(&self, mutants: &[Self], reference: &Sources) -> Sources {
+        let harmful = self.harmful_functions(reference);
+
+        let mut sources = self.sources.clone();
+        for panicking in mutants.iter().filter(|it| it.declared.panics) {
+            let changed = core_api::changed_names(reference, &panicking.sources);
+            if changed.is_disjoint(&harmful)
+                && let Ok(combined) = panicking.declared.apply(&sources)
+            {
+                sources = combined;
+            }
+        }
+        sources
+    }
+
     /// Returns the checks of invariants that the mutant is declared to fail, in the
     /// order of the declaration.
     pub(super) fn invariant_checks(&self, package: &Package) -> Vec<CheckId> {
@@ -243,10 +276,12 @@ fn check_caught_by_all(results: &RunResults, caught_by: &[CheckId], mistake: &st
 
     let mut messages = Vec::new();
     for id in caught_by {
-        if records
-            .iter()
-            .any(|record| record.id == *id && may_pass(record.verdict))
-        {
+        let Some(record) = records.iter().find(|record| record.id == *id) else {
+            continue;
+        };
+        if record.verdict == Verdict::Inconclusive && id.kind() == CheckKind::Hidden {
+            messages.push(format!("`{id}` is inconclusive: {}", record.detail));
+        } else if may_pass(record.verdict) {
             messages.push(format!("`{id}` does not catch it ({mistake})"));
         }
     }

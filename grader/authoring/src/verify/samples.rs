@@ -105,11 +105,7 @@ impl Expected {
         wanted: &Verdicts,
     ) -> Result<(), InvalidExpected> {
         let mut checks = package.invariant_checks().into_iter();
-        let violation = checks.find(|id| {
-            wanted
-                .get(id)
-                .is_some_and(|verdict| verdict.may_show_harm())
-        });
+        let violation = checks.find(|id| wanted.get(id).is_some_and(|verdict| !verdict.is_pass()));
 
         match (self.keeps_invariants, violation) {
             (Some(true), Some(id)) => Err(InvalidExpected::InvariantViolated(id)),

@@ -15,7 +15,7 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 /// Returns the copies of the reference, with placeholders, that test `core` and `[side]`.
-pub(super) fn cases<'p>(course: &Course, package: &'p Package) -> Vec<VerifyCase<'p>> {
+pub(super) fn cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p>> {
     let reference = reference::sources(course, package);
     let side_functions = list(course, package);
     let path = settings_path(package);
@@ -42,7 +42,7 @@ pub(super) fn cases<'p>(course: &Course, package: &'p Package) -> Vec<VerifyCase
             sources: core_api::stub(&reference, &[name.clone()].into()),
             scope: Scope::Only(own_checks.map(|check| check.id.clone()).collect()),
             compiles: true,
-            judge: Box::new(move |results| require_loss_without_cap(package, results)),
+            judge: Box::new(require_loss),
         });
     }
     cases
@@ -82,7 +82,7 @@ fn group_by_needs(package: &Package) -> BTreeMap<BTreeSet<String>, Vec<CheckId>>
 }
 
 /// Returns the faults in the `results` of the checks that need an unwritten function.
-fn require_loss_without_cap(package: &Package, results: &RunResults) -> Vec<String> {
+fn require_loss(results: &RunResults) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
         return results::differences(results, &Verdicts::new(), "the copy must be graded");
     };
@@ -90,16 +90,6 @@ fn require_loss_without_cap(package: &Package, results: &RunResults) -> Vec<Stri
     let mut messages = Vec::new();
     if checks.iter().all(|check| check.verdict.is_pass()) {
         messages.push("every check of `needed_by` passes; name the function's own checks".into());
-    }
-
-    let of_invariants = package.invariant_checks();
-    for check in checks {
-        if of_invariants.contains(&check.id) && check.verdict.may_show_harm() {
-            messages.push(format!(
-                "`{}` caps the work; add the steps that reach the function to its `steps`",
-                check.id
-            ));
-        }
     }
     messages
 }

@@ -44,7 +44,7 @@ pub(super) async fn examine(
     let code = files.iter().flatten().filter(|it| it.0.ends_with(".rs"));
     let names = code.flat_map(|(_, text)| words(text)).collect();
 
-    for (function, side) in &package.exercise.side {
+    for (function, side) in package.exercise.listed_functions() {
         for pattern in &side.steps {
             let message = describe_unknown_step(function, pattern, &known)
                 .or_else(|| describe_unknown_variant(pattern, &names));

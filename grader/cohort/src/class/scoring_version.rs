@@ -1,7 +1,8 @@
-//! Keeps the marks of an older class until the instructor has applied the scoring of version 4.
+//! Keeps the marks of an older class until the instructor has applied the scoring of version 5.
 //!
-//! Version 4 scales capped work, and has another rule for the checks that a budget needs. The same
-//! results and rubrics can therefore give other marks than before.
+//! Version 5 counts an unwritten check like a failed check. Version 4 began to scale capped work,
+//! and changed the checks that a budget needs. The same results and rubrics can therefore give
+//! other marks than before.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,11 +19,15 @@ pub(crate) enum ScoringVersion {
     #[serde(rename = "3")]
     #[display("version 3")]
     V3,
-    /// The present rules.
-    #[default]
+    /// The rules of moulinette 4.
     #[serde(rename = "4")]
     #[display("version 4")]
     V4,
+    /// The present rules.
+    #[default]
+    #[serde(rename = "5")]
+    #[display("version 5")]
+    V5,
 }
 
 impl ScoringVersion {
@@ -33,23 +38,24 @@ impl ScoringVersion {
 }
 
 impl Class {
-    /// Returns whether the class was scored by older rules, and has a cap or a budget, for which
-    /// those rules differ. `catalog` has the present rubrics.
+    /// Returns whether the class was scored by older rules, and has a cap, a budget or a side
+    /// function, for which those rules differ. `catalog` has the present rubrics.
     pub fn awaits_new_scoring(&self, catalog: &Catalog) -> bool {
-        if self.state.scoring == ScoringVersion::V4 {
+        if self.state.scoring == ScoringVersion::V5 {
             return false;
         }
 
-        let has_cap_or_budget = catalog.packages.values().any(|package| {
+        let is_affected = catalog.packages.values().any(|package| {
             let has_cap = !package.rubric.critical().checks.is_empty();
-            has_cap || !package.exercise.budgets.is_empty()
+            let exercise = &package.exercise;
+            has_cap || !exercise.budgets.is_empty() || !exercise.side.is_empty()
         });
-        has_cap_or_budget || self.state.rubrics.has_critical_checks()
+        is_affected || self.state.rubrics.has_critical_checks()
     }
 
     /// Lets the class be scored by the present rules. Nothing is written.
     pub fn accept_new_scoring(&mut self) {
-        self.state.scoring = ScoringVersion::V4;
+        self.state.scoring = ScoringVersion::V5;
     }
 
     /// Fails if the class [awaits the new scoring](Self::awaits_new_scoring).

@@ -7,7 +7,7 @@ use crate::suite::Suite;
 use crate::{Course, cases, hash_file};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
-use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::lint::Tool;
 
 /// Returns the key under which an exercise's results are cached: a digest of the [`exercise_key`],
@@ -22,16 +22,25 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
     shorten(blake3::hash(format!("{files} {tests}").as_bytes()))
 }
 
-/// Extends the cache key `key` of an exercise with its side functions, and with the `checks` that
-/// leave those functions out. Returns `key` unchanged if the exercise has no side functions.
-pub(super) fn side_key(key: String, exercise: &Exercise, checks: &[CheckInfo]) -> String {
-    if exercise.side.is_empty() {
+/// Extends the cache key `key` of an exercise with all that decides which calls its `checks` leave
+/// out or drop. Returns `key` unchanged if the checks need all their calls.
+pub(super) fn needs_key(key: String, exercise: &Exercise, checks: &[CheckInfo]) -> String {
+    let mut omitting = Vec::new();
+    let mut of_invariants = Vec::new();
+    for check in checks {
+        if exercise.omits_unwritten_in(check) {
+            omitting.push(&check.id);
+        }
+        if check.id.kind() == CheckKind::Hidden && !check.invariants.is_empty() {
+            of_invariants.push(&check.id);
+        }
+    }
+    if omitting.is_empty() && of_invariants.is_empty() {
         return key;
     }
 
-    let omitting = checks.iter().filter(|it| exercise.omits_unwritten_in(it));
-    let ids = Vec::from_iter(omitting.map(|check| &check.id));
-    let declared = serde_json::to_vec(&(&exercise.side, ids)).unwrap_or_default();
+    let functions = Vec::from_iter(exercise.listed_functions());
+    let declared = serde_json::to_vec(&(functions, omitting, of_invariants)).unwrap_or_default();
 
     let mut hasher = blake3::Hasher::new();
     hash_file(&mut hasher, &key, &declared);

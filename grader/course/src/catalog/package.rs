@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::Invalid;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
-use super::key::{lint_key, package_key, side_key, subset_key};
+use super::key::{lint_key, needs_key, package_key, subset_key};
 use crate::checks::discovery;
 use crate::config::crates::general_for;
 use crate::config::{RubricFile, lint_tools};
@@ -196,7 +196,7 @@ impl Package {
             Some(published) => published.key.clone(),
             None => {
                 let key = lint_key(package_key(course, id, &suite), course, &exercise);
-                side_key(key, &exercise, &checks)
+                needs_key(key, &exercise, &checks)
             }
         };
 

@@ -220,8 +220,19 @@ fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
     }
 }
 
-/// Validates the table `[side]`. The catalog later verifies that the checks exist.
+/// Validates the tables `[core_steps]` and `[side]`. The catalog later verifies that the checks
+/// exist.
 fn validate_side_functions(exercise: &Exercise, source: &mut Source<'_>) {
+    for name in exercise.core_steps.keys() {
+        if !exercise.core.contains(name) {
+            source.report(
+                &format!("core_steps.{name}"),
+                format!("`{name}` is no core operation"),
+                "add the function to `core`, or move its entry to `[side]`",
+            );
+        }
+    }
+
     for (name, function) in &exercise.side {
         let path = format!("side.{name}");
         if exercise.core.contains(name) {

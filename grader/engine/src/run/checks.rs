@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use judge_shared::Timeouts;
-use judge_shared::wire::SideFunctions;
+use judge_shared::wire::Needs;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use super::check_run::Conditions;
@@ -22,8 +22,8 @@ pub struct Checking<'a> {
     pub program: &'a Program,
     /// The paths of the Rust files that the student wrote.
     pub own_files: &'a BTreeSet<String>,
-    /// The side functions of the checks, which the submission may have left unwritten.
-    pub side: &'a SideFunctions,
+    /// The calls that each hidden check needs.
+    pub needs: &'a Needs,
     /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
     /// The sandbox for untrusted processes.

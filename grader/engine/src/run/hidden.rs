@@ -66,7 +66,7 @@ impl Checking<'_> {
         Ok(Request::Check {
             launcher: judging::for_judge(launcher, limited_folder, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
-            side: self.side.clone(),
+            needs: self.needs.clone(),
             seed: self.seed,
             shrinks: self.shrinks,
             timeouts: timeouts(&self.limits),

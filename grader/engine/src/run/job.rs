@@ -1,7 +1,7 @@
 //! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
 //! have disturbed.
 
-use judge_shared::wire::{SideFunction, SideFunctions};
+use judge_shared::wire::{Needs, Operation};
 
 use super::check_run::CheckRun;
 use super::checks::Checking;
@@ -82,19 +82,20 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Describes the exercise's side functions for each of the hidden checks `ids`.
-    fn list_side_functions(&self, ids: &[CheckId]) -> SideFunctions {
+    /// Describes the calls that each of the hidden checks `ids` needs.
+    fn list_needs(&self, ids: &[CheckId]) -> Needs {
         let package = &self.context.package;
 
-        let mut by_check = SideFunctions::new();
-        for check in &package.checks {
-            if !ids.contains(&check.id) || !package.exercise.omits_unwritten_in(check) {
+        let mut by_check = Needs::new();
+        for check in package.checks.iter().filter(|it| ids.contains(&it.id)) {
+            let needs = by_check.entry(check.id.name().to_owned()).or_default();
+            needs.tests_invariant = !check.invariants.is_empty();
+            if !package.exercise.omits_unwritten_in(check) {
                 continue;
             }
 
-            let functions = by_check.entry(check.id.name().to_owned()).or_default();
-            for (name, function) in &package.exercise.side {
-                functions.push(SideFunction {
+            for (name, function) in package.exercise.listed_functions() {
+                needs.operations.push(Operation {
                     name: name.clone(),
                     steps: function.steps.clone(),
                     is_needed: function.is_needed_by(check),
@@ -128,7 +129,7 @@ impl CheckJob<'_> {
             let checking = Checking {
                 program: &runner.program,
                 own_files: &programs.own_files,
-                side: &self.list_side_functions(ids),
+                needs: &self.list_needs(ids),
                 kit: &context.kit,
                 sandbox: context.sandbox(),
                 scratch: &workdir.scratch("run")?,

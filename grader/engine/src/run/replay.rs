@@ -183,7 +183,7 @@ impl Checking<'_> {
             launcher: judging::for_judge(&launcher, self.scratch, &self.limits)?,
             reference: confined_reference,
             cases: cases.iter().map(to_request).collect(),
-            side: self.side.clone(),
+            needs: self.needs.clone(),
             timeouts: timeouts(&self.limits),
             detailed: reference.is_some(),
         };

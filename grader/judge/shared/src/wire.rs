@@ -22,8 +22,8 @@ pub enum Request {
         launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
-        /// The side functions of the checks.
-        side: SideFunctions,
+        /// The calls that each check needs.
+        needs: Needs,
         /// The seed of generated scripts.
         seed: u64,
         /// Whether to shrink failing scripts. This affects speed but not verdicts.
@@ -40,8 +40,8 @@ pub enum Request {
         reference: Option<Launcher>,
         /// The scripts to replay, each with the name of the check that it failed.
         cases: Vec<(String, StoredScript)>,
-        /// The side functions of the checks.
-        side: SideFunctions,
+        /// The calls that each check needs.
+        needs: Needs,
         /// The limits of one script.
         timeouts: Timeouts,
         /// Whether the replay is detailed. The judge then sends [`Event::Calls`], and derives a
@@ -74,12 +74,21 @@ pub enum Request {
     },
 }
 
-/// The side functions of each check, by the check's name.
-pub type SideFunctions = BTreeMap<String, Vec<SideFunction>>;
+/// The needs of each check, by the check's name. A check without an entry needs all its calls.
+pub type Needs = BTreeMap<String, CheckNeeds>;
 
-/// A function of the exercise that a submission may leave unwritten, as one check sees it.
+/// Says which calls of one check must return.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct CheckNeeds {
+    /// The functions whose steps the exercise lists. The check needs all other steps.
+    pub operations: Vec<Operation>,
+    /// Whether the check tests an invariant. A call that the reference refuses may then panic.
+    pub tests_invariant: bool,
+}
+
+/// A function of the exercise, as one check sees it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct SideFunction {
+pub struct Operation {
     /// The name, as `Type::method` or `function`.
     pub name: String,
     /// The steps that call the function: `step`, `prefix*`, or `step:Variant` for the steps that have
@@ -233,7 +242,7 @@ pub enum StepUse {
     /// No script has the step.
     #[default]
     Unused,
-    /// Only listed scripts and probes have the step.
+    /// Only listed scripts have the step.
     Fixed,
     /// A generator or a search takes the step. A step that is a race or a whole burst counts too,
     /// because it has no place in a generated history.
@@ -303,7 +312,7 @@ pub enum Status {
     OutOfDisk,
     /// A required item is missing or does not compile.
     NotCompiled,
-    /// The check needs a side function that is unwritten.
+    /// The check needs a function that is unwritten.
     Unwritten,
     /// A search gave up, or a measurement is impossible or too close to the limit.
     Inconclusive,

@@ -9,7 +9,7 @@ use runner::wire::Answer;
 
 use super::failure::Failure;
 use super::replaying::{Part, stale_verdict};
-use super::search::{BATCH, BatchOutcome, NOTHING_RAN};
+use super::search::{BATCH, BatchOutcome};
 use super::shrinker;
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
 use crate::calls::{AuthorError, Call, Calls, Dice, Scripts, Signatures, Value};
@@ -88,9 +88,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 BatchOutcome::Failed { index, failure } => {
                     let found_after = (passed + index + 1) as u32;
                     let script = scripts.swap_remove(index);
+                    let script = select_kept(script, &batch[index], &failure.script);
                     return self.conclude_calls(failure, signatures, script, found_after, property);
                 }
-                BatchOutcome::NothingRan => return Verdict::Error(NOTHING_RAN.to_owned()),
+                BatchOutcome::Ended(verdict) => return *verdict,
             }
         }
         Verdict::Passed
@@ -232,4 +233,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
         AuthorError::NotAccepted(call).raise();
     }
+}
+
+/// Returns the `calls` that were not dropped. `steps` has the step of each call, and `kept` is a
+/// subsequence of `steps`.
+fn select_kept<S: serde::Serialize>(calls: Vec<Call>, steps: &[S], kept: &[S]) -> Vec<Call> {
+    // Unlike `==` on steps, `==` on values also holds for NaN.
+    let mut kept = kept.iter().map(Value::of).peekable();
+
+    let mut selected = Vec::new();
+    for (call, step) in calls.into_iter().zip(steps) {
+        if kept.next_if_eq(&Value::of(step)).is_some() {
+            selected.push(call);
+        }
+    }
+    selected
 }

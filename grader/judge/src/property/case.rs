@@ -100,6 +100,11 @@ impl<'a, L: Protocol> Case<'a, L> {
     pub(super) fn compared(&self) -> bool {
         self.asked.get()
     }
+
+    /// Returns whether [`Self::expected`] has panicked.
+    pub(super) fn has_reference_failed(&self) -> bool {
+        self.asked.get() && self.expected.get().is_none()
+    }
 }
 
 /// The property that each step returns the same value as in the reference.

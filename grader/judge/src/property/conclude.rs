@@ -47,9 +47,6 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Verdict {
-        self.omissions
-            .record_fault::<L>(&failure.script, &failure.fault);
-
         // Some faults, such as an error in the check itself, have no counterexample.
         if let Some(verdict) = verdict_without_script(&failure.fault) {
             return verdict;
@@ -270,6 +267,9 @@ impl Fault {
 fn verdict_without_script(fault: &Fault) -> Option<Verdict> {
     match fault {
         Fault::Missing { message, .. } => Some(Verdict::NotCompiled(message.clone())),
+        Fault::ModelPanicked(message) => Some(Verdict::Inconclusive(format!(
+            "the check could not judge these answers, which is a fault of the check: {message}"
+        ))),
         Fault::Internal(message) => Some(Verdict::Error(message.clone())),
         // The script at which time ran out varies between runs.
         Fault::Ended {

@@ -26,7 +26,7 @@ impl Evaluation {
     pub(super) fn violation(&self) -> Option<&Violation> {
         match &self.outcome {
             Outcome::Violated(violation) => Some(violation),
-            Outcome::Holds | Outcome::Panicked(_) => None,
+            Outcome::Holds | Outcome::Panicked(_) | Outcome::ReferenceFailed(_) => None,
         }
     }
 }
@@ -37,10 +37,13 @@ enum Outcome {
     Violated(Violation),
     /// The property itself panicked, with this message.
     Panicked(String),
+    /// The property asked for the reference's responses, and the reference failed in this way.
+    ReferenceFailed(String),
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Runs one script on the subject, and returns its failure, if any.
+    /// Runs one script on the subject, and returns its failure, if any. A call that the check
+    /// would drop is no failure.
     pub(super) fn run_once(
         &mut self,
         script: &[L::Step],
@@ -53,7 +56,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         self.runs += 1;
         let transcript = self.subject.run(script);
-        self.find_failure(script, transcript, property)
+        let failure = self.find_failure(script, transcript, property)?;
+
+        let droppable = self.find_droppable_call(script, &failure.fault);
+        droppable.is_none().then_some(failure)
     }
 
     /// Runs a script on the reference, and returns whether that fails.
@@ -94,7 +100,6 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 if transcript.real_time == real_time::Outcome::Stalled && !transcript.gave_up {
                     self.record_undecided(STALLED);
                 }
-                self.omissions.record_pass::<L>(&transcript);
                 return None;
             }
             Outcome::Violated(violation) => {
@@ -104,10 +109,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 }
                 Fault::Violation(violation)
             }
-
-            // The property itself panicked. Find out whether the submission or the check is to
-            // blame.
-            Outcome::Panicked(message) => self.attribute_panic(script, property, message),
+            Outcome::Panicked(message) => Fault::ModelPanicked(message),
+            Outcome::ReferenceFailed(message) => Fault::Internal(message),
         };
         Some(Failure {
             script: script.to_vec(),
@@ -132,45 +135,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             Ok(Ok(())) => Outcome::Holds,
             Ok(Err(violation)) => Outcome::Violated(violation),
             Err(payload) if payload.is::<AuthorError>() => resume_unwind(payload),
+            Err(payload) if case.has_reference_failed() => {
+                Outcome::ReferenceFailed(panic_message(&*payload))
+            }
             Err(payload) => Outcome::Panicked(panic_message(&*payload)),
         };
         Evaluation {
             outcome,
             has_used_reference: case.compared(),
         }
-    }
-
-    /// Returns the fault for a property that panicked with `message` on the submission's responses.
-    ///
-    /// The submission is to blame (`Fault::Violation`) if the reference solution completes the same
-    /// script and the property does not panic on its responses. Otherwise the check itself is
-    /// faulty (`Fault::Internal`).
-    fn attribute_panic(
-        &mut self,
-        script: &[L::Step],
-        property: Property<'_, L>,
-        message: String,
-    ) -> Fault {
-        let reference = self.reference.run(script);
-        let all_returned = reference
-            .answers
-            .iter()
-            .all(|answer| matches!(answer, Answer::Returned(_)));
-        if !all_returned {
-            return Fault::Internal(message);
-        }
-
-        let on_reference = self.evaluate(script, &reference, property);
-        if matches!(on_reference.outcome, Outcome::Panicked(_)) {
-            return Fault::Internal(message);
-        }
-
-        // The panic's message is about the code of the check, which a student cannot read.
-        Fault::Violation(Violation::new(
-            script.len().saturating_sub(1),
-            "values that agree with the earlier calls",
-            "the returned values are inconsistent",
-        ))
     }
 }
 

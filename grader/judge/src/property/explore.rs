@@ -52,7 +52,7 @@ impl<S> State<S> {
 /// A script for the next depth of the breadth-first search: a script of the current depth, extended
 /// by some steps.
 struct Successor<S> {
-    /// The index of the script that is extended, among the scripts of the current depth.
+    /// The index in [`Frontier::parents`] of the script that is extended.
     parent: usize,
     steps: Vec<S>,
 }
@@ -65,8 +65,8 @@ struct Frontier<S> {
     level: Vec<Vec<S>>,
     /// The number of scripts of `level` that have been started.
     started_count: usize,
-    /// The number of scripts at the current depth of the search (`level`) that have passed.
-    passed_count: usize,
+    /// The scripts of the current depth that `successors` extend, without their dropped calls.
+    parents: Vec<Vec<S>>,
     successors: Vec<Successor<S>>,
     /// The fingerprints of the states that have been expanded.
     seen: HashSet<u64>,
@@ -76,7 +76,7 @@ struct Frontier<S> {
     random: TestRunner,
 }
 
-impl<S: Clone + PartialEq> Frontier<S> {
+impl<S: Clone> Frontier<S> {
     /// Starts a breadth-first search. The first scripts to run are the `prefixes` of `search`,
     /// which later scripts extend.
     fn new(search: Search<S>, random: TestRunner) -> Self {
@@ -85,22 +85,23 @@ impl<S: Clone + PartialEq> Frontier<S> {
             depth_left: search.depth,
             level: search.prefixes,
             started_count: 0,
-            passed_count: 0,
+            parents: Vec::new(),
             successors: Vec::new(),
             seen: HashSet::new(),
             random,
         }
     }
 
-    /// Returns the next script, or `None` if the search is over or must wait for results.
-    fn start_next_script(&mut self) -> Option<Vec<S>> {
-        if self.passed_count == self.level.len() {
+    /// Returns up to `count` further scripts of one depth, or none if the search is over.
+    fn start_next_scripts(&mut self, count: usize) -> Vec<Vec<S>> {
+        if self.started_count == self.level.len() {
             self.descend();
         }
 
-        let script = self.level.get(self.started_count)?.clone();
-        self.started_count += 1;
-        Some(script)
+        let waiting = self.level[self.started_count..].iter();
+        let scripts = Vec::from_iter(waiting.take(count).cloned());
+        self.started_count += scripts.len();
+        scripts
     }
 
     /// Moves the search to the next depth. The new scripts are the queued extensions of the current
@@ -116,7 +117,7 @@ impl<S: Clone + PartialEq> Frontier<S> {
         let mut next_level = Vec::with_capacity(chosen.len());
         for index in chosen {
             let Successor { parent, steps } = &self.successors[index];
-            next_level.push([self.level[*parent].as_slice(), steps].concat());
+            next_level.push([self.parents[*parent].as_slice(), steps].concat());
         }
 
         self.level = next_level;
@@ -124,7 +125,7 @@ impl<S: Clone + PartialEq> Frontier<S> {
         self.scripts_left -= self.level.len();
         self.depth_left = self.depth_left.saturating_sub(1);
         self.started_count = 0;
-        self.passed_count = 0;
+        self.parents.clear();
     }
 
     /// Records that the script of `case` has passed, and queues its extensions for the next level
@@ -138,18 +139,6 @@ impl<S: Clone + PartialEq> Frontier<S> {
         case: &Case<'_, L>,
         expand: &dyn Fn(&Case<'_, L>) -> State<S>,
     ) {
-        // Results arrive in the order in which the scripts started.
-        let next_index = self.passed_count;
-        let has_next_started = next_index < self.started_count;
-        let case_steps = case.steps().map(|(_, step, _)| step);
-        let is_next_script = has_next_started && case_steps.eq(&self.level[next_index]);
-
-        // Any other script is a repeated run, or a shorter candidate for a failing script.
-        if !is_next_script {
-            return;
-        }
-        self.passed_count += 1;
-
         let is_last_level = self.depth_left == 0 || self.scripts_left == 0;
         if is_last_level {
             return;
@@ -160,10 +149,12 @@ impl<S: Clone + PartialEq> Frontier<S> {
         if is_new {
             for steps in state.moves {
                 self.successors.push(Successor {
-                    parent: next_index,
+                    parent: self.parents.len(),
                     steps,
                 });
             }
+            self.parents
+                .push(case.steps().map(|(_, step, _)| step.clone()).collect());
         }
     }
 }
@@ -237,7 +228,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             generator_of: None,
         };
 
-        let mut next = || frontier.borrow_mut().start_next_script();
+        let mut next = |count| frontier.borrow_mut().start_next_scripts(count);
         self.search(&mut next, &origin, &check_and_expand)
     }
 }

@@ -25,7 +25,9 @@ pub(super) enum Fault {
     },
     /// A step does not compile with the submission. `message` is the compiler's.
     Missing { step: usize, message: String },
-    /// The check itself is faulty.
+    /// The property panicked on the responses, with this message.
+    ModelPanicked(String),
+    /// The reference did not finish the script, so the check is faulty.
     Internal(String),
 }
 
@@ -42,7 +44,10 @@ impl Fault {
     pub(super) fn unfinished_step(&self) -> Option<usize> {
         match self {
             Self::Panicked { step, .. } | Self::Ended { step, .. } => Some(*step),
-            Self::Violation(_) | Self::Missing { .. } | Self::Internal(_) => None,
+            Self::Violation(_)
+            | Self::Missing { .. }
+            | Self::ModelPanicked(_)
+            | Self::Internal(_) => None,
         }
     }
 
@@ -122,7 +127,9 @@ impl<L: Protocol> Failure<L> {
                 (Termination::Hung(hang), Some(call)) => describe_hang(*hang, &call.to_string()),
                 _ => termination.to_string(),
             },
-            Fault::Missing { message, .. } | Fault::Internal(message) => message.clone(),
+            Fault::Missing { message, .. }
+            | Fault::ModelPanicked(message)
+            | Fault::Internal(message) => message.clone(),
         }
     }
 

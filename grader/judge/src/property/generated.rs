@@ -109,6 +109,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             suffix,
             generator_of: Some(&generator_of),
         };
-        self.search(&mut || Some(draw(&mut random)), &origin, property)
+        let mut next = |count| (0..count).map(|_| draw(&mut random)).collect();
+        self.search(&mut next, &origin, property)
     }
 }

@@ -112,7 +112,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             generator_of: None,
         };
         let mut remaining = scripts.iter().cloned();
-        self.search(&mut || remaining.next(), &origin, property)
+        let mut next = |count| remaining.by_ref().take(count).collect();
+        self.search(&mut next, &origin, property)
     }
 }
 

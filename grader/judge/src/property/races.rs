@@ -15,6 +15,7 @@ use runner::schedule::Schedule;
 use super::replaying::{Part, stale_verdict};
 use super::{Case, PropertyRunner, Verdict, Violation};
 use crate::wire::StepUse;
+use orders::Observed;
 use race::Oracle;
 
 pub(super) use race::schedule_of;
@@ -49,18 +50,20 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// All responses must equal those that the same implementation gives when one operation runs
     /// after the other. A response that varies even between such sequential runs is ignored.
     pub fn atomic(&mut self, scripts: Vec<Vec<L::Step>>) -> Verdict {
-        self.check_races(scripts, &Oracle::Atomic(&show_responses))
+        self.check_races(scripts, &Oracle::Atomic(&list_responses))
     }
 
-    /// Like [`Self::atomic`], but compares only the `Debug` text of the value that `view` computes
-    /// from a run.
-    pub fn atomic_by<V: Debug>(
+    /// Like [`Self::atomic`], but compares only the value that `view` computes from a run.
+    pub fn atomic_by<V: Debug + PartialEq + 'static>(
         &mut self,
         scripts: Vec<Vec<L::Step>>,
         view: impl Fn(&Case<'_, L>) -> V,
     ) -> Verdict {
-        let show_view = |case: &Case<'_, L>| vec![format!("{:?}", view(case))];
-        self.check_races(scripts, &Oracle::Atomic(&show_view))
+        let observe = |case: &Case<'_, L>| {
+            let value = view(case);
+            vec![Observed::new(format!("{value:?}"), value)]
+        };
+        self.check_races(scripts, &Oracle::Atomic(&observe))
     }
 
     /// Checks `scripts` under many thread schedules, or replays a stored script. `oracle` is the
@@ -80,32 +83,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         match self.begin_part() {
-            Part::Search => self.search_written_races(scripts, oracle),
+            Part::Search => self.search_races(scripts, None, oracle),
             Part::Replay(script) => self.replay_race(script, oracle),
             Part::Skip => Verdict::Passed,
             Part::Stale => stale_verdict(),
-        }
-    }
-
-    /// Checks `scripts` without the steps of unwritten functions. A script that loses its race step
-    /// is skipped.
-    fn search_written_races(
-        &mut self,
-        scripts: Vec<Vec<L::Step>>,
-        oracle: &Oracle<'_, L>,
-    ) -> Verdict {
-        let mut races = Vec::new();
-        for script in scripts {
-            let length = script.len();
-            let script = self.omissions.shorten::<L>(script);
-            if script.len() == length || schedule_of::<L>(&script).is_some() {
-                races.push(script);
-            }
-        }
-
-        match self.omissions.unmet_need() {
-            Some(verdict) => verdict,
-            None => self.search_races(races, None, oracle),
         }
     }
 
@@ -150,10 +131,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Returns each response as reports show it.
-fn show_responses<L: Protocol>(case: &Case<'_, L>) -> Vec<String> {
+fn list_responses<L: Protocol>(case: &Case<'_, L>) -> Vec<Observed> {
     case.steps()
-        .map(|(_, _, response)| L::show(response))
+        .map(|(_, _, response)| Observed::new(L::show(response), response.clone()))
         .collect()
 }
 

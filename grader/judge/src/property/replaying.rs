@@ -114,19 +114,24 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
             self.reference.reset_total_time();
             let transcript = self.run_and_record(script);
-            let Some(failure) = self.find_failure(script, transcript, property) else {
+            let has_ended = transcript.termination.is_some();
+            let failure = self.judge_run(script, transcript, property);
+            if let Some(verdict) = self.omissions.unmet_need() {
+                return verdict;
+            }
+            let Some(failure) = failure else {
+                // Each round would take as long as a limit.
+                if has_ended {
+                    break;
+                }
                 continue;
             };
 
-            // A check may declare some faults harmless, such as a panic on a call that must be
-            // refused.
-            if self.tolerance.covers(&failure.fault) {
-                return Verdict::Passed;
-            }
-
             // Only a violation or a panic of the property can be due to a stale script.
-            let comes_from_property =
-                matches!(failure.fault, Fault::Violation(_) | Fault::Internal(_));
+            let comes_from_property = matches!(
+                failure.fault,
+                Fault::Violation(_) | Fault::ModelPanicked(_) | Fault::Internal(_)
+            );
             if comes_from_property && self.reference_fails(script, property) {
                 return stale_verdict();
             }

@@ -46,7 +46,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
             // The attempts that the host has spoilt must not use up the check's time.
             self.subject.reset_total_time();
-            let Some(failure) = self.run_once(script, property) else {
+            self.runs += 1;
+            let transcript = self.subject.run(script);
+            let Some(failure) = self.judge_run(script, transcript, property) else {
                 break;
             };
 

@@ -15,6 +15,9 @@ pub(super) const BATCH: usize = 32;
 /// The error if a subject answers a request without running any of its scripts.
 pub(super) const NOTHING_RAN: &str = "no script was run";
 
+/// Returns at most the given number of further scripts. All earlier scripts have run by then.
+type NextBatch<'a, S> = &'a mut dyn FnMut(usize) -> Vec<Vec<S>>;
+
 /// The result of running a batch of scripts.
 pub(super) enum BatchOutcome<L: Protocol> {
     Passed,
@@ -23,18 +26,18 @@ pub(super) enum BatchOutcome<L: Protocol> {
         index: usize,
         failure: Failure<L>,
     },
-    NothingRan,
+    /// The check cannot go on, and has this verdict.
+    Ended(Box<Verdict>),
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Checks `property` on up to `origin.cases` scripts that `next` supplies, and returns the
     /// verdict. `origin` also holds what shrinking needs.
     ///
-    /// `None` from `next` ends a batch, and an empty batch ends the search. During a replay, only
-    /// the stored script runs.
+    /// An empty batch ends the search. During a replay, only the stored script runs.
     pub(super) fn search(
         &mut self,
-        next: &mut dyn FnMut() -> Option<Vec<L::Step>>,
+        next: NextBatch<'_, L::Step>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
@@ -51,7 +54,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// none.
     fn run_batches(
         &mut self,
-        next: &mut dyn FnMut() -> Option<Vec<L::Step>>,
+        next: NextBatch<'_, L::Step>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
@@ -60,11 +63,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             // Batches grow from one script, because unfinished code fails on the first script.
             let cases_per_batch = BATCH.min(passed_cases as usize + 1);
             let remaining_cases = (origin.cases - passed_cases) as usize;
-            let mut batch = Vec::new();
-            for _ in 0..cases_per_batch.min(remaining_cases) {
-                let Some(script) = next() else { break };
-                batch.push(script);
-            }
+            let batch = next(cases_per_batch.min(remaining_cases));
             if let Some(verdict) = self.omissions.unmet_need() {
                 return verdict;
             }
@@ -79,14 +78,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                     let found_after = passed_cases + index as u32 + 1;
                     return self.conclude(failure, Some(origin), found_after, property);
                 }
-                BatchOutcome::NothingRan => return Verdict::Error(NOTHING_RAN.to_owned()),
+                BatchOutcome::Ended(verdict) => return *verdict,
             }
         }
         Verdict::Passed
     }
 
     /// Runs the scripts of `batch` on the subject, and checks `property` on each, until a script
-    /// fails. A fault that the check has declared harmless (`self.tolerance`) is no failure.
+    /// fails. The failure's script lacks the calls that were dropped.
     pub(super) fn run_batch(
         &mut self,
         batch: &[Vec<L::Step>],
@@ -95,20 +94,25 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // The subject may run only a prefix of what it is given, so ask again for the rest.
         let mut index = 0;
         while index < batch.len() {
-            let transcripts = self.subject.run_all(&batch[index..]);
+            // An earlier script of the batch may have met a step that cannot run.
+            let shorten = |script: &Vec<_>| self.omissions.shorten::<L>(script.clone());
+            let scripts = Vec::from_iter(batch[index..].iter().map(shorten));
+
+            let transcripts = self.subject.run_all(&scripts);
             if transcripts.is_empty() {
-                return BatchOutcome::NothingRan;
+                return BatchOutcome::Ended(Box::new(Verdict::Error(NOTHING_RAN.to_owned())));
             }
             self.runs += transcripts.len() as u32;
 
-            for transcript in transcripts {
+            for (script, transcript) in scripts.iter().zip(transcripts) {
                 // During a survey, only the scripts of a breadth-first search come here.
-                self.record_steps(&batch[index], StepUse::Generated);
+                self.record_steps(script, StepUse::Generated);
 
-                if let Some(failure) = self.find_failure(&batch[index], transcript, property)
-                    && !self.tolerance.covers(&failure.fault)
-                    && !self.is_caused_by_omission(&failure, property)
-                {
+                let failure = self.judge_run(script, transcript, property);
+                if let Some(verdict) = self.omissions.unmet_need() {
+                    return BatchOutcome::Ended(Box::new(verdict));
+                }
+                if let Some(failure) = failure {
                     return BatchOutcome::Failed { index, failure };
                 }
                 index += 1;

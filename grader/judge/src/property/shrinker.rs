@@ -60,12 +60,13 @@ pub(super) fn shrink<L: Protocol>(
     origin: &Origin<'_, L::Step>,
     found_after: u32,
 ) -> Failure<L> {
+    let suffix = remaining_suffix(&failure.script, origin.suffix).to_vec();
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, origin.cases),
         smallest: failure,
         fixed_prefix_len: 0,
-        suffix: origin.suffix,
+        suffix: &suffix,
         tried: HashSet::new(),
     };
 
@@ -92,6 +93,17 @@ pub(super) fn shrink<L: Protocol>(
         shrinker.remove_chunks();
     }
     shrinker.smallest
+}
+
+/// Returns the steps of `suffix` with which `script` still ends, after calls were dropped.
+fn remaining_suffix<'s, S: PartialEq>(script: &'s [S], suffix: &[S]) -> &'s [S] {
+    let mut start = script.len();
+    for step in suffix.iter().rev() {
+        if script[..start].last() == Some(step) {
+            start -= 1;
+        }
+    }
+    &script[start..]
 }
 
 /// Returns the number of runs that shrinking `failure` may take. A failure that is slow to

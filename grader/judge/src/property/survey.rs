@@ -1,7 +1,7 @@
 //! Records which steps of the protocol a check takes, for `verify`.
 //!
-//! A survey makes the same scripts as a grading. It runs only those on whose responses further
-//! scripts depend: probes, and the scripts of a breadth-first search.
+//! A survey makes the same scripts as a grading. It runs only the scripts of a breadth-first
+//! search, because further scripts depend on their responses.
 
 use std::collections::BTreeMap;
 

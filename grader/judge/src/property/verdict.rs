@@ -22,7 +22,7 @@ pub enum Verdict {
     OutOfDisk(String),
     /// A required item is missing. Contains the compiler's message.
     NotCompiled(String),
-    /// The check needs a side function that is unwritten. Contains the reason.
+    /// The check needs a function that is unwritten. Contains the reason.
     Unwritten(String),
     /// The check could neither confirm nor refute the property. Contains the reason.
     Inconclusive(String),

@@ -25,7 +25,7 @@ pub fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
         checks: checks.iter().map(ToString::to_string).collect(),
         seed: 1,
         shrinks: true,
-        side: Default::default(),
+        needs: Default::default(),
         timeouts: TIMEOUTS,
     }
 }

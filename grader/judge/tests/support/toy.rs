@@ -163,14 +163,6 @@ fn a_property_that_panics(property: &mut PropertyRunner<'_, Script>) -> Verdict 
     )
 }
 
-/// R1: a property that always panics.
-fn a_property_that_is_wrong(property: &mut PropertyRunner<'_, Script>) -> Verdict {
-    property.forall(
-        vec((any::<u8>()).prop_map(steps::add_carelessly), 1..16),
-        |_: &Case<'_, Script>| panic!("never right"),
-    )
-}
-
 /// R1: a property that cannot be evaluated.
 fn gives_up(property: &mut PropertyRunner<'_, Script>) -> Verdict {
     property.every([vec![steps::add_carelessly(1)]], |_| {
@@ -284,10 +276,6 @@ const CHECKS: &[Check<Script>] = &[
     Check {
         name: "a_property_that_panics",
         run: a_property_that_panics,
-    },
-    Check {
-        name: "a_property_that_is_wrong",
-        run: a_property_that_is_wrong,
     },
     Check {
         name: "panics_after_a_failure",

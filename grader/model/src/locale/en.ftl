@@ -122,6 +122,7 @@ capped =
         [one] { $effect } because { $count } critical check did not pass
        *[other] { $effect } because { $count } critical checks did not pass
     }
+capped-unfinished = { $effect } because a core operation is unfinished
 capped-undecided =
     { $count ->
         [one] { $effect } if an inconclusive critical check fails
@@ -355,8 +356,7 @@ runtime-phrases =
     .tolerance = { $value }, with a tolerance of { $tolerance }
     .no-verdict = the check gave no verdict
     .accepted = an answer that meets the requirement
-    .consistent = values that agree with the earlier calls
-    .inconsistent = the returned values are inconsistent
+    .model-panic = the check could not judge these answers, which is a fault of the check: { $text }
     .progress = progress, because no fault occurs
     .no-progress = An implementation that makes no progress fails this property.
     .one-leader = at most one leader per term
@@ -593,7 +593,7 @@ policy-row = Each policy violation (at most { $cap } in all)
 cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from { $scale } to { $cap }:
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = The core operations must be there and make progress, or the work is capped too: { $operations }.
-cap-side = Any other function may be absent, or have `todo!()` as its whole body. Such a function costs only the checks that need it, as long as your other code does not call it. Once written, the function must keep the invariants and reach no `todo!()`, so harmful code can earn less than no code.
+cap-side = Any other function may be absent or unfinished. Such a function costs only the checks that need it, as long as your other code does not call it. The function caps the work only if its effects break an invariant.
 requirements =
     { $count ->
         [one] { $count } requirement

@@ -130,6 +130,7 @@ capped =
         [one] { $effect } car { $count } vérification critique ne passe pas
        *[other] { $effect } car { $count } vérifications critiques ne passent pas
     }
+capped-unfinished = { $effect } car une opération de base est inachevée
 capped-undecided =
     { $count ->
         [one] { $effect } si une vérification critique indécise échoue
@@ -359,8 +360,7 @@ runtime-phrases =
     .tolerance = { $value }, à { $tolerance } près
     .no-verdict = la vérification n'a pas donné de verdict
     .accepted = une réponse conforme à l'exigence
-    .consistent = des valeurs cohérentes avec les appels précédents
-    .inconsistent = les valeurs rendues sont incohérentes
+    .model-panic = la vérification n'a pas pu juger ces réponses, ce qui est un défaut de la vérification : { $text }
     .progress = une progression, puisqu'il n'y a aucune panne
     .no-progress = Une implémentation qui ne progresse pas échoue à cette propriété.
     .one-leader = au plus un leader par mandat
@@ -597,7 +597,7 @@ policy-row = Chaque infraction aux règles (au plus { $cap } en tout)
 cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de { $scale } :
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
-cap-side = Toute autre fonction peut être absente, ou avoir `todo!()` pour seul corps. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. Une fois écrite, la fonction doit respecter les invariants et n'atteindre aucun `todo!()` : du code nuisible peut donc rapporter moins que pas de code.
+cap-side = Toute autre fonction peut être absente ou inachevée. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. La fonction ne plafonne le travail que si ses effets violent un invariant.
 requirements =
     { $count ->
         [one] { $count } exigence

@@ -164,6 +164,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         ],
         core: Vec::new(),
         side: Default::default(),
+        core_steps: Default::default(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

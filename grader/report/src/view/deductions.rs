@@ -2,6 +2,7 @@
 
 use jiff::tz::TimeZone;
 
+use crate::failures::lacks_code;
 use moulinette_model::dates;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
@@ -59,9 +60,16 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
 /// the number of critical checks behind the cap. Returns `None` if there is no cap.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
+    let is_unfinished = |id: &_| {
+        let check = exercise.checks.iter().find(|it| it.id == *id);
+        check.is_some_and(|it| lacks_code(exercise, it))
+    };
+
     Some(tr!(
         if exercise.is_cap_undecided() {
             "capped-undecided"
+        } else if !cap.checks.is_empty() && cap.checks.iter().all(is_unfinished) {
+            "capped-unfinished"
         } else {
             "capped"
         },

@@ -8,12 +8,11 @@ use moulinette_model::verdict::Verdict;
 /// Returns whether the critical check `id` caps the points if it has this `verdict`.
 ///
 /// A test caps the points even if it did not compile or run, so that removing faulty code does not
-/// help. Only a side function may be unwritten. A lint that did not run needs a finding, because
-/// unfinished work breaks no ban.
+/// help. A lint that did not run needs a finding, because unfinished work breaks no ban.
 pub(crate) fn triggers_cap(id: &CheckId, verdict: Verdict, has_findings: bool) -> bool {
     match verdict {
         Verdict::NotRun | Verdict::NotCompiled if id.kind() == CheckKind::Lint => has_findings,
-        _ => verdict.may_show_harm(),
+        _ => !verdict.is_pass(),
     }
 }
 

@@ -122,8 +122,8 @@ pub(super) struct Experiment<'a> {
     /// The run of each counted check on the reference's bodies in the combined program. Budgets are
     /// not run.
     pub(super) baseline: BTreeMap<CheckId, Run>,
-    /// The errors of judges, by the name of the check. Such an error leaves a student without a
-    /// mark.
+    /// The errors and inconclusive verdicts of judges, by the name of the check. These leave a
+    /// student without a final mark.
     pub(super) faults: RefCell<BTreeMap<String, String>>,
     /// Whether a check was inconclusive, so that another run might find something else.
     pub(super) is_undecided: Cell<bool>,
@@ -185,7 +185,16 @@ impl<'a> Experiment<'a> {
             Some(baseline) if baseline.verdict.is_pass() => baseline.ample_limit,
             _ => Limit::FULL,
         };
+        self.run_within(check, solution, limit).await
+    }
 
+    /// Runs one check on `solution`, in the combined program and within `limit`.
+    pub(super) async fn run_within(
+        &self,
+        check: &CheckId,
+        solution: &Solution,
+        limit: Limit,
+    ) -> Result<Run, RunError> {
         let options = &self.subject.grader.options;
         let run = match self.program.run(check, solution, limit, options).await {
             Ok(run) => run,
@@ -202,6 +211,11 @@ impl<'a> Experiment<'a> {
 
         if run.verdict == Verdict::Inconclusive {
             self.is_undecided.set(true);
+
+            let bodies = solution::describe(&self.subject.functions, solution);
+            let mut faults = self.faults.borrow_mut();
+            let fault = faults.entry(check.name().to_owned());
+            fault.or_insert(format!("it is inconclusive with {bodies}"));
         }
         Ok(run)
     }

@@ -6,7 +6,7 @@ use crate::config::lint_tools;
 use crate::diagnostic::Diagnostic;
 use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::exercise::{Exercise, SideFunction};
+use moulinette_model::exercise::{Exercise, FunctionSteps};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 
 /// Returns all checks of an exercise, in this order: the `public` checks, the hidden checks, the
@@ -110,11 +110,11 @@ fn require_known_needs(
     let file = course.label(&format!("exercises/{}/exercise.toml", exercise.id));
 
     let mut problems = Vec::new();
-    for (name, function) in &exercise.side {
+    for (name, function) in exercise.listed_functions() {
         for entry in &function.needed_by {
             if !checks
                 .iter()
-                .any(|check| SideFunction::selects(entry, check))
+                .any(|check| FunctionSteps::selects(entry, check))
             {
                 let message = format!("`{name}` is needed by `{entry}`, which selects no check");
                 let remedy =

@@ -1,6 +1,33 @@
 //! The outcomes of running two operations one after the other, which define atomicity.
 
+use std::any::Any;
+
 use crate::violation::Violation;
+
+/// One result of a run. Results are compared by their values, and never by their texts.
+#[derive(Debug)]
+pub(super) struct Observed {
+    /// The result as reports show it.
+    text: String,
+    value: Box<dyn Any>,
+    are_equal: fn(&dyn Any, &dyn Any) -> bool,
+}
+
+impl Observed {
+    pub(super) fn new<V: PartialEq + 'static>(text: String, value: V) -> Self {
+        Self {
+            text,
+            value: Box::new(value),
+            are_equal: |first, second| first.downcast_ref::<V>() == second.downcast_ref(),
+        }
+    }
+}
+
+impl PartialEq for Observed {
+    fn eq(&self, other: &Self) -> bool {
+        (self.are_equal)(&*self.value, &*other.value)
+    }
+}
 
 /// The results of running two racing operations one after the other, in each of the two orders.
 #[derive(Debug, Default)]
@@ -16,19 +43,18 @@ pub(super) struct Orders {
 struct Order {
     /// The thread that ran first, as reports number it: 1 or 2.
     first_thread: usize,
-    /// The results of the runs in this order, as text. A result that varied between these runs is
-    /// `None`.
-    results: Vec<Option<String>>,
+    /// The results of the runs in this order. A result that varied between these runs is `None`.
+    results: Vec<Option<Observed>>,
 }
 
 impl Order {
     /// Returns the result at `index`, if all sequential runs in this order gave the same result
     /// there.
-    fn expected(&self, index: usize) -> Option<&str> {
-        self.results.get(index)?.as_deref()
+    fn expected(&self, index: usize) -> Option<&Observed> {
+        self.results.get(index)?.as_ref()
     }
 
-    fn allows(&self, index: usize, actual: &str) -> bool {
+    fn allows(&self, index: usize, actual: &Observed) -> bool {
         self.expected(index)
             .is_none_or(|expected| expected == actual)
     }
@@ -37,7 +63,7 @@ impl Order {
 impl Orders {
     /// Records the `results` of a run in which one thread ran before the other. `is_reversed` says
     /// that the second thread ran first.
-    pub(super) fn record(&mut self, is_reversed: bool, results: Vec<String>) {
+    pub(super) fn record(&mut self, is_reversed: bool, results: Vec<Observed>) {
         self.runs += 1;
 
         let first = usize::from(is_reversed);
@@ -64,14 +90,14 @@ impl Orders {
     /// Checks that the `results` of a run with preemptions equal those of one of the two sequential
     /// orders. Fails at the first result that rules out both orders. `results` belong to the last
     /// steps of a script with `step_count` steps.
-    pub(super) fn compare(&self, results: &[String], step_count: usize) -> Result<(), Violation> {
+    pub(super) fn compare(&self, results: &[Observed], step_count: usize) -> Result<(), Violation> {
         let first_step = step_count.saturating_sub(results.len());
         let mut possible: Vec<&Order> = self.orders.iter().flatten().collect();
 
         for (index, actual) in results.iter().enumerate() {
             if !possible.iter().any(|order| order.allows(index, actual)) {
                 let expected = describe_expected(&possible, index);
-                return Err(Violation::new(first_step + index, expected, actual));
+                return Err(Violation::new(first_step + index, expected, &actual.text));
             }
             possible.retain(|order| order.allows(index, actual));
         }
@@ -85,7 +111,7 @@ fn describe_expected(orders: &[&Order], index: usize) -> String {
     let mut alternatives = Vec::new();
     for order in orders {
         if let Some(result) = order.expected(index) {
-            alternatives.push((result, order.first_thread));
+            alternatives.push((&result.text, order.first_thread));
         }
     }
 
@@ -103,8 +129,11 @@ fn describe_expected(orders: &[&Order], index: usize) -> String {
 mod tests {
     use super::*;
 
-    fn results(text: &str) -> Vec<String> {
-        text.chars().map(String::from).collect()
+    fn results(text: &str) -> Vec<Observed> {
+        // All results have the same text, so only their values tell them apart.
+        text.chars()
+            .map(|it| Observed::new("..".to_owned(), it))
+            .collect()
     }
 
     fn failing_step(orders: &Orders, text: &str) -> Option<usize> {

@@ -6,7 +6,7 @@ use runner::Protocol;
 use runner::schedule::{Log, Schedule};
 use runner::wire::Answer;
 
-use super::orders::Orders;
+use super::orders::{Observed, Orders};
 use super::schedules::is_sequential;
 use crate::property::{Case, Property, Violation};
 use crate::subject::Transcript;
@@ -19,7 +19,7 @@ pub(super) enum Oracle<'a, L: Protocol> {
     /// The race must give the same results as a run in which one thread finishes before the other
     /// starts. The function extracts the results to compare, which are those of the script's last
     /// steps.
-    Atomic(&'a dyn Fn(&Case<'_, L>) -> Vec<String>),
+    Atomic(&'a dyn Fn(&Case<'_, L>) -> Vec<Observed>),
 }
 
 /// A script with a race step, in which two threads each run an operation.
@@ -27,6 +27,8 @@ pub(super) struct Race<'a, L: Protocol> {
     /// The one-based index among the scripts of the property.
     pub number: u32,
     pub script: Vec<L::Step>,
+    /// Whether calls were dropped from the script.
+    pub has_dropped_calls: bool,
     pub oracle: &'a Oracle<'a, L>,
     /// The results of the sequential runs so far, for [`Oracle::Atomic`].
     pub orders: RefCell<Orders>,

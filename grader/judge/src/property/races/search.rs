@@ -7,6 +7,7 @@ use runner::schedule::{Log, Schedule};
 
 use super::race::{Oracle, Race, log_of, schedule_of};
 use super::schedules::{choose_points, is_sequential, preempt, sequential_from, spread};
+use crate::property::evaluate::find_unfinished_step;
 use crate::property::failure::{Failure, Fault};
 use crate::property::search::{BATCH, NOTHING_RAN};
 use crate::property::{Property, PropertyRunner, Verdict};
@@ -32,9 +33,17 @@ const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain
 const STALLED: &str = "the order of the threads cannot be controlled, because an operation keeps blocking in a \
     system call or computing for a long time";
 
-/// The result of one stage of the search for a failing schedule. `Err` ends the search with its
-/// verdict, which is never a pass.
-type Searched<T> = Result<T, Box<Verdict>>;
+/// The result of one stage of the search for a failing schedule.
+type Searched<T, L> = Result<T, Stop<<L as Protocol>::Step>>;
+
+/// The reason why a race is not tried under further schedules.
+enum Stop<S> {
+    /// The search ends with this verdict, which is never a pass.
+    Verdict(Box<Verdict>),
+    /// Calls were dropped, and this script remains. The runs of a race are compared with each
+    /// other, so the race must start again.
+    Shortened(Vec<S>),
+}
 
 /// A schedule with two preemptions, for one of the races.
 #[derive(Clone, Copy)]
@@ -56,38 +65,69 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         oracle: &Oracle<'_, L>,
     ) -> Verdict {
         let mut races = Vec::new();
+        let mut double_preemptions = Vec::new();
         for (number, script) in (1..).zip(scripts) {
-            races.push(Race {
+            let mut race = Race {
                 number,
                 script,
+                has_dropped_calls: false,
                 oracle,
                 orders: RefCell::default(),
-            });
-        }
+            };
+            let untried = match self.try_while_dropping(&mut race, preferred) {
+                Ok(untried) => untried,
+                Err(verdict) => return *verdict,
+            };
 
-        match self.try_races(&races, preferred) {
-            Ok(()) => Verdict::Passed,
-            Err(verdict) => *verdict,
-        }
-    }
-
-    /// Runs each race under the schedules with at most one preemption, and then under a sample of
-    /// the schedules with two preemptions. Returns `Err` with the verdict as soon as a run fails.
-    ///
-    /// A race is a script in which two threads each run an operation, and a schedule says where the
-    /// threads are preempted. The `preferred` schedule is tried early.
-    fn try_races(&mut self, races: &[Race<'_, L>], preferred: Option<Schedule>) -> Searched<()> {
-        let mut double_preemptions = Vec::new();
-        for race in races {
-            let untried = self.try_up_to_one_preemption(race, preferred)?;
             for schedule in untried {
                 double_preemptions.push(DoubleSchedule {
-                    race_number: race.number,
+                    race_number: number,
                     schedule,
                 });
             }
+            races.push(race);
+        }
+        self.try_two_preemptions(&races, &double_preemptions)
+    }
+
+    /// Like [`Self::try_up_to_one_preemption`], but starts again whenever calls are dropped from the
+    /// script of `race`. A script that loses its race step has no schedules left.
+    fn try_while_dropping(
+        &mut self,
+        race: &mut Race<'_, L>,
+        preferred: Option<Schedule>,
+    ) -> Result<Vec<Schedule>, Box<Verdict>> {
+        // The race step is the step that runs the two threads. It holds the schedule, which says
+        // where the threads are preempted.
+        if schedule_of::<L>(&race.script).is_none() {
+            return Err(faulty_check("a script must have exactly one race step"));
         }
 
+        loop {
+            race.script = self.omissions.shorten::<L>(race.script.clone());
+            if let Some(verdict) = self.omissions.unmet_need() {
+                return Err(Box::new(verdict));
+            }
+            if schedule_of::<L>(&race.script).is_none() {
+                return Ok(Vec::new());
+            }
+
+            race.script = match self.try_up_to_one_preemption(race, preferred) {
+                Ok(untried) => return Ok(untried),
+                Err(Stop::Verdict(verdict)) => return Err(verdict),
+                Err(Stop::Shortened(script)) => script,
+            };
+            race.has_dropped_calls = true;
+            race.orders.take();
+        }
+    }
+
+    /// Runs `races` under a sample of their `double_preemptions`, until a run fails.
+    fn try_two_preemptions(
+        &mut self,
+        races: &[Race<'_, L>],
+        double_preemptions: &[DoubleSchedule],
+    ) -> Verdict {
         let sample = spread(double_preemptions.len(), MAX_DOUBLE_SCHEDULES);
         for race in races {
             let mut schedules = Vec::new();
@@ -99,9 +139,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
             // Each race gets a new allowance of time.
             self.subject.reset_total_time();
-            self.run_schedules(race, &schedules)?;
+            if let Err(Stop::Verdict(verdict)) = self.run_schedules(race, &schedules) {
+                return *verdict;
+            }
         }
-        Ok(())
+        Verdict::Passed
     }
 
     /// Runs a race between two threads without preemption in both orders, then under the
@@ -113,13 +155,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         &mut self,
         race: &Race<'_, L>,
         preferred: Option<Schedule>,
-    ) -> Searched<Vec<Schedule>> {
-        // The race step is the step that runs the two threads. It holds the schedule, which says
-        // where the threads are preempted.
-        if schedule_of::<L>(&race.script).is_none() {
-            return Err(faulty_check("a script must have exactly one race step"));
-        }
-
+    ) -> Searched<Vec<Schedule>, L> {
         self.subject.reset_total_time();
         let sequential_logs =
             self.run_schedules(race, &[sequential_from(0), sequential_from(1)])?;
@@ -154,7 +190,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         race: &Race<'_, L>,
         first: usize,
         point_count: usize,
-    ) -> Searched<Vec<Schedule>> {
+    ) -> Searched<Vec<Schedule>, L> {
         // Choose the points at which to preempt. The choice includes one extra point after the
         // thread's last. The thread never reaches that point, so in its schedule the threads switch
         // only where they block.
@@ -188,7 +224,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// A run stalls if a thread seems blocked and loses its turn. Such a run has not followed its
     /// schedule, so it is repeated alone. After [`MAX_STALLS`] stalls in a row, the search ends as
     /// inconclusive.
-    fn run_schedules(&mut self, race: &Race<'_, L>, schedules: &[Schedule]) -> Searched<Vec<Log>> {
+    fn run_schedules(
+        &mut self,
+        race: &Race<'_, L>,
+        schedules: &[Schedule],
+    ) -> Searched<Vec<Log>, L> {
         let mut logs = Vec::new();
         let mut stalls = 0;
         while logs.len() < schedules.len() {
@@ -202,7 +242,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
             let transcripts = self.subject.run_all(&scripts);
             if transcripts.is_empty() {
-                return Err(faulty_check(NOTHING_RAN));
+                return Err(Stop::Verdict(faulty_check(NOTHING_RAN)));
             }
             self.runs += transcripts.len() as u32;
 
@@ -217,7 +257,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 logs.push(log);
             }
             if stalls == MAX_STALLS {
-                return Err(Box::new(Verdict::Inconclusive(STALLED.to_owned())));
+                let verdict = Verdict::Inconclusive(STALLED.to_owned());
+                return Err(Stop::Verdict(Box::new(verdict)));
             }
         }
         Ok(logs)
@@ -231,20 +272,73 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         schedule: Schedule,
         script: &[L::Step],
         transcript: Transcript<L::Response>,
-    ) -> Searched<Log> {
-        let log = log_of::<L>(&transcript);
-
-        let property: Property<'_, L> = &|case| race.check(schedule, case);
-        // An `Atomic` oracle records the runs that it sees, so it must not see the reference's.
-        let can_ask_reference = matches!(race.oracle, Oracle::Invariant(_)) && log.is_some();
-        if let Some(failure) = self.find_failure(script, transcript, property)
-            && !(can_ask_reference && self.is_caused_by_omission(&failure, property))
-            && self.confirm(race, schedule, &failure)?
-        {
-            return Err(Box::new(self.report_race(race, schedule, failure)));
+    ) -> Searched<Log, L> {
+        if self.can_drop_from_race(schedule, script, &transcript) {
+            let mut kept = script.to_vec();
+            self.drop_calls(&mut kept, transcript);
+            return Err(Stop::Shortened(kept));
         }
 
-        log.ok_or_else(|| faulty_check("the race step does not return `Raced`"))
+        let log = log_of::<L>(&transcript);
+        let property: Property<'_, L> = &|case| race.check(schedule, case);
+        if let Some(failure) = self.find_failure(script, transcript, property) {
+            if self.is_race_spoilt(race, &failure, property) {
+                return Err(Stop::Shortened(Vec::new()));
+            }
+            if self.confirm(race, schedule, &failure)? {
+                let verdict = self.report_race(race, schedule, failure);
+                return Err(Stop::Verdict(Box::new(verdict)));
+            }
+        }
+
+        // Atomicity is judged only under preemption.
+        if !is_sequential(schedule) || matches!(race.oracle, Oracle::Invariant(_)) {
+            self.has_observed = true;
+            self.omissions.record_pass::<L>(script);
+        }
+        log.ok_or_else(|| Stop::Verdict(faulty_check("the race step does not return `Raced`")))
+    }
+
+    /// Returns whether a run of a race under `schedule` has ended in a call that is to be dropped.
+    ///
+    /// A call that fails only under preemption shows a race, and the function's own checks would
+    /// miss that fault. So such a call is dropped only to keep a side function from capping.
+    fn can_drop_from_race(
+        &mut self,
+        schedule: Schedule,
+        script: &[L::Step],
+        transcript: &Transcript<L::Response>,
+    ) -> bool {
+        let Some(fault) = find_unfinished_step(transcript, script.len()) else {
+            return false;
+        };
+
+        let step = fault.step().and_then(|index| script.get(index));
+        let is_unneeded = step.is_some_and(|step| self.omissions.is_unneeded::<L>(step));
+        let may_drop = is_sequential(schedule) || (self.drops.tests_invariant && is_unneeded);
+        may_drop && self.find_droppable_call(script, &fault).is_some()
+    }
+
+    /// Returns whether the script of `race` lacks steps without which the reference fails too.
+    fn is_race_spoilt(
+        &mut self,
+        race: &Race<'_, L>,
+        failure: &Failure<L>,
+        property: Property<'_, L>,
+    ) -> bool {
+        if !race.has_dropped_calls && !self.omissions.has_omitted() {
+            return false;
+        }
+
+        // An `Atomic` oracle records the runs that it sees, so it must not see the reference's.
+        let on_reference: Property<'_, L> = match race.oracle {
+            Oracle::Invariant(_) => property,
+            Oracle::Atomic(results_of) => &move |case| {
+                results_of(case);
+                Ok(())
+            },
+        };
+        self.is_caused_by_shortening(failure, &failure.script, on_reference)
     }
 
     /// Returns whether the failure of a race under `schedule` is real.
@@ -263,7 +357,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         race: &Race<'_, L>,
         schedule: Schedule,
         failure: &Failure<L>,
-    ) -> Searched<bool> {
+    ) -> Searched<bool, L> {
         let differs_from_sequential = matches!(race.oracle, Oracle::Atomic(_))
             && matches!(failure.fault, Fault::Violation(_))
             && !is_sequential(schedule);

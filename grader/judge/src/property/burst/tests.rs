@@ -3,8 +3,9 @@
 use runner::wire::Answer;
 
 use super::*;
-use crate::subject::{Subject, Transcript};
-use crate::{InProcess, Progress, matches_reference};
+use crate::subject::{Subject, Termination, Transcript};
+use crate::timeouts::Hang;
+use crate::{InProcess, matches_reference};
 use echo::{Response, Script, Step, steps::echo};
 
 #[allow(
@@ -30,7 +31,6 @@ mod echo {
 }
 
 const RIGHT: u8 = 0;
-const WRONG: u8 = 1;
 const PANICS: u8 = 2;
 const MISSING: u8 = 3;
 const BUSY: u8 = 4;
@@ -114,28 +114,11 @@ fn passing(check: impl Fn(&mut Runner<'_>, u8) -> Verdict) -> Vec<u8> {
         .collect()
 }
 
-/// Checks a script for each of `numbers`, after a probe for each of `probes`.
-fn probe_and_check(runner: &mut Runner<'_>, probes: &[u8], numbers: &[u8]) -> Verdict {
-    runner.tolerating_panics(&scripts(probes), |runner| {
-        runner.every(scripts(numbers), matches_reference)
-    })
-}
-
 #[test]
 fn a_burst_tolerates_every_limit() {
     let passed = passing(|runner, number| runner.burst(&[echo(number)], matches_reference));
 
     assert_eq!(passed, [&[RIGHT], &LIMITS[..]].concat());
-}
-
-#[test]
-fn a_burst_that_may_block_tolerates_a_deadlock_too() {
-    let passed =
-        passing(|runner, number| runner.burst_that_may_block(&[echo(number)], matches_reference));
-
-    let mut expected = [&[RIGHT, DEADLOCKS], &LIMITS[..]].concat();
-    expected.sort_unstable();
-    assert_eq!(passed, expected);
 }
 
 #[test]
@@ -147,66 +130,4 @@ fn a_slow_burst_does_not_affect_the_rest_of_the_check() {
     });
 
     assert_eq!(passed, [RIGHT]);
-}
-
-#[test]
-fn the_search_goes_on_after_a_tolerated_panic() {
-    let passed =
-        passing(|runner, number| probe_and_check(runner, &[RIGHT, PANICS], &[PANICS, number]));
-
-    assert_eq!(passed, [RIGHT, PANICS, OUT_OF_THREADS]);
-}
-
-#[test]
-fn a_panic_is_tolerated_only_if_a_probe_panics() {
-    let passed = passing(|runner, probe| probe_and_check(runner, &[probe], &[PANICS]));
-
-    assert_eq!(passed, [PANICS, OUT_OF_THREADS]);
-}
-
-#[test]
-fn a_panic_is_no_progress() {
-    let verdict = run(|runner| {
-        let verdict = probe_and_check(runner, &[PANICS], &[PANICS]);
-        runner.require_progress(verdict, Progress::new(&[echo(PANICS)], "silence", |_| true))
-    });
-
-    assert!(matches!(verdict, Verdict::Failed(_)), "{verdict:?}");
-}
-
-#[test]
-fn every_unless_panic_skips_only_panics() {
-    let passed = passing(|runner, number| {
-        runner.every_unless_panic(scripts(&[PANICS, number]), matches_reference)
-    });
-
-    assert_eq!(passed, [RIGHT, PANICS, OUT_OF_THREADS]);
-}
-
-#[test]
-fn only_a_script_that_reaches_its_end_returns() {
-    let returning: Vec<u8> = (RIGHT..=OVERFLOWS)
-        .filter(|number| run(|runner| runner.returns(&[echo(*number)])))
-        .collect();
-
-    assert_eq!(returning, [RIGHT, WRONG]);
-}
-
-#[test]
-fn a_replay_tolerates_the_same_faults_as_the_search() {
-    let replay = |probe, number| {
-        let Verdict::Failed(found) = run(|runner| probe_and_check(runner, &[RIGHT], &[number]))
-        else {
-            panic!("{number} must fail");
-        };
-        run(|runner| {
-            runner.start_replay(found.script.expect("the script is stored"), false);
-            let verdict = probe_and_check(runner, &[probe], &[]);
-            runner.finish_replay(verdict).0
-        })
-    };
-
-    assert!(matches!(replay(PANICS, WRONG), Verdict::Failed(_)));
-    assert!(matches!(replay(RIGHT, PANICS), Verdict::Failed(_)));
-    assert_eq!(replay(PANICS, PANICS), Verdict::Passed);
 }

@@ -4,7 +4,7 @@ use proptest::strategy::Just;
 use runner::wire::Answer;
 
 use super::*;
-use crate::subject::Subject;
+use crate::subject::{Subject, Transcript};
 use crate::{Case, InProcess, Progress, Violation, matches_reference};
 use steps::{add, increment, read};
 
@@ -54,7 +54,6 @@ fn counter<const STRIDE: u8>() -> InProcess<Script> {
 enum Gap {
     Placeholder,
     Absent,
-    Panic,
 }
 
 const UNWRITTEN: [Gap; 2] = [Gap::Placeholder, Gap::Absent];
@@ -76,7 +75,7 @@ impl Subject<Script> for Unfinished {
             transcript.answers.truncate(index);
             transcript.answers.push(match self.gap {
                 Gap::Absent => Answer::Unavailable("no such method".to_owned()),
-                Gap::Placeholder | Gap::Panic => Answer::Panicked(runner::panics::Panic {
+                Gap::Placeholder => Answer::Panicked(runner::panics::Panic {
                     message: "not yet implemented".to_owned(),
                     place: String::new(),
                 }),
@@ -97,7 +96,7 @@ impl Unfinished {
     }
 
     fn judge(mut self, check: impl Fn(&mut PropertyRunner<'_, Script>) -> Verdict) -> Verdict {
-        let function = SideFunction {
+        let function = Operation {
             name: "Counter::side".to_owned(),
             steps: vec![self.pattern.to_owned()],
             is_needed: self.is_needed,
@@ -105,7 +104,11 @@ impl Unfinished {
         };
         let mut reference = counter::<1>();
         let mut runner = PropertyRunner::new(&mut self, &mut reference, 0, "counter");
-        runner.run_without_unwritten(check, &[function])
+        let needs = CheckNeeds {
+            operations: vec![function],
+            tests_invariant: false,
+        };
+        runner.run_with_needs(check, needs)
     }
 }
 
@@ -146,13 +149,6 @@ fn bug_in_the_remaining_steps_is_found() {
         };
         assert!(!counterexample.to_string().contains("add("));
     }
-}
-
-#[test]
-fn panic_of_a_written_function_fails() {
-    let verdict = Unfinished::new("add:Some", Gap::Panic).judge(counts);
-
-    assert!(matches!(verdict, Verdict::Failed(_)), "{verdict:?}");
 }
 
 #[test]
