@@ -25,6 +25,7 @@ use sandbox::{ProcessSandbox, SandboxMode};
 
 use crate::Result;
 
+pub mod added_faults;
 pub mod budgets;
 pub mod slowdown;
 pub mod variants;

@@ -48,6 +48,8 @@ enum Command {
     Sync(sync::Sync),
     /// Check that independent solutions and their edits get the marks that they deserve
     Variants(experiments::variants::Variants),
+    /// Check that a harmless panic or a `todo!()` does not raise the mark of a safety mutant
+    AddedFaults(experiments::added_faults::AddedFaults),
     /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
     Budgets(experiments::budgets::Budgets),
     /// Check that the mark of each reference never rises as it is slowed down
@@ -66,6 +68,7 @@ fn main() -> ExitCode {
         Command::Cohort(cohort) => cohort.run(),
         Command::Sync(sync) => sync.run(),
         Command::Variants(variants) => variants.run(),
+        Command::AddedFaults(faults) => faults.run(),
         Command::Budgets(budgets) => budgets.run(),
         Command::Slowdown(slowdown) => slowdown.run(),
     };

@@ -22,7 +22,7 @@ mod cached;
 mod cap;
 pub mod case;
 pub mod concepts;
-mod core_api;
+pub mod core_api;
 pub mod files;
 mod function_bodies;
 pub mod generated;

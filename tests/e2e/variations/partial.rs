@@ -232,14 +232,13 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
 }
 
 #[test]
-fn side_function_caps_only_once_it_is_written() {
+fn unfinished_side_function_never_caps() {
     const SIGNATURE: &str = "pub fn to_bytes(&self) -> Vec<u8> {";
     const OWN_CHECK: &str = "hidden/encoding_preserves_the_causal_order";
 
     let bench = Bench::new();
     let package = bench.package("ex00");
     let own_check = OWN_CHECK.parse().expect("it is an ID");
-    assert!(package.rubric.critical().checks.contains(&own_check));
 
     for (body, expected) in [
         (None, Verdict::Unwritten),
@@ -248,6 +247,7 @@ fn side_function_caps_only_once_it_is_written() {
             Some("if self.counters.len() > 1 { todo!() } self.encode()"),
             Verdict::Failed,
         ),
+        (Some("Vec::new()"), Verdict::Failed),
         (Some("panic!(\"not yet implemented\")"), Verdict::Failed),
     ] {
         let function = body.map_or_else(String::new, |body| format!("{SIGNATURE} {body} }}"));
@@ -263,7 +263,7 @@ fn side_function_caps_only_once_it_is_written() {
         let score = score_results(package, &bench.catalog.rules, &results);
         let check = score.checks.iter().find(|check| check.id == own_check);
         assert_eq!(check.map(|check| check.verdict), Some(expected), "{body:?}");
-        assert_eq!(score.cap.is_some(), expected == Verdict::Failed, "{body:?}");
+        assert_eq!(score.cap, None, "{body:?}");
     }
 }
 

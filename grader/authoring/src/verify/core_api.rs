@@ -91,7 +91,7 @@ pub(super) fn left_to_student(
 }
 
 /// Returns a copy of `sources` in which the functions with the `unwritten` names are placeholders.
-pub(super) fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
+pub fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
     let mut stubbed = sources.clone();
     for text in stubbed.files.values_mut() {
         // From the end, so that an edit does not move the bodies that are still to come.

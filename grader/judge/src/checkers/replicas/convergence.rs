@@ -190,7 +190,7 @@ fn check_equal<L: Protocol>(
     }
 
     runner.forall(with_suffix(growth, &suffix), |case| {
-        compare_reads(case, suffix.len(), &reads, rule)
+        compare_reads(case, &suffix, &reads, rule)
             .map_err(|violation| replicas.illustrate(case, violation))
     })
 }
@@ -198,24 +198,29 @@ fn check_equal<L: Protocol>(
 /// Checks that reading each slot (a replica or a copy of its state) gave the same responses as
 /// reading the first slot.
 ///
-/// `case` is a script with the submission's responses. The script ends with a suffix of
-/// `suffix_length` steps. For each slot, `reads` has the range of steps within that suffix which
-/// read the slot. A violation quotes `rule`.
+/// `case` is a script with the submission's responses. The script ends with `suffix`, apart from
+/// dropped calls. For each slot, `reads` has the range of steps within `suffix` which read the slot.
+/// A violation quotes `rule`.
 fn compare_reads<L: Protocol>(
     case: &Case<'_, L>,
-    suffix_length: usize,
+    suffix: &[L::Step],
     reads: &[Range<usize>],
     rule: &str,
 ) -> Result<(), Violation> {
-    let responses: Vec<&L::Response> = case.steps().map(|(_, _, response)| response).collect();
-    // A failing script may have been shortened, but it still ends with the whole suffix.
-    let suffix_start = responses.len().saturating_sub(suffix_length);
+    // Find the index and the response of each step of the suffix that has run.
+    let mut results = vec![None; suffix.len()];
+    let mut steps = case.steps().rev().peekable();
+    for (offset, wanted) in suffix.iter().enumerate().rev() {
+        results[offset] = steps.next_if(|(_, step, _)| *step == wanted);
+    }
 
     for read in reads {
         for (offset, first_offset) in read.clone().zip(reads[0].clone()) {
-            let step = suffix_start + offset;
-            let response = responses[step];
-            let first_response = responses[suffix_start + first_offset];
+            let (Some((step, _, response)), Some((_, _, first_response))) =
+                (results[offset], results[first_offset])
+            else {
+                continue;
+            };
             if response != first_response {
                 let expected = format!(
                     "{}, as on the replica that was read first",

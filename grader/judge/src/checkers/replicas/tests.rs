@@ -8,6 +8,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::in_process::InProcess;
 use crate::property::{PropertyRunner, Verdict};
+use crate::wire::{CheckNeeds, Operation};
 
 runner::protocol! {
     /// Sets of numbers.
@@ -137,6 +138,31 @@ fn merging_by_addition_is_not_idempotent() {
 fn subtle_merge_bugs_are_detected() {
     assert!(judged(|| driver(keep_the_larger))[0].is_some());
     assert!(judged(|| driver(forget_one))[0].is_some());
+}
+
+#[test]
+fn laws_compare_only_the_reads_that_have_run() {
+    // The extra `put` stands for a read whose function is unwritten.
+    let replicas = Replicas {
+        look: |slot| vec![steps::numbers(slot), steps::put(slot, 0)],
+        ..REPLICAS
+    };
+    let needs = CheckNeeds {
+        operations: vec![Operation {
+            name: "put".to_owned(),
+            steps: vec!["put".to_owned()],
+            is_needed: false,
+            is_placeholder: true,
+        }],
+        tests_invariant: true,
+    };
+    let mut subject = InProcess::<Script>::new(|| driver(union));
+    let mut reference = InProcess::<Script>::new(|| driver(union));
+    let mut runner = PropertyRunner::new(&mut subject, &mut reference, 7, "replicas");
+
+    let verdict = runner.run_with_needs(|runner| laws(runner, &replicas, writes(3)), needs);
+
+    assert_eq!(verdict, Verdict::Passed);
 }
 
 #[test]
