@@ -45,8 +45,6 @@ fn round_trip_of_names(names: &[String], other_name: String) -> Vec<Step> {
         script.push(get(SECOND, name.clone()));
     }
 
-    // A `get` that panics on an unknown node must not fail this critical check.
-    script.push(tick(SECOND, other_name.clone()));
     script.push(get(SECOND, other_name));
     script
 }

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use ex00_protocol::{IfBuilt, Order, Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::histories::{exchange, histories};
@@ -91,19 +91,11 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
     let large_counters = vec(LARGE_COUNTERS.prop_map(transport_large), 1..4);
     let large_clocks = prop_oneof![growing_histories(transport), large_counters];
 
-    let verdict = property
+    property
         .cases(32)
         .forall(histories(transport), is_causal)
         .and_then(|| property.every(mistakes, is_causal))
-        .and_then(|| property.cases(FEW_CASES).forall(large_clocks, is_causal));
-
-    let round_trip = [tick(FIRST, "A".into()), transport(FIRST, SECOND)];
-    let progress = Progress::new(
-        &round_trip,
-        "`from_bytes` refuses the result of `to_bytes`",
-        |response| matches!(response, Response::transport(Ok(_))),
-    );
-    property.require_progress(verdict, progress)
+        .and_then(|| property.cases(FEW_CASES).forall(large_clocks, is_causal))
 }
 
 /// Requires each comparison to give the true order, for as long as the model can decide the order.
@@ -111,7 +103,7 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
 
     for (at, step, response) in case.steps() {
-        model.record(step, response);
+        model.record(step);
         if !model.is_decided() {
             break;
         }
@@ -126,6 +118,9 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (Step::is_concurrent_with { clock, other }, Response::is_concurrent_with(actual)) => {
                 check_answer(at, model.clock_order(*clock, *other), Order::Concurrent, *actual)?;
+            }
+            (_, Response::transport(refusal @ Err(_))) => {
+                return Err(Violation::new(at, "Ok(..)", format!("{refusal:?}")));
             }
             (_, Response::transport_large(IfBuilt(Some([with_itself, with_copy])))) => {
                 ensure!(

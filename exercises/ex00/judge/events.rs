@@ -24,8 +24,6 @@ fn any_stamp(origin: impl Strategy<Value = String>) -> impl Strategy<Value = Ste
 pub fn an_event_carries_the_current_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (vec(any_tick(), 0..24), any_node(), any_node()).prop_map(|(mut script, origin, node)| {
         script.extend([
-            // A `get` that panics on an unknown node must not fail this critical check.
-            tick(FIRST, node.clone()),
             get(FIRST, node.clone()),
             stamp(EVENT_A, FIRST, origin, PAYLOAD),
             get(FIRST, node.clone()),

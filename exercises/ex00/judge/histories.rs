@@ -1,5 +1,4 @@
-//! The histories of the critical checks: processes have events and exchange timestamps, and the
-//! timestamps are then compared.
+//! Histories in which processes have events and exchange timestamps, which are then compared.
 
 use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};

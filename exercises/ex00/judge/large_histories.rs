@@ -1,4 +1,4 @@
-//! Histories whose clocks have large counters or many nodes, for the critical checks.
+//! Histories whose clocks have large counters or many nodes.
 
 use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*};

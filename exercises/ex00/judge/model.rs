@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex00_protocol::{Order, Response, Slot, Step};
+use ex00_protocol::{Order, Slot, Step};
 
 /// The causal past of a clock: the number of known events of each node.
 type Past = BTreeMap<String, u64>;
@@ -20,8 +20,8 @@ pub struct Model {
 }
 
 impl Model {
-    /// Applies a step to the pasts. A query changes nothing, and neither does a step that failed.
-    pub fn record(&mut self, step: &Step, response: &Response) {
+    /// Applies a step to the pasts. A query changes nothing.
+    pub fn record(&mut self, step: &Step) {
         match step {
             Step::tick { clock, node } => self.add_events(*clock, node, 1),
             Step::tick_all { clock, nodes, rounds } => {
@@ -30,10 +30,7 @@ impl Model {
                 }
             }
             Step::merge { clock, other, node } => self.receive(*clock, *other, node),
-            Step::clone_to { clock, copy } => self.copy_clock(*clock, *copy),
-            Step::transport { clock, copy } if matches!(response, Response::transport(Ok(_))) => {
-                self.copy_clock(*clock, *copy);
-            }
+            Step::clone_to { clock, copy } | Step::transport { clock, copy } => self.copy_clock(*clock, *copy),
             _ => {}
         }
     }
