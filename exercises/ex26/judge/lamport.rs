@@ -11,10 +11,13 @@ use crate::judge::extremes::{times, times_and_nodes};
 
 /// R4: from 0, `tick` and `send` add 1, and `receive` takes the larger time plus 1.
 pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRunner<Script>) -> Verdict {
+    let own_message_is_ignored = vec![lamport_receive(2, 50, 2), lamport_time(2)];
+
     property
         .cases(HISTORIES)
         .forall(histories(lamport), follows_lamports_rules)
         .and_then(|| property.every(unusual_message_is_mishandled(), matches_reference))
+        .and_then(|| property.every([own_message_is_ignored], matches_reference))
 }
 
 /// The property that each event of a history has exactly the timestamp that Lamport's rules give.
@@ -54,19 +57,11 @@ fn follows_lamports_rules(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R5: `tick`, `send` and `receive` give an event a greater Lamport time than each of its causes.
 pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property
+    property
         .cases(HISTORIES)
-        .forall(histories(lamport), causes_have_smaller_times);
-
-    // Only a restart puts a clock behind its own message.
-    let may_panic = [[lamport_receive(0, 1, 0)]];
-    verdict.and_then(|| {
-        property.tolerating_panics(&may_panic, |property| {
-            property
-                .every(unusual_message_is_mishandled(), clock_advances)
-                .and_then(|| property.cases(48).forall(calls_on_one_clock(), clock_advances))
-        })
-    })
+        .forall(histories(lamport), causes_have_smaller_times)
+        .and_then(|| property.every(unusual_message_is_mishandled(), clock_advances))
+        .and_then(|| property.cases(48).forall(calls_on_one_clock(), clock_advances))
 }
 
 /// The property that each event of a history has a greater time than each of its causes.
@@ -101,30 +96,29 @@ fn causes_have_smaller_times(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Generates calls on the clock of node 0. Its messages have any time, and may be its own.
+/// Generates calls on the clock of node 0. The messages of the other nodes have any time.
 fn calls_on_one_clock() -> impl Strategy<Value = Vec<Step>> {
     let call = prop_oneof![
         1 => Just(lamport_time(0)),
         1 => Just(lamport_tick(0)),
         1 => Just(lamport_send(0)),
-        2 => (times(), 0..PROCESSES).prop_map(|(time, sender)| lamport_receive(0, time, sender)),
+        2 => (times(), 1..PROCESSES).prop_map(|(time, sender)| lamport_receive(0, time, sender)),
     ];
     vec(call, 2..20)
 }
 
-/// Returns scripts in which a clock receives extreme, repeated, old and its own timestamps.
+/// Returns scripts in which a clock receives extreme, repeated and old timestamps.
 fn unusual_message_is_mishandled() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
     for (time, node) in times_and_nodes() {
         let extreme = lamport_receive(node, time, 1);
         let repeated = extreme.clone();
         let old = lamport_receive(node, 1, 3);
-        // These two are ahead of the clock, because each round of the loop below adds only 3.
+        // This message is ahead of the clock, because each round of the loop below adds only 3.
         let just_ahead = lamport_receive(node, time + 9, 3);
-        let own = lamport_receive(node, time + 50, node);
 
         let mut script = vec![lamport_time(node)];
-        for reception in [extreme, repeated, old, just_ahead, own] {
+        for reception in [extreme, repeated, old, just_ahead] {
             script.extend([reception, lamport_time(node), lamport_tick(node), lamport_send(node)]);
         }
         scripts.push(script);

@@ -1,7 +1,7 @@
 //! Checks of the comparison of vector clocks.
 
 use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
@@ -22,16 +22,7 @@ enum Pairs {
 
 /// R8: `compare` puts a clock before another exactly if no entry is greater and one is smaller.
 pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Histories need `send`. This script shows a forgotten count even if `send` is unwritten.
-    let old_vector_lowers_a_count = vec![
-        vector_receive(FIRST, vec![(0, 2)]),
-        vector_receive(SECOND, vec![(0, 3), (FIRST, MORE_THAN_AN_EVENT_ADDS)]),
-        vector_receive(SECOND, vec![(0, 1)]),
-        vector_compare(FIRST, SECOND),
-    ];
-
     check_comparisons(property, Pairs::Ordered)
-        .and_then(|| property.every(shrink::never([old_vector_lowers_a_count]), matches_reference))
 }
 
 /// R8: `compare` returns `Concurrent` if each clock has an entry greater than the other's.

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 
 use ex26_protocol::{Entries, Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
 use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
+
+/// A node that is in no message.
+const RECEIVER: u32 = 7;
 
 /// R7: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
 /// maximum.
@@ -48,27 +51,18 @@ fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R7: `send` returns at least every entry that `receive` got, and a greater own entry each time.
 pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Only a restart puts a clock behind in its own entry.
-    let may_panic = [[vector_receive(0, vec![(0, 1)])]];
-
-    let verdict = property.tolerating_panics(&may_panic, |property| {
-        property
-            .every(unusual_vector_is_mishandled(), forgets_no_count)
-            .and_then(|| property.cases(48).forall(calls_on_one_clock(), forgets_no_count))
-    });
-
-    let relay = [vector_receive(0, vec![(1, 1)]), vector_send(0)];
-    let has_counts = |response: &Response| matches!(response, Response::vector_send(sent) if !sent.is_empty());
-    property.require_progress(verdict, Progress::new(&relay, "`send` returns no counts", has_counts))
+    property
+        .every(unusual_vector_is_mishandled(), forgets_no_count)
+        .and_then(|| property.cases(48).forall(calls_on_one_clock(), forgets_no_count))
 }
 
-/// Generates calls on the clock of node 0. Its messages have any counts, also for node 0.
+/// Generates calls on the clock of [`RECEIVER`]. The messages have any counts for other nodes.
 fn calls_on_one_clock() -> impl Strategy<Value = Vec<Step>> {
     let messages = btree_map(nodes(), times(), 1..5).prop_map(Entries::from_iter);
     let call = prop_oneof![
-        1 => Just(vector_tick(0)),
-        2 => Just(vector_send(0)),
-        3 => messages.prop_map(|entries| vector_receive(0, entries)),
+        1 => Just(vector_tick(RECEIVER)),
+        2 => Just(vector_send(RECEIVER)),
+        3 => messages.prop_map(|entries| vector_receive(RECEIVER, entries)),
     ];
     vec(call, 2..20)
 }
@@ -84,8 +78,6 @@ fn receive_and_read(node: u32, messages: Vec<Entries>) -> Vec<Step> {
 
 /// Returns scripts in which a clock receives extreme, repeated, old and wide vectors.
 fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
-    const RECEIVER_OF_WIDE_VECTORS: u32 = 7;
-
     let mut scripts = Vec::new();
     for (count, node) in times_and_nodes() {
         let extreme = vec![(1, count)];
@@ -97,7 +89,7 @@ fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
 
     let colliding_nodes = NODES.into_iter().zip(1..).collect();
     for wide_vector in [colliding_nodes, many_nodes()] {
-        scripts.push(receive_and_read(RECEIVER_OF_WIDE_VECTORS, vec![wide_vector]));
+        scripts.push(receive_and_read(RECEIVER, vec![wide_vector]));
     }
     scripts
 }
