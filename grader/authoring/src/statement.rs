@@ -487,10 +487,10 @@ mod tests {
         let package = &catalog.packages[&id];
 
         let text = render(&course, package, Language::English);
-        assert!(text.contains("| × 14/20 |"), "{text}");
+        assert!(text.contains("| × 16/20 |"), "{text}");
         assert!(text.contains("at most 4 points in all)* | −1 |"), "{text}");
         assert!(!text.contains("Each compiler warning"), "{text}");
-        assert!(text.contains("from 20 to 14"), "{text}");
+        assert!(text.contains("from 20 to 16"), "{text}");
 
         let cells = text.split(" | ");
         let total: f64 = cells.filter_map(|cell| cell.parse::<f64>().ok()).sum();

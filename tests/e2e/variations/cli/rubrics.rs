@@ -191,7 +191,7 @@ fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
         &checked.stdout,
         &[
             "in ex00: capped work cannot pass",
-            "in 29 exercises: capped work needs 71.43 of 100",
+            "in 29 exercises: capped work needs 62.5 of 100",
         ],
     );
 }
