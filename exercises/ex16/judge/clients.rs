@@ -15,33 +15,16 @@ const SHORT_PORT: Port = 5005;
 /// R7: after `serve`, a client's `get_user` finds the users of the server at its address, and no
 /// others.
 pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic at an address without a server returns no wrong user.
-    let survives_without_server = property.returns(&[client_get(UNSERVED_PORT, 1)]);
     let histories = prop_oneof![
-        two_servers(OTHER_PORT, survives_without_server.then_some(SHORT_PORT)),
-        two_servers(SHORT_PORT, survives_without_server.then_some(UNSERVED_PORT)),
+        two_servers(OTHER_PORT, SHORT_PORT),
+        two_servers(SHORT_PORT, UNSERVED_PORT)
     ];
-
-    // Nor does a panic on an unknown ID. The fixed script asks only for known IDs.
-    let unknown_id = [serve(PORT, vec![1]), client_get(PORT, 2)];
-    let known_ids = [
-        serve(PORT, vec![1, 2]),
-        serve(OTHER_PORT, vec![3]),
-        client_get(PORT, 1),
-        client_get(OTHER_PORT, 3),
-        client_get(PORT, 2),
-    ];
-
-    let verdict = property.tolerating_panics(&[unknown_id], |property| {
-        property.cases(96).forall(histories, keeps_users)
-    });
-    verdict.and_then(|| property.every(shrink::never([known_ids]), keeps_users))
+    property.cases(96).forall(histories, keeps_users)
 }
 
 /// Generates calls to a server at `PORT`, and later also to a second server and an unserved port.
-fn two_servers(second_port: Port, unserved_port: Option<Port>) -> impl Strategy<Value = Vec<Step>> {
-    let mut all_ports = vec![PORT, second_port];
-    all_ports.extend(unserved_port);
+fn two_servers(second_port: Port, unserved_port: Port) -> impl Strategy<Value = Vec<Step>> {
+    let all_ports = vec![PORT, second_port, unserved_port];
 
     let calls_to = |ports: Vec<Port>| {
         let step = prop_oneof![

@@ -6,17 +6,11 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 const LOWER_CASE_KEYS: &[&str] = &["auth", "x-tenant", "authorization"];
 const MIXED_CASE_KEYS: &[&str] = &["auth", "Auth", "AUTH", "x-tenant", "X-Tenant", "X-TENANT"];
-const VALUES: &[&str] = &["a", "A", "b", "a, b"];
+const VALUES: &[&str] = &["a", "A", "b", "a, b", ""];
 
 /// R2: `MetadataMap::get` returns the last value that `insert` gave to that key, or `None`.
 pub fn metadata_get_returns_the_last_inserted_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on a missing key loses no value, so the script then writes every key first.
-    let mut setup = Vec::new();
-    if !property.returns(&[get("auth")]) {
-        setup.extend(LOWER_CASE_KEYS.iter().map(|key| insert(key, "first")));
-    }
-
-    let scripts = inserts_and_gets(LOWER_CASE_KEYS).prop_map(move |steps| [setup.clone(), steps].concat());
+    let scripts = inserts_and_gets(LOWER_CASE_KEYS);
     property.cases(64).forall(scripts, matches_reference)
 }
 

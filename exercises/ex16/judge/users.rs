@@ -38,12 +38,10 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
     let lookups = Vec::from_iter((0..USERS).map(get));
     let full_table_loses_users = |count| vec![create_user(1), census(count), get(1)];
 
-    // A panic on an unknown ID returns no wrong user. The fixed scripts ask only for known IDs.
     let histories = with_suffix(vec(step, 2..32), &lookups);
-    let verdict = property.tolerating_panics(&[[get(1)]], |property| {
-        property.cases(48).forall(histories, keeps_users)
-    });
-    verdict
+    property
+        .cases(48)
+        .forall(histories, keeps_users)
         .and_then(|| property.every([full_table_loses_users(1025)], keeps_users))
         .and_then(|| property.burst(&full_table_loses_users(BURST), keeps_users))
 }
