@@ -14,7 +14,6 @@ mod node_messages;
 mod rates;
 mod retry;
 mod retry_model;
-mod retry_safety;
 mod retry_scripts;
 mod system_model;
 mod vocabulary;

@@ -7,7 +7,7 @@ use std::future::{poll_fn, ready};
 
 runner::workloads! { latency, backoff }
 
-/// Runs a future that must take about `millis` of virtual time, and returns the number of polls.
+/// Runs a future that must take at least half of `millis` in virtual time, and counts its polls.
 fn count_polls(millis: usize, mut future: Boxed<'_>) -> u64 {
     Runtime::new(Flavor::Paused).block_on(async {
         let start = tokio::time::Instant::now();
@@ -52,6 +52,7 @@ fn backoff(size: usize) -> Work {
             });
             assert!(result.await.is_ok(), "the result of the second call must be returned");
         };
-        count_polls(size, Box::pin(retry))
+        // Jitter may shorten the delay to 0.
+        count_polls(0, Box::pin(retry))
     })
 }

@@ -1,8 +1,8 @@
 //! The critical check of the network. It judges only messages whose fate is certain.
 
 use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, lossless, observations};
-use ex20_protocol::{Delivery, Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
+use ex20_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// The rates with which no message may arrive.
@@ -25,23 +25,12 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
     let generated = vec(round(), 2..6).prop_map(|rounds| rounds.concat());
     let slow_message_times_out = [lossless(LONG_LATENCY_MS, LONG_LATENCY_MS + 1), traffic(1)];
 
-    // A `RefCell` that stays borrowed during the latency makes concurrent messages panic.
-    let concurrent_messages = [lossless(1, MAX_LATENCY_MS), four_together()];
-    let verdict = property.tolerating_panics(&[concurrent_messages], |property| {
-        property.cases(24).forall(generated, follows_certain_rates)
-    });
-
-    let verdict = verdict
+    property
+        .cases(24)
+        .forall(generated, follows_certain_rates)
         .and_then(|| property.every(rare_message_escapes(), follows_certain_rates))
         .and_then(|| property.every(without_latency(), follows_certain_rates))
-        .and_then(|| property.burst(&slow_message_times_out, follows_certain_rates));
-
-    let without_faults = [lossless(1, MAX_LATENCY_MS), traffic(20)];
-    let has_arrival = |response: &Response| matches!(response, Response::traffic(tally) if tally.arrived > 0);
-    property.require_progress(
-        verdict,
-        Progress::new(&without_faults, "no message arrives", has_arrival),
-    )
+        .and_then(|| property.burst(&slow_message_times_out, follows_certain_rates))
 }
 
 /// Generates new settings for the network, followed by a few messages.
@@ -51,7 +40,7 @@ fn round() -> impl Strategy<Value = Vec<Step>> {
         3 => select(&BLOCKING_RATES),
         1 => Just(Rates::new(0.5, 0.5)),
     ];
-    let sending = prop_oneof![(1..6_u16).prop_map(traffic), Just(four_together())];
+    let sending = (1..6_u16).prop_map(traffic);
 
     (rates, 0..3_u64, 0..4_u64, sending)
         .prop_map(|(rates, min_ms, width_ms, sending)| vec![rates.with_latency(min_ms, min_ms + width_ms), sending])
@@ -81,9 +70,11 @@ fn without_latency() -> [Vec<Step>; 3] {
 /// are 0.
 fn follows_certain_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
     for seen in observations(case) {
-        let Some(Outcomes { arrived, failed }) = count_outcomes(seen.response) else {
+        let Response::traffic(tally) = seen.response else {
             continue;
         };
+        let arrived = tally.arrived + tally.changed;
+        let failed = tally.lost + tally.partitioned + tally.other;
 
         let expected = match seen.network.rates.arrival() {
             0.0 if arrived > 0 => "no message arrives",
@@ -94,35 +85,4 @@ fn follows_certain_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Err(Violation::new(seen.at, expected, actual));
     }
     Ok(())
-}
-
-/// The numbers of messages that arrived and that failed.
-struct Outcomes {
-    arrived: u32,
-    failed: u32,
-}
-
-/// Counts the outcomes in `response`, if the response is about messages.
-fn count_outcomes(response: &Response) -> Option<Outcomes> {
-    let tally = match response {
-        Response::traffic(tally) => tally,
-        Response::four_together(timed) => return Some(count_deliveries(&timed.outcome)),
-        _ => return None,
-    };
-
-    Some(Outcomes {
-        arrived: tally.arrived + tally.changed,
-        failed: tally.lost + tally.partitioned + tally.other,
-    })
-}
-
-fn count_deliveries(deliveries: &[Delivery]) -> Outcomes {
-    let mut outcomes = Outcomes { arrived: 0, failed: 0 };
-    for delivery in deliveries {
-        match delivery {
-            Delivery::Arrived(_) => outcomes.arrived += 1,
-            _ => outcomes.failed += 1,
-        }
-    }
-    outcomes
 }

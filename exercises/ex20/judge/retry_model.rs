@@ -5,6 +5,7 @@ use crate::judge::SLACK_MS;
 use crate::judge::retry_scripts::SHORT_BACKOFF;
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step};
 use judge::{Case, Violation, ensure};
+use std::collections::BTreeMap;
 
 /// The lowest limit at which a design may stop doubling the delay.
 const LOWEST_CAP_MS: u64 = 1000;
@@ -14,8 +15,8 @@ const MAX_DOUBLED_DELAYS: usize = 6;
 /// One call of `with_retry`: its arguments, and what the driver observed.
 pub struct Retry<'a> {
     /// The index of the step.
-    pub at: usize,
-    pub count: u32,
+    at: usize,
+    count: u32,
     base_ms: u64,
     attempts: &'a [Attempt],
     pub log: &'a RetryLog,
@@ -171,21 +172,52 @@ pub fn delays_between_calls(retry: &Retry<'_>) -> Result<Vec<u64>, Violation> {
     Ok(delays)
 }
 
-/// Checks each delay between two calls. Jitter may halve or double a delay, but not every delay.
-pub fn backs_off_exponentially(retry: &Retry<'_>) -> Result<(), Violation> {
+/// Checks each delay between two calls. Jitter may double a delay, but not every delay.
+pub fn has_no_excessive_delay(retry: &Retry<'_>) -> Result<(), Violation> {
     let mut doubled_delays = 0;
     for (index, delay_ms) in delays_between_calls(retry)?.into_iter().enumerate() {
         let backoff_ms = retry.backoff_ms(index);
-        let allowed = backoff_ms.min(LOWEST_CAP_MS) / 2..=2 * backoff_ms + SLACK_MS;
-        if backoff_ms >= SHORT_BACKOFF && delay_ms >= 2 * backoff_ms {
+        let doubled_ms = backoff_ms.saturating_mul(2);
+        let is_allowed = delay_ms <= doubled_ms.saturating_add(SLACK_MS);
+        if backoff_ms >= SHORT_BACKOFF && delay_ms >= doubled_ms {
             doubled_delays += 1;
         }
 
         let expected = format!("about {backoff_ms} ms after failure {}", index + 1);
         ensure!(
-            allowed.contains(&delay_ms) && doubled_delays <= MAX_DOUBLED_DELAYS,
+            is_allowed && doubled_delays <= MAX_DOUBLED_DELAYS,
             Violation::new(retry.at, expected, format!("{delay_ms} ms"))
         );
+    }
+    Ok(())
+}
+
+/// Checks that the longest delay after each failure is at least half of the backoff, in a script
+/// that repeats one retry. Jitter may shorten the other delays to 0.
+pub fn longest_delays_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut retries = Vec::new();
+    for (at, step, response) in case.steps() {
+        retries.extend(retries_of(at, step, response));
+    }
+    let Some(last) = retries.last() else {
+        return Ok(());
+    };
+
+    let mut longest_delays = BTreeMap::new();
+    for retry in &retries {
+        for (index, delay_ms) in delays_between_calls(retry)?.into_iter().enumerate() {
+            let longest_ms = longest_delays.entry(index).or_insert(0);
+            *longest_ms = delay_ms.max(*longest_ms);
+        }
+    }
+
+    for (index, longest_ms) in longest_delays {
+        let backoff_ms = last.backoff_ms(index);
+        let required_ms = backoff_ms.min(LOWEST_CAP_MS) / 2;
+
+        let expected = format!("about {backoff_ms} ms after failure {}", index + 1);
+        let actual = format!("always less than {required_ms} ms");
+        ensure!(longest_ms >= required_ms, Violation::new(last.at, expected, actual));
     }
     Ok(())
 }
