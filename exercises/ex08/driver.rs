@@ -373,8 +373,8 @@ impl Services for Driver {
         self.runtime.block_on(metrics::abandon_watch())
     }
 
-    fn retry(&mut self, policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
-        self.runtime.block_on(retries::retry(policy, codes))
+    fn retry(&mut self, policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
+        self.runtime.block_on(retries::retry(policy, codes, times))
     }
 
     fn balance(&mut self, strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>> {

@@ -377,8 +377,9 @@ runner::protocol! {
         fn abandon_watch() -> (i64, Metrics)
             => "let w = client.watch_task(..); drop(w); collector // (active requests before the drop, records after the drop)";
 
-        /// Calls one client twice. Attempts fail with `codes`, then succeed.
-        fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> => { text::retry(policy, codes) };
+        /// Calls one client several `times`. Attempts fail with `codes`, then succeed.
+        fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall>
+            => { text::retry(policy, codes, *times) };
         /// Returns the chosen servers. Connection i is held for `held[i % held.len()]` choices.
         fn balance(strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
             => "let client = GrpcClient::connect(/* {strategy:?}, {servers} endpoints, pool size 2 */); \
@@ -419,4 +420,8 @@ runner::protocol! {
                 client.create_task(..) // connections served at once: at first, and after one has closed";
     }
     setup = text::setup;
+    refusal = |_, responses| match responses.last()? {
+        Response::auth(code) => Some(code.is_error()),
+        _ => None,
+    };
 }

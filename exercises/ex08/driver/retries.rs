@@ -13,8 +13,8 @@ use tonic::{Response, Status};
 /// A timeout that no script reaches, whether it limits each attempt or the whole call.
 const DAY_MS: u64 = 86_400_000;
 
-/// Makes the same call twice through one client. Attempts fail with `codes`, and then succeed.
-pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
+/// Makes the same call several `times` through one client. Attempts fail with `codes`, then succeed.
+pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
     let (_listeners, endpoints) = listen(1);
     let Ok(client) = GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await else {
         return vec![RetriedCall {
@@ -25,11 +25,13 @@ pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> 
     };
 
     tokio::time::pause();
-    let first = timed_call(&client, codes.clone()).await;
-    let second = timed_call(&client, codes).await;
+    let mut calls = Vec::new();
+    for _ in 0..times {
+        calls.push(timed_call(&client, codes.clone()).await);
+    }
     tokio::time::resume();
 
-    vec![first, second]
+    calls
 }
 
 /// Returns the configuration of a client with this `policy`.

@@ -50,15 +50,7 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
         "NotBearer x1",
     ];
     let histories = request_histories(auth, &OTHER_HEADERS);
-
-    // A panic on a malformed header lets no request through.
-    let mut malformed = vec![[auth(None, Invalid)]];
-    for header in ["", "x1", "Bearer ", "Bearer é"] {
-        malformed.push([auth(Some(header.into()), Invalid)]);
-    }
-    let verdict = property.tolerating_panics(&malformed, |property| {
-        property.cases(128).forall(histories, accepts_only_valid_tokens)
-    });
+    let verdict = property.cases(128).forall(histories, accepts_only_valid_tokens);
 
     let valid_request = [auth(Some(USUAL_HEADER.into()), Valid)];
     let is_accepted = |response: &Response| *response == Response::auth(Code::Ok);

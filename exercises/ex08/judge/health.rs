@@ -1,6 +1,6 @@
 //! Checks of `HealthCheckService`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use ex08_protocol::Health::{NotServing, Serving, Unknown};
 use ex08_protocol::HealthCall::{Get, Set, Watch, WatchAndDrop};
@@ -44,28 +44,8 @@ pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Sc
 
 /// Checks [`reports_health`] on each of the `histories`.
 fn check_calls(property: &mut PropertyRunner<Script>, histories: impl Strategy<Value = Vec<HealthCall>>) -> Verdict {
-    // A panic on an unknown service reports no false status. A public test catches the panic.
-    let answers_for_unknown_services = property.returns(&[health(vec![Get(SERVICE.to_owned())])]);
-
-    let scripts = histories.prop_map(move |mut calls| {
-        if !answers_for_unknown_services {
-            remove_gets_of_unknown_services(&mut calls);
-        }
-        vec![health(calls)]
-    });
+    let scripts = histories.prop_map(|calls| vec![health(calls)]);
     property.forall(scripts, reports_health)
-}
-
-fn remove_gets_of_unknown_services(calls: &mut Vec<HealthCall>) {
-    let mut known: BTreeSet<String> = BTreeSet::new();
-    calls.retain(|call| match call {
-        Set(name, _) => {
-            known.insert(name.clone());
-            true
-        }
-        Get(name) => known.contains(name),
-        Watch(_) | WatchAndDrop(_) => true,
-    });
 }
 
 /// R8: after two concurrent calls of `set_status`, a watcher's last status is the current status.

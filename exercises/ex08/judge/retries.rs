@@ -8,7 +8,11 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::each_alone;
 
-/// The share of a wait that jitter may add or remove.
+/// A second call shows whether a client keeps the state of the first call.
+const TWICE: u8 = 2;
+/// With full jitter, so many waits are all below half of their backoff only once in 10^12.
+const SAMPLES: u8 = 40;
+/// The share of a backoff by which the longest of its waits may differ.
 const JITTER: f64 = 0.5;
 /// The margin of a wait, because timers and backoffs are rounded to milliseconds.
 const MARGIN_MS: f64 = 5.0;
@@ -30,46 +34,22 @@ fn any_call() -> impl Strategy<Value = Vec<Step>> {
     let failure = prop_oneof![3 => select(usual_codes.clone()), 1 => select(CODES[1..].to_vec())];
 
     let arguments = (0..5_u32, subsequence(usual_codes, 0..=4), vec(failure, 0..6));
-    arguments.prop_map(|(max_retries, retryable, failures)| vec![retry(policy(max_retries, &retryable), failures)])
+    arguments
+        .prop_map(|(max_retries, retryable, failures)| vec![retry(policy(max_retries, &retryable), failures, TWICE)])
 }
 
 /// R12: `call_with_retry` retries a retryable code up to `max_retries` times, and reports why it
 /// stops.
 pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(any_call(), has_the_right_outcome)
-}
-
-/// R12: `call_with_retry` returns the first success, and never retries a code outside
-/// `retryable_codes`.
-pub fn retry_returns_the_first_final_result(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
     for &code in &CODES[1..] {
         let code_is_always_retried = [vec![code], vec![NotFound, code]];
-        fixed.extend(code_is_always_retried.map(|codes| retry(policy(3, &[NotFound]), codes)));
+        fixed.extend(code_is_always_retried.map(|codes| retry(policy(3, &[NotFound]), codes, TWICE)));
     }
 
     property
-        .forall(any_call(), stops_at_a_final_result)
-        .and_then(|| property.every(each_alone(fixed), stops_at_a_final_result))
-}
-
-fn stops_at_a_final_result(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some((at, Step::retry { policy, codes }, Response::retry(calls))) = case.steps().next() else {
-        return Ok(());
-    };
-
-    let retryable_failures = codes.iter().take_while(|code| policy.retryable_codes.contains(code));
-    let final_attempt = retryable_failures.count() + 1;
-    for call in calls {
-        let has_lost_response = call.attempts > codes.len() && call.outcome != Outcome::Success;
-        let expected = format!("the call ends with the result of attempt {final_attempt}, or earlier");
-        let actual = format!("{:?} after attempt {}", call.outcome, call.attempts);
-        ensure!(
-            call.attempts <= final_attempt && !has_lost_response,
-            Violation::new(at, expected, actual)
-        );
-    }
-    Ok(())
+        .forall(any_call(), has_the_right_outcome)
+        .and_then(|| property.every(each_alone(fixed), has_the_right_outcome))
 }
 
 /// Returns the number of attempts of a call that fails with `codes`, and the outcomes that describe
@@ -98,7 +78,7 @@ fn required_ending(policy: &Policy, codes: &[Code]) -> (usize, Vec<Outcome>) {
 }
 
 fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some((at, Step::retry { policy, codes }, Response::retry(calls))) = case.steps().next() else {
+    let Some((at, Step::retry { policy, codes, .. }, Response::retry(calls))) = case.steps().next() else {
         return Ok(());
     };
 
@@ -117,46 +97,49 @@ fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Script>) -> Verdict {
     const RETRIES: u32 = 8;
 
-    let backoffs = (100..300_u64, 1000..5000_u64, select(vec![1.0, 1.5, 2.0, 3.0]));
-    let calls = backoffs.prop_map(|(initial_backoff_ms, max_backoff_ms, multiplier)| {
+    let backoffs = (100..2000_u64, 1..40_u64, select(vec![1.0, 1.5, 2.0, 3.0]));
+    let calls = backoffs.prop_map(|(initial_backoff_ms, max_growth, multiplier)| {
         let policy = Policy {
             initial_backoff_ms,
-            max_backoff_ms,
+            max_backoff_ms: initial_backoff_ms * max_growth,
             multiplier,
             ..policy(RETRIES, &[Unavailable])
         };
-        vec![retry(policy, vec![Unavailable; RETRIES as usize])]
+        vec![retry(policy, vec![Unavailable; RETRIES as usize], SAMPLES)]
     });
     let verdict = property.cases(24).forall(calls, waits_as_configured);
 
     let is_retried =
         |response: &Response| matches!(response, Response::retry(calls) if calls.iter().any(|call| call.attempts > 1));
-    let outage = [retry(policy(3, &[Unavailable]), vec![Unavailable])];
+    let outage = [retry(policy(3, &[Unavailable]), vec![Unavailable], TWICE)];
     property.require_progress(verdict, Progress::new(&outage, "no call is retried", is_retried))
 }
 
+/// Compares the longest wait after each attempt with the backoff. Jitter may shorten other waits.
 fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((at, Step::retry { policy, .. }, Response::retry(calls))) = case.steps().next() else {
         return Ok(());
     };
 
-    for call in calls {
-        let mut backoff_ms = policy.initial_backoff_ms as f64;
-        for (attempt, &wait_ms) in (1..).zip(&call.waits_ms) {
-            let error_ms = wait_ms as f64 - backoff_ms;
-            let is_close = error_ms.abs() <= backoff_ms * JITTER + MARGIN_MS;
+    let mut backoff_ms = policy.initial_backoff_ms as f64;
+    for attempt in 1..=policy.max_retries as usize {
+        let waits_ms = calls.iter().filter_map(|call| call.waits_ms.get(attempt - 1));
+        let Some(&longest_ms) = waits_ms.max() else {
+            break;
+        };
+        let error_ms = longest_ms as f64 - backoff_ms;
+        let is_close = error_ms.abs() <= backoff_ms * JITTER + MARGIN_MS;
 
-            // The report does not show the wait, because jitter makes it differ between runs.
-            let expected = format!("a wait of about {backoff_ms:.0} ms after attempt {attempt}");
-            let actual = if error_ms < 0.0 {
-                format!("less than {:.0} ms", backoff_ms * (1.0 - JITTER))
-            } else {
-                format!("more than {:.0} ms", backoff_ms * (1.0 + JITTER))
-            };
-            ensure!(is_close, Violation::new(at, expected, actual));
+        // The report does not show the wait, because jitter makes it differ between runs.
+        let expected = format!("a wait of about {backoff_ms:.0} ms after attempt {attempt}");
+        let actual = if error_ms < 0.0 {
+            format!("always less than {:.0} ms", backoff_ms * (1.0 - JITTER))
+        } else {
+            format!("more than {:.0} ms", backoff_ms * (1.0 + JITTER))
+        };
+        ensure!(is_close, Violation::new(at, expected, actual));
 
-            backoff_ms = (backoff_ms * policy.multiplier).min(policy.max_backoff_ms as f64);
-        }
+        backoff_ms = (backoff_ms * policy.multiplier).min(policy.max_backoff_ms as f64);
     }
     Ok(())
 }

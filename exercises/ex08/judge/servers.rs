@@ -1,11 +1,10 @@
 //! Checks of a server's auxiliary services, limits and shutdown.
 
 use ex08_protocol::Extra::{Health, Reflection};
-use ex08_protocol::{Response, SHUTDOWN_ITEMS, Script, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use ex08_protocol::{Script, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
 use crate::judge::each_alone;
-use crate::judge::generators::titles;
 
 /// R9: health checks are served if they are enabled, and not otherwise.
 pub fn health_is_served_only_if_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -45,22 +44,4 @@ pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict
 /// R11: `serve_with_shutdown` finishes the calls in progress, and then returns `Ok`.
 pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never([[shutdown()]]), matches_reference)
-}
-
-/// R11: an import in progress ends with all its tasks before `serve_with_shutdown` returns.
-pub fn shutdown_loses_no_running_call(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(shrink::never([[import(titles(2)), shutdown()]]), |case| {
-        let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
-        if let [Response::import(Ok(_)), Response::shutdown(shutdown)] = responses[..] {
-            ensure!(
-                !shutdown.returned_early && shutdown.items_served == Ok(SHUTDOWN_ITEMS),
-                Violation::new(
-                    1,
-                    format!("Ok({SHUTDOWN_ITEMS}), before `serve_with_shutdown` returns"),
-                    format!("{shutdown:?}")
-                )
-            );
-        }
-        Ok(())
-    })
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Events, Response, Script, Slot, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{after_creating, task, titles};
@@ -49,11 +49,15 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     let unusual_tasks = [imported_task_has_no_channel, reopened_task_has_no_channel];
 
-    property
+    let verdict = property
         .every(shrink::if_short(of_one_task), skips_no_change)
         .and_then(|| property.every(shrink::never(unusual_tasks), skips_no_change))
         .and_then(|| check_generated_watches(property))
-        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
+        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change));
+
+    let has_event = |response: &Response| matches!(response, Response::events(events) if !events.tasks.is_empty());
+    let progress = Progress::new(&watched_changes(1, 1), "no update reaches the watcher", has_event);
+    property.require_progress(verdict, progress)
 }
 
 /// Returns a script in which `watchers` watch a task during a number of `changes`. One more watcher

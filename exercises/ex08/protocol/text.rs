@@ -105,7 +105,7 @@ pub(crate) fn measured_calls(calls: &[(Method, Input)]) -> String {
     code + "collector // with the calls of `completed` on a later interceptor"
 }
 
-pub(crate) fn retry(policy: &Policy, codes: &[Code]) -> String {
+pub(crate) fn retry(policy: &Policy, codes: &[Code], times: u8) -> String {
     let failures = match codes {
         [first, _, _, ..] if codes.iter().all(|code| code == first) => format!("[{first:?}; {}]", codes.len()),
         _ => format!("{codes:?}"),
@@ -113,7 +113,7 @@ pub(crate) fn retry(policy: &Policy, codes: &[Code]) -> String {
     format!(
         "let retry_policy = {policy:?}; \
          let call = /* fails with {failures}, then succeeds */; \
-         client.call_with_retry(request, call) // twice, each time with a new `call`"
+         client.call_with_retry(request, call) // {times} times, each time with a new `call`"
     )
 }
 

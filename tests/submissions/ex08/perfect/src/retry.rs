@@ -35,7 +35,7 @@ impl Default for RetryPolicy {
 }
 
 impl RetryPolicy {
-    /// The wait before each retry. Up to half of it is left out at random: clients that failed together shall not come
+    /// The wait before each retry. Any part of it is left out at random: clients that failed together shall not come
     /// back together.
     pub(crate) fn waits(&self) -> impl Iterator<Item = Duration> {
         let longest = self.max_backoff_ms as f64;
@@ -46,7 +46,7 @@ impl RetryPolicy {
         .take(self.max_retries as usize)
         .map(move |wait| {
             let wait = wait.min(longest).max(0.0);
-            Duration::from_secs_f64(wait * (1.0 - chance.share() / 2.0) / 1000.0)
+            Duration::from_secs_f64(wait * chance.share() / 1000.0)
         })
     }
 }
