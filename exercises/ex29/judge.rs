@@ -50,37 +50,13 @@ fn instance() -> impl Strategy<Value = Instance> {
     })
 }
 
-/// Generates a script in which an instance with a check replaces an instance of another service.
-/// Only the old service is read, because the health of the new instance is unspecified.
-fn checked_replacement() -> impl Strategy<Value = Vec<Step>> {
-    instance().prop_map(|old| {
-        let mut new = old.clone();
-        new.name = "web-checked".into();
-        new.address = "127.0.0.1".into();
-
-        let read = healthy(old.name.clone());
-        vec![register_service(old), register_with_check(new), read]
-    })
-}
-
 fn address_records() -> impl Strategy<Value = Step> {
     (one_of(HOSTS), any::<u8>()).prop_map(|(name, last_byte)| add_address(name, last_byte))
 }
 
 /// Compares with the reference on scripts of `steps`.
 fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = Step>) -> Verdict {
-    compare_after(property.cases(96), &[], vec(steps, 8..24))
-}
-
-/// Compares with the reference on `scripts`, each of which runs after `setup`.
-fn compare_after(
-    property: &mut PropertyRunner<Script>,
-    setup: &[Step],
-    scripts: impl Strategy<Value = Vec<Step>>,
-) -> Verdict {
-    let setup = setup.to_vec();
-    let scripts = scripts.prop_map(move |steps| [setup.clone(), steps].concat());
-    property.forall(scripts, matches_reference)
+    property.cases(96).forall(vec(steps, 8..24), matches_reference)
 }
 
 /// Compares with the reference on a script of [`MANY`] numbered writes and one `read`.
@@ -90,20 +66,19 @@ fn compare_after_many(property: &mut PropertyRunner<Script>, write: fn(u16) -> S
     property.every(shrink::if_short([steps]), matches_reference)
 }
 
-/// R1: `get` returns the last value that `put` or `put_with_lease` wrote to exactly that key.
+/// R1: `get` returns the last value that `put` wrote to exactly that key.
 fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> Verdict {
+    compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get)])
+}
+
+/// R1: `put_with_lease` writes like `put`, unless it returns an error.
+fn put_with_lease_writes_like_put(property: &mut PropertyRunner<Script>) -> Verdict {
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
 
-    // A panic on a missing key loses no value, so the script then writes every key first.
-    let mut setup = Vec::new();
-    if !property.returns(&[get("web".into())]) {
-        setup.extend(KEYS.iter().map(|&key| put(key.into(), "first".into())));
-    }
-
     let leased_puts = (one_of(KEYS), value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease));
     let steps = prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)];
-    compare_after(property.cases(96), &setup, vec(steps, 8..24))
+    compare(property, steps)
 }
 
 /// R2: `get_prefix` returns exactly the keys that start with the prefix, with the last values of
@@ -117,7 +92,14 @@ fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Sc
 
 /// R3: `discover` returns once each address that `register` was given for exactly that service.
 fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Verdict {
-    let address = one_of(&["10.0.0.1:80", "10.0.0.1:8080", "10.0.0.2:80", "node:80"]);
+    let address = one_of(&[
+        "10.0.0.1:80",
+        "10.0.0.1:8080",
+        "10.0.0.2:80",
+        "node:80",
+        "[::1]:80",
+        "[::2]:80",
+    ]);
     let registrations = (one_of(SERVICES), address).prop_map(|(service, address)| register(service, address));
     let verdict = compare(
         property,
@@ -130,25 +112,11 @@ fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R4: `register_service` adds or replaces by `id`, and `healthy_services` finds by exact `name`.
 fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on an unknown service loses no instance, so such a submission gets every name first.
-    let mut setup = Vec::new();
-    if !property.returns(&[healthy("web".into())]) {
-        for &name in SERVICES {
-            setup.push(register_service(Instance {
-                id: format!("{name}-first"),
-                name: name.into(),
-                address: "10.0.0.3".into(),
-                port: 80,
-            }));
-        }
-    }
-
     let steps = prop_oneof![
         instance().prop_map(register_service),
         one_of(SERVICES).prop_map(healthy)
     ];
-    let verdict = compare_after(property.cases(96), &setup, vec(steps, 8..24));
-    let verdict = verdict.and_then(|| compare_after(property.cases(4), &setup, checked_replacement()));
+    let verdict = compare(property, steps);
 
     let write = |port| {
         register_service(Instance {
@@ -161,17 +129,25 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
     verdict.and_then(|| compare_after_many(property, write, healthy("web".into())))
 }
 
+/// R4: an instance with a health check also replaces the instance with the same `id`.
+fn registration_with_a_check_replaces_by_id(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = instance().prop_map(|old| {
+        let mut new = old.clone();
+        new.name = "web-checked".into();
+        new.address = "127.0.0.1".into();
+
+        // Only the old service is read, because the health of the new instance is unspecified.
+        let read = healthy(old.name.clone());
+        vec![register_service(old), read.clone(), register_with_check(new), read]
+    });
+    property.cases(4).forall(scripts, matches_reference)
+}
+
 /// R5: `kv_get` returns the last bytes that `kv_put` wrote to exactly that key.
 fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on a missing key loses no value, so the script then writes every key first.
-    let mut setup = Vec::new();
-    if !property.returns(&[kv_get("web".into())]) {
-        setup.extend(CONSUL_KEYS.iter().map(|&key| kv_put(key.into(), b"first".to_vec())));
-    }
-
     let writes = (one_of(CONSUL_KEYS), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value));
     let steps = prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)];
-    compare_after(property.cases(96), &setup, vec(steps, 8..24))
+    compare(property, steps)
 }
 
 /// R9: `update_check` and `deregister_service` act on a known ID or fail, and only `Passing` is
