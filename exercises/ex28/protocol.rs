@@ -96,6 +96,16 @@ fn declare_variables(script: &[Step]) -> Vec<String> {
     runner::default_setup(&calls, &declarations)
 }
 
+/// Returns whether the last step of `script` asks for a point that no `cfg` has created.
+fn asks_unknown_point(script: &[Step]) -> bool {
+    let asked = match script.last() {
+        Some(Step::is_enabled { name } | Step::keep_handle { name, .. } | Step::macro_with_return { name }) => name,
+        _ => return false,
+    };
+    let creates_the_point = |step: &Step| matches!(step, Step::cfg { name, .. } if name == asked);
+    !script.iter().any(creates_the_point)
+}
+
 runner::protocol! {
     /// The steps of a script.
     pub trait Testing {
@@ -144,4 +154,6 @@ runner::protocol! {
         fn disable_fail(name: String) => "db.disable_fail({name:?});";
     }
     setup = declare_variables;
+    // The error of a point that fires is the main answer, and no refusal.
+    refusal = |script, _| Some(asks_unknown_point(script));
 }

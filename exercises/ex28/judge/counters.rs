@@ -17,8 +17,10 @@ const PAST_16_BITS: u32 = 65_537;
 
 /// So few nodes that counters often share a node.
 const SMALL_IDS: &[u64] = &[0, 1, 2, 3];
-/// IDs with gaps between them. Several are equal in their low bits or as an `f64`.
-const SCATTERED_IDS: &[u64] = &[0, 1, 2, 7, 64, 256, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
+/// IDs with gaps between them.
+const SCATTERED_IDS: &[u64] = &[0, 1, 2, 7, 64, 256, 1000];
+/// IDs that are equal in their low bits or as an `f64`.
+const LARGE_IDS: &[u64] = &[0, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
 
 /// Checks random increments of `nodes`, merges and clones of three counters, observed with `value`.
 fn check_histories(property: &mut PropertyRunner<Script>, nodes: &'static [u64]) -> Verdict {
@@ -97,4 +99,9 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
         .and_then(|| check_histories(property.cases(96), SCATTERED_IDS))
         .and_then(|| property.every([counts_are_truncated], matches_reference))
         .and_then(|| property.burst(&large_state_is_truncated, matches_reference))
+}
+
+/// R3: `merge` keeps a count for each node, even if the node's ID needs 64 bits.
+pub fn merge_keeps_large_node_ids_apart(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_histories(property.cases(96), LARGE_IDS)
 }

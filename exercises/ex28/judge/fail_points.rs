@@ -1,7 +1,5 @@
 //! Checks of fail points, their handles and the macro.
 
-use std::collections::BTreeSet;
-
 use ex28_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
@@ -34,31 +32,6 @@ fn follows_the_last_setting(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Disables each unknown point just before `script` first asks that point.
-fn avoid_unknown_points(script: Vec<Step>) -> Vec<Step> {
-    let mut known = BTreeSet::new();
-    let mut steps = Vec::new();
-    for step in script {
-        match &step {
-            Step::cfg { name, .. } => {
-                known.insert(name.clone());
-            }
-            Step::is_enabled { name }
-            | Step::keep_handle { name, .. }
-            | Step::macro_with_return { name }
-            | Step::macro_with_action { name }
-                if !known.contains(name) =>
-            {
-                known.insert(name.clone());
-                steps.push(cfg(name.clone(), false));
-            }
-            _ => {}
-        }
-        steps.push(step);
-    }
-    steps
-}
-
 /// Checks one way to ask unknown, enabled and disabled points.
 fn check_answers(property: &mut PropertyRunner<Script>, ask: Ask) -> Verdict {
     let step = prop_oneof![switch(), point_name().prop_map(ask)];
@@ -71,13 +44,7 @@ fn check_answers(property: &mut PropertyRunner<Script>, ask: Ask) -> Verdict {
         similar_names_are_confused.push(cfg(name.clone(), false));
     }
 
-    // A panic on an unknown point contradicts no `cfg`. The public tests catch the panic.
-    let mut scripts = vec(step, 4..24).boxed();
-    if !property.returns(&[ask("db".into())]) {
-        scripts = scripts.prop_map(avoid_unknown_points).boxed();
-        similar_names_are_confused = avoid_unknown_points(similar_names_are_confused);
-    }
-
+    let scripts = vec(step, 4..24);
     let verdict = property.cases(80).forall(scripts, follows_the_last_setting);
     verdict.and_then(|| property.every([similar_names_are_confused], follows_the_last_setting))
 }
@@ -97,11 +64,7 @@ pub fn fail_point_handles_see_later_changes(property: &mut PropertyRunner<Script
         3 => (0..HANDLES).prop_map(handle_is_enabled),
     ];
 
-    let mut scripts = vec(step, 12..48).boxed();
-    if !property.returns(&[keep_handle("db".into(), 0)]) {
-        scripts = scripts.prop_map(avoid_unknown_points).boxed();
-    }
-
+    let scripts = vec(step, 12..48);
     property.cases(96).forall(scripts, follows_the_last_setting)
 }
 
