@@ -93,6 +93,11 @@ runner::protocol! {
 
     }
     setup = default_logs;
+    refusal = |_, responses| match responses.last()? {
+        Response::request_vote(vote) => Some(!vote.granted),
+        Response::replicate(answer) | Response::deliver(answer) => Some(!answer.success),
+        _ => None,
+    };
 }
 
 /// Returns the declarations of the logs and managers that `script` uses without creating them.

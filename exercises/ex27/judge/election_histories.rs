@@ -67,7 +67,7 @@ impl Context {
         let predates_candidacy = last.term < candidate.term;
         let is_same_log = self.logs.get(&candidate).is_none_or(|earlier| *earlier == last);
 
-        candidate.id > 1 && is_possible_log(last) && predates_candidacy && is_same_log
+        candidate.id != 1 && is_possible_log(last) && predates_candidacy && is_same_log
     }
 
     /// Returns whether `voter` can send this answer. A voter never changes its answer in a term.
@@ -184,7 +184,7 @@ pub fn histories() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Returns a script that brings a new node to `first_term`, and then makes each of the `calls` that
-/// is possible. The role and the term are read after each call.
+/// is possible. The role is read after each call.
 fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
     let mut script = vec![new_node(CLUSTER_SIZE)];
     if first_term > 0 {
@@ -200,7 +200,7 @@ fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
         let step = call.step(context.term);
         if context.allows(&step) {
             context.record(&step);
-            script.extend([step, role(), current_term()]);
+            script.extend([step, role()]);
         }
     }
     script

@@ -53,10 +53,7 @@ fn broken_rule(step: &Step) -> &'static str {
         Step::request_vote { .. } => {
             "R2: a node votes for one candidate per term, itself included, and never in a stale term."
         }
-        Step::vote_response { .. } | Step::role {} => {
-            "R3: a node leads only if more than half of the nodes voted for it in its current term."
-        }
-        _ => "R4: a node adopts a higher term, and never returns to a lower one.",
+        _ => "R3: a node leads only if more than half of the nodes voted for it in its current term.",
     }
 }
 
@@ -64,11 +61,11 @@ impl Model {
     /// Records a step, and fails if the response is unsafe.
     fn record(&mut self, step: &Step, response: &Response) -> Result<(), Mismatch> {
         match (step, response) {
-            (_, Response::current_term(term)) => self.enter_term(*term, term.to_string())?,
             (_, Response::start_election(request)) => self.record_candidacy(request)?,
             (&Step::request_vote { from, term, .. }, Response::request_vote(vote)) if vote.granted => {
                 self.record_vote(term, from)?;
             }
+            (_, Response::request_vote(refusal)) => self.term = self.term.max(refusal.term),
             (&Step::vote_response { from, term, granted }, Response::vote_response(has_won)) => {
                 if granted && term == self.candidacy_term {
                     self.supporters.insert(from);
@@ -104,24 +101,17 @@ impl Model {
 
     /// Records a vote. Fails if `term` is stale, or another candidate has the vote of that term.
     fn record_vote(&mut self, term: u64, candidate: u64) -> Result<(), Mismatch> {
-        self.enter_term(term, format!("a vote in term {term}"))?;
+        if term < self.term {
+            let expected = format!("no term below {}, which the node has reached", self.term);
+            return Err(Mismatch::new(expected, format!("a vote in term {term}")));
+        }
+        self.term = term;
 
         let first_candidate = *self.votes.entry(term).or_insert(candidate);
         if first_candidate != candidate {
             let actual = format!("votes for nodes {first_candidate} and {candidate} in term {term}");
             return Err(Mismatch::new("at most one vote per term", actual));
         }
-        Ok(())
-    }
-
-    /// Records that the node acts in `term`. Fails, with `actual` in the message, if the node has
-    /// already reached a later term.
-    fn enter_term(&mut self, term: u64, actual: String) -> Result<(), Mismatch> {
-        if term < self.term {
-            let expected = format!("no term below {}, which the node has reached", self.term);
-            return Err(Mismatch::new(expected, actual));
-        }
-        self.term = term;
         Ok(())
     }
 

@@ -22,14 +22,23 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         .forall(histories(), &predicate)
         .and_then(|| property.forall(repeated_elections(), &predicate))
         .and_then(|| property.every(fixed.concat(), &predicate));
-    require_a_leader(property, verdict)
+    let verdict = require_a_leader(property, verdict);
+    require_a_vote(property, verdict)
+}
+
+/// Fails a passing `verdict` if the node cannot help to elect a rival after its own candidacy.
+fn require_a_vote(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [new_node(3), start_election(), ask_for_vote(2, 2), ask_for_vote(2, 2)];
+    let text = "the node refuses the only candidate of a new term";
+    let grants = |response: &Response| matches!(response, Response::request_vote(vote) if vote.granted);
+    property.require_progress(verdict, Progress::new(&script, text, grants))
 }
 
 /// Fails a passing `verdict` if the node cannot be elected.
 fn require_a_leader(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let text = "the node does not lead, although every node has voted for it";
     let leads = |response: &Response| *response == Response::role(Role::Leader);
-    property.require_progress(verdict, Progress::new(&unanimous_election(3), text, leads))
+    property.require_progress(verdict, Progress::new(&unanimous_election(5), text, leads))
 }
 
 /// Generates up to three elections in a cluster of any small size. The last election gets repeated

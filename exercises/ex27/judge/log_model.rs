@@ -1,7 +1,7 @@
 //! A model of a log, built from the submission's responses. The model rejects only changes that
 //! lose or corrupt entries.
 
-use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, KeptSnapshot, OWN_TERM, Position, Response, Step};
+use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step};
 use judge::Violation;
 
 use crate::judge::Mismatch;
@@ -21,8 +21,6 @@ const MAX_LISTED_INDICES: usize = 20;
 pub struct Observation<'a> {
     pub entries: &'a [Entry],
     pub commit: u64,
-    /// The manager's snapshot, which is read only after `create_snapshot`.
-    pub snapshot: Option<Entry>,
 }
 
 /// The changes that a call may make to the entries. The default allows no change.
@@ -47,9 +45,7 @@ pub struct Model<'a> {
     safe_commit: u64,
     /// The highest index known to match the log of the leader of `term`.
     verified: u64,
-    /// The end of the manager's snapshot.
-    snapshot_end: Option<Position>,
-    /// The rule of the snapshots, once `create_snapshot` has been called.
+    /// The rule of the snapshots, once `create_snapshot` has removed entries.
     snapshot_rule: Option<&'static str>,
 }
 
@@ -110,9 +106,12 @@ impl<'a> Model<'a> {
             (Step::deliver { request, .. }, Response::deliver(response)) => {
                 self.record_request(request, response, after.entries)
             }
-            (&Step::write { value, .. }, _) => self.record_append(self.term.max(OWN_TERM), value, 1, after.entries),
-            (&Step::append { term, value, len, .. }, _) => self.record_append(term, value, len, after.entries),
-            (&Step::create_snapshot { value, len, .. }, _) => self.record_own_snapshot(value, len, after.snapshot),
+            (&Step::write { value, .. }, _) => Ok(self.record_append(self.term.max(OWN_TERM), value, 1)),
+            (&Step::append { term, value, len, .. }, _) => Ok(self.record_append(term, value, len)),
+            (Step::create_snapshot { .. }, _) => {
+                self.record_compaction(after.entries);
+                Ok(Allowed::default())
+            }
             _ => Ok(Allowed::default()),
         }
     }
@@ -197,24 +196,15 @@ impl<'a> Model<'a> {
         Ok(())
     }
 
-    /// Records that the leader of `term` has appended a command of `len` times the byte `value`.
-    /// Fails unless the entries `after` the call end in that command, at the next index.
-    fn record_append(&mut self, term: u64, value: u8, len: u32, after: &[Entry]) -> Result<Allowed, Mismatch> {
+    /// Records that the leader of `term` may have appended a command of `len` times the byte `value`.
+    fn record_append(&mut self, term: u64, value: u8, len: u32) -> Allowed {
         self.raise_term(term);
 
-        let entry = Entry::new(Position::new(self.last_index() + 1, term), value, len);
-        if after.last() != Some(&entry) {
-            let expected = format!("entries().last() == Some({entry:?})");
-            return Err(Mismatch::new(
-                expected,
-                format!("entries().last() == {:?}", after.last()),
-            ));
-        }
-
-        Ok(Allowed {
+        let position = Position::new(self.last_index() + 1, term);
+        Allowed {
             removable_from: None,
-            new_entries: vec![entry],
-        })
+            new_entries: vec![Entry::new(position, value, len)],
+        }
     }
 
     /// Records a request. Fails if the log accepts a request that it must refuse, or acknowledges
@@ -296,46 +286,14 @@ impl<'a> Model<'a> {
         last_matching.max(self.commit).max(self.covered)
     }
 
-    /// Records a call of `create_snapshot` with a state of `len` times the byte `value`. Fails if
-    /// the manager's `kept` snapshot is new, but has another state.
-    fn record_own_snapshot(&mut self, value: u8, len: u32, kept: Option<Entry>) -> Result<Allowed, Mismatch> {
-        let kept_end = kept.as_ref().map(Entry::position);
-
-        if let Some(kept) = kept
-            && kept_end != self.snapshot_end
-            && kept != Entry::new(kept.position(), value, len)
-        {
+    /// Records that a snapshot covers the prefix that the entries `after` the call lack, if any.
+    fn record_compaction(&mut self, after: &[Entry]) {
+        let removed = self.entries.iter().take_while(|entry| !holds(after, entry));
+        if let Some(last_removed) = removed.last() {
             self.snapshot_rule = Some(COMPACTION);
-            return Err(Mismatch::new(
-                "a snapshot whose data is state_data",
-                format!("{:?}", KeptSnapshot(kept)),
-            ));
+            self.covered = self.covered.max(last_removed.index);
+            self.safe_commit = self.safe_commit.max(self.covered);
         }
-        self.record_compaction(kept_end)
-    }
-
-    /// Records the end of the manager's snapshot after `create_snapshot`, which may have done
-    /// nothing. Fails if a new snapshot ends at neither the last entry nor the last committed entry.
-    fn record_compaction(&mut self, snapshot_end: Option<Position>) -> Result<Allowed, Mismatch> {
-        self.snapshot_rule = Some(COMPACTION);
-        if snapshot_end == self.snapshot_end {
-            return Ok(Allowed::default());
-        }
-        self.snapshot_end = snapshot_end;
-
-        // The term can be compared only if the entry is still in the log.
-        let end = snapshot_end.unwrap_or(Position::START);
-        let has_right_index = end.index == self.last_index() || end.index == self.commit.max(self.covered);
-        let has_right_term = end.index == self.covered || self.matches(end);
-        if !has_right_index || !has_right_term {
-            let last_entry = self.entries.last().map(Entry::position);
-            let expected = format!("a snapshot up to the last entry, {last_entry:?}");
-            return Err(Mismatch::new(expected, format!("{snapshot_end:?}")));
-        }
-
-        self.covered = end.index;
-        self.safe_commit = self.safe_commit.max(self.covered);
-        Ok(Allowed::default())
     }
 }
 

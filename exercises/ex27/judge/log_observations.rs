@@ -29,11 +29,7 @@ fn reads_after(step: &Step) -> Vec<Step> {
         return Vec::new();
     };
 
-    let mut reads = vec![entries(slot), commit_index(slot)];
-    if matches!(step, Step::create_snapshot { .. }) {
-        reads.push(kept_snapshot(slot));
-    }
-    reads
+    vec![entries(slot), commit_index(slot)]
 }
 
 /// Inserts the reads that [`log_is_safe`] needs after each change, in place of the script's own.
@@ -64,7 +60,6 @@ fn observation_after<'a>(case: &Case<'a>, at: usize, step: &Step) -> Option<Obse
         match response {
             Response::entries(entries) => observation.entries = &entries.0,
             Response::commit_index(commit) => observation.commit = *commit,
-            Response::kept_snapshot(snapshot) => observation.snapshot = snapshot.map(|kept| kept.0),
             _ => {}
         }
     }

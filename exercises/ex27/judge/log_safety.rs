@@ -33,18 +33,25 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
     require_a_commit(property, verdict)
 }
 
-/// Fails a passing `verdict` if a new log commits none of three committed entries.
+/// Fails a passing `verdict` if a log with a deposed leader's entries commits no entry of the next
+/// leader.
 fn require_a_commit(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     const COUNT: u64 = 3;
 
     // A log that stores one entry per request gets each entry at the start of a request.
-    let mut script = Vec::new();
+    let mut script = vec![replicate(LONG, Part::of_term(1).sending(COUNT))];
     for prev in 0..COUNT {
         let part = Part::of_term(2).after(prev).sending(COUNT - prev).committing(COUNT);
-        script.push(replicate(LONG, part));
+
+        // A log may remove a conflict at the first attempt, and store entries only at the second.
+        script.extend(vec![replicate(LONG, part); 2]);
     }
 
     let has_committed = |response: &Response| matches!(response, Response::commit_index(1..));
-    let progress = Progress::new(&observed(script), "a new log commits nothing", has_committed);
+    let progress = Progress::new(
+        &observed(script),
+        "the log commits no entry of the new leader",
+        has_committed,
+    );
     property.require_progress(verdict, progress)
 }

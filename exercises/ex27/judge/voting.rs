@@ -11,7 +11,8 @@ use crate::judge::election_scripts::{ask_for_vote, in_any_role, refuse};
 /// R2: a node's vote goes only to the first candidate of its current term, itself included, even if
 /// asked again.
 pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
-    let request = (2..6_u64, 1..5_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term));
+    let candidate = prop::sample::select(vec![2, 3, 4, 0]);
+    let request = (candidate, 1..5_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term));
     let event = prop_oneof![6 => request, 1 => Just(start_election())];
     let scripts = vec(event, 1..16).prop_map(|events| [vec![new_node(5)], events].concat());
 
