@@ -3,7 +3,7 @@
 //! Ordinary checks compare single nodes with the reference where the statement determines their
 //! behaviour. Critical checks never do. The modules `*_rules` reject only the unsafe direction of
 //! each rule on a single node, `safety` and `commit_safety` check clusters against figure 3 of the
-//! Raft paper.
+//! Raft paper, and `progress` requires that a cluster recovers.
 //!
 //! # Designs that must pass
 //!

@@ -131,4 +131,20 @@ runner::protocol! {
         /// Returns the heartbeat delays in the outputs of the last call, in milliseconds, sorted.
         fn heartbeat_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleHeartbeat (ms)") };
     }
+
+    refusal = is_refusal;
+}
+
+/// Returns whether the last step is a refused request or proposal, or a heartbeat timeout on a node
+/// that does not lead.
+fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
+    match (script.last()?, responses.last()?) {
+        (_, Response::propose(proposal)) => Some(proposal.index.is_none()),
+        (Step::inspect { call, .. }, Response::inspect(node)) => {
+            let is_idle_timer = *call == Call::HeartbeatTimeout && node.role != Role::Leader;
+            let refusals = [Reply::Vote(false), Reply::Append(false), Reply::Proposals(0)];
+            Some(is_idle_timer || refusals.contains(&node.reply))
+        }
+        _ => None,
+    }
 }

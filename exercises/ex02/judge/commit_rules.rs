@@ -1,18 +1,12 @@
 //! The critical check of the entries that a single node commits and applies. The node may commit
 //! later than the statement asks, but never earlier.
 
-use ex02_protocol::{Entries, Role, Script, Step, steps::committed};
+use ex02_protocol::{Entries, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
-use crate::judge::NODE;
-use crate::judge::inspected_calls::inspected;
-use crate::judge::inspection::{backlogs, check_rule, inspected_scenario};
-use crate::judge::model::{Event, Model, enforce, term_at};
-use crate::judge::progress::Milestone;
-use crate::judge::scenarios::{SMALL_SETUP, observe, replication};
-
-/// The highest index for which `is_committed` is asked. It lies beyond the logs of short scenarios.
-const LAST_QUERIED_INDEX: u64 = 8;
+use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
+use crate::judge::model::{Event, Model, term_at};
+use crate::judge::scenarios::replication;
 
 const MONOTONY_RULE: &str = "R6: `commit_index` never decreases.";
 const APPLYING_RULE: &str = "R6: `ApplyCommands` has each committed entry of the log once, in order, without gaps.";
@@ -37,30 +31,8 @@ pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) ->
     ];
 
     let verdict = check_rule(property, check_commit, &fixed);
-    let verdict = property.require_progress(verdict, Milestone::Commit.progress());
-
-    // `is_committed` is no core operation, and a panic beyond the log commits nothing.
-    let scripts = stored_entry_counts_as_committed();
-    verdict.and_then(|| property.every_unless_panic(scripts, |case| enforce(check_commit, case)))
-}
-
-/// Returns scripts that ask a follower or a leader, after each call, whether one index is
-/// committed.
-fn stored_entry_counts_as_committed() -> Vec<Vec<Step>> {
-    let histories = [
-        replication::following(SMALL_SETUP),
-        replication::leading_twice(SMALL_SETUP),
-    ]
-    .concat();
-
-    let mut scripts = Vec::new();
-    for index in 1..=LAST_QUERIED_INDEX {
-        for history in &histories {
-            let calls = inspected(history.clone());
-            scripts.push(observe(calls, &[committed(NODE, index)]));
-        }
-    }
-    scripts
+    let progress = progress_in(replication::following, "nothing is committed", |node| node.commit > 0);
+    property.require_progress(verdict, progress)
 }
 
 /// Requires that the commit index does not decrease, that the node applies the next entries of its

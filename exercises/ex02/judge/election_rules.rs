@@ -5,7 +5,7 @@ use ex02_protocol::{Call, Entry, Position, Reply, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::inspected_calls::inspected;
-use crate::judge::inspection::{check_rule, inspected_scenario};
+use crate::judge::inspection::{check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model};
 use crate::judge::scenarios::elections;
 
@@ -38,7 +38,11 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         leader_stays,
         majority_is_miscalculated,
     ];
-    check_rule(property, check_election, &fixed)
+    let verdict = check_rule(property, check_election, &fixed);
+
+    let election = |_| vec![elections::unanimous_election(5)];
+    let text = "the node does not lead, although every node has voted for it";
+    property.require_progress(verdict, progress_in(election, text, |node| node.role == Role::Leader))
 }
 
 fn check_election(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -123,7 +127,9 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 
 /// R11: `handle_request_vote` restarts no timer if it refuses the vote and the term stays the same.
 pub fn refused_vote_does_not_reset_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_rule(property, check_refusal, &[])
+    let verdict = check_rule(property, check_refusal, &[]);
+    let progress = progress_in(elections::rivals, "no timer is set", |node| node.sets_election_timer);
+    property.require_progress(verdict, progress)
 }
 
 /// Rejects a timer after a refused vote, except in a new term, where etcd restarts the timer too.

@@ -55,11 +55,6 @@ pub fn any_proposal(slot: Slot) -> impl Strategy<Value = Step> {
     (1..1000_u32).prop_map(move |value| submit(slot, value))
 }
 
-/// Generates the query whether some index is committed.
-pub fn any_committed_query(slot: Slot) -> impl Strategy<Value = Step> {
-    (1..PAST_HISTORY).prop_map(move |index| committed(slot, index))
-}
-
 /// Generates a script that has the steps of `start`, and then the steps of all `groups`.
 pub fn starting_with(
     start: Vec<Step>,

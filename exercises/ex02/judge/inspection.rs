@@ -1,38 +1,39 @@
 //! Runs the checks on a single node that inspect the whole node after every call.
 
-use ex02_protocol::{Call, Response, Role, Script, Step, steps::*};
+use ex02_protocol::{Call, Observation, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, shrink};
 
 use crate::judge::inspected_calls::inspected;
 use crate::judge::lifetimes::{TIMERS_FIRE, lifetime};
 use crate::judge::model::{Rule, enforce};
-use crate::judge::scenarios::{Scenario, elections, observed};
+use crate::judge::scenarios::{SMALL_SETUP, Scenario, USUAL_SETUPS, elections};
 use crate::judge::{COMMAND, LONG_LOG, NODE};
 
 /// The number of generated lifetimes per check.
 const LIFETIMES: u32 = 88;
 
 /// Checks `rule` on generated lifetimes, after which the timers fire, and then on the `fixed`
-/// scripts. Also fails a node that cannot be elected.
+/// scripts.
 pub fn check_rule(property: &mut PropertyRunner<Script>, rule: Rule, fixed: &[Vec<Vec<Step>>]) -> Verdict {
     let obeys_rule = |case: &Case<'_, Script>| enforce(rule, case);
-    let verdict = property
+    property
         .epilogue(TIMERS_FIRE)
         .cases(LIFETIMES)
         .forall(lifetime(), obeys_rule)
-        .and_then(|| property.every(shrink::never(fixed.concat()), obeys_rule));
+        .and_then(|| property.every(shrink::never(fixed.concat()), obeys_rule))
+}
 
-    let becomes_leader = Progress::new(
-        &inspected(elections::unanimous_election(5)),
-        "the node does not lead, although every node has voted for it",
-        |response| matches!(response, Response::inspect(node) if node.role == Role::Leader),
-    );
-    property.require_progress(verdict, becomes_leader)
+/// Returns the requirement that a state in which `happens` holds follows some call of `scenario`.
+/// Otherwise the check fails with `text`.
+pub fn progress_in(scenario: Scenario, text: &str, happens: fn(&Observation) -> bool) -> Progress<'static, Script> {
+    let script = inspected(scenario(SMALL_SETUP).concat());
+    let is_progress = move |response: &Response| matches!(response, Response::inspect(node) if happens(node));
+    Progress::new(&script, text, is_progress)
 }
 
 /// Returns the scripts of `scenario` for the usual setups, with each call inspected.
 pub fn inspected_scenario(scenario: Scenario) -> Vec<Vec<Step>> {
-    observed(scenario, &[]).into_iter().map(inspected).collect()
+    USUAL_SETUPS.into_iter().flat_map(scenario).map(inspected).collect()
 }
 
 /// Returns backlogs in clusters of even size, and a long backlog.

@@ -7,9 +7,8 @@ use ex02_protocol::{
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::election_rules::is_more_up_to_date;
-use crate::judge::inspection::{backlogs, check_rule, inspected_scenario};
+use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model, log_contains, term_at};
-use crate::judge::progress::Milestone;
 use crate::judge::scenarios::{elections, replication};
 
 const TERM_RULE: &str =
@@ -39,7 +38,10 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         backlogs(),
     ];
     let verdict = check_rule(property, check_log, &fixed);
-    property.require_progress(verdict, Milestone::Replication.progress())
+    let progress = progress_in(replication::following, "no entry is stored", |node| {
+        !node.log.is_empty()
+    });
+    property.require_progress(verdict, progress)
 }
 
 fn check_log(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -153,7 +155,10 @@ pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Sc
         backlogs(),
     ];
     let verdict = check_rule(property, check_requests, &fixed);
-    property.require_progress(verdict, Milestone::Replication.progress())
+    let progress = progress_in(replication::inheriting, "no `AppendEntries` is sent", |node| {
+        !node.appends.is_empty()
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Checks each request that the call has sent.

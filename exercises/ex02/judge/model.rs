@@ -44,8 +44,7 @@ pub struct Event<'a> {
 /// A safety rule. The model already includes the event.
 pub type Rule = fn(&Model, &Event<'_>) -> Result<(), Violation>;
 
-/// Checks `rule` after each `inspect` step, and checks that `is_committed` claims only safe
-/// entries.
+/// Checks `rule` after each `inspect` step.
 pub fn enforce(rule: Rule, case: &Case<'_, Script>) -> Result<(), Violation> {
     let new_node = Observation::default();
     let mut models = BTreeMap::<Slot, Model>::new();
@@ -70,14 +69,6 @@ pub fn enforce(rule: Rule, case: &Case<'_, Script>) -> Result<(), Violation> {
             model.record(&event);
             rule(model, &event)?;
             model.applied_count += after.applied.len();
-        }
-
-        if let (Step::committed { slot, index }, Response::committed(true)) = (step, response)
-            && let Some(model) = models.get(slot)
-            && *index > model.safe_commit
-        {
-            let violation = Violation::new(at, "false, because the entry may still be lost", true);
-            return Err(violation.rule("R6: `is_committed` is true only for committed entries."));
         }
     }
     Ok(())

@@ -31,7 +31,7 @@ pub fn check_schedules(
     property.require_progress(verdict, milestone.progress())
 }
 
-/// R4, R9: no two nodes lead the same term.
+/// R9, R4: no two nodes lead the same term.
 pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     check_schedules(property, SCHEDULES, Milestone::Election, has_one_leader_per_term)
         .and_then(|| search::explore_elections(property, has_one_leader_per_term))

@@ -9,8 +9,8 @@ mod setup;
 
 use ex02_protocol::Step;
 
-pub use setup::SMALL_SETUP;
-use setup::{Setup, USUAL_SETUPS};
+pub use setup::{SMALL_SETUP, USUAL_SETUPS};
+use setup::{Setup, ZERO_ID_SETUPS};
 
 /// Returns scripts without queries.
 pub type Scenario = fn(Setup) -> Vec<Vec<Step>>;
@@ -25,10 +25,10 @@ pub fn observe(script: Vec<Step>, queries: &[Step]) -> Vec<Step> {
     steps
 }
 
-/// Returns the scripts of `scenario` for the usual setups, with `queries` after each step.
+/// Returns the scripts of `scenario` for all setups, with `queries` after each step.
 pub fn observed(scenario: Scenario, queries: &[Step]) -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
-    for setup in USUAL_SETUPS {
+    for setup in [USUAL_SETUPS, ZERO_ID_SETUPS].concat() {
         for script in scenario(setup) {
             scripts.push(observe(script, queries));
         }

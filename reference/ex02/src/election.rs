@@ -88,7 +88,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
             matched: 0,
         };
         self.progress = self.config.peers().map(|peer| (peer, unknown)).collect();
-        self.on_heartbeat_timeout()
+        self.send_heartbeats()
     }
 }
 

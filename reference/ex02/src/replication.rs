@@ -10,6 +10,11 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         if self.state != RaftState::Leader {
             return Vec::new();
         }
+        self.send_heartbeats()
+    }
+
+    /// Returns a leader's request to each follower, and its next heartbeat timer.
+    pub(crate) fn send_heartbeats(&mut self) -> Vec<RaftOutput<C>> {
         // A single-node cluster receives no responses, so it has to commit here.
         let mut outputs: Vec<_> = self.advance_commit_index().into_iter().collect();
         outputs.extend(
