@@ -295,4 +295,22 @@ runner::protocol! {
         fn recover(acceptor: RoleIndex) => "log.recover_acceptor({acceptor});";
     }
     setup = lines::setup;
+    refusal = is_refusal;
+}
+
+/// Returns whether the last step is refused, or is ignored as stale or repeated.
+fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
+    // The statement does not say that an instance works without learners.
+    if let Step::instance { learners: 0, .. } = script.first()? {
+        return Some(true);
+    }
+
+    let (step, earlier) = script.split_last()?;
+    match (step, responses.last()?) {
+        (_, Response::receive_prepare(Reply::Nack { .. }) | Response::receive_accept(Vote::Rejected)) => Some(true),
+        (_, Response::propose(Decision::NoQuorum)) => Some(true),
+        (Step::nack { .. } | Step::promise { age: 1.., .. }, _) => Some(true),
+        (Step::fail { .. }, _) => Some(earlier.contains(step)),
+        _ => None,
+    }
 }

@@ -6,7 +6,6 @@ use ex12_protocol::{EMPTY, Number, Response, RivalVote, Script, Step, Vote, step
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::histories::proposer::{FAR_AHEAD, rival_number};
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
 use crate::judge::model::instance::{Rule, obeys};
 use crate::judge::progress;
@@ -14,6 +13,9 @@ use crate::judge::progress;
 /// The ID of an instance that has rivals. Rivals have lower IDs, so their numbers of round 0 are
 /// below all numbers of the instance.
 const OWN_ID: u64 = 7;
+
+/// The rounds of rivals. Round 1 is left out, since only an instance that counts from 0 loses it.
+const RIVAL_ROUNDS: [u64; 2] = [0, 2];
 
 /// R7: `propose` gets a value chosen if a majority of the acceptors is up.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -43,12 +45,11 @@ fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total - 1));
 
-    let with_rivals = (3..=7_usize, 1..=3_u64).prop_flat_map(|(total, rounds)| proposals_after_rivals(total, rounds));
+    let with_rivals =
+        (3..=7_usize, 1..=RIVAL_ROUNDS.len()).prop_flat_map(|(total, rounds)| proposals_after_rivals(total, rounds));
     let scripts = prop_oneof![1 => scripts, 3 => with_rivals];
 
-    let verdict = property.tolerating_panics(&unusual_calls(), |property| {
-        property.cases(768).forall(scripts, obeys(Rule::Agreement))
-    });
+    let verdict = property.cases(768).forall(scripts, obeys(Rule::Agreement));
     property.require_progress(verdict, progress::instance_chooses())
 }
 
@@ -60,18 +61,8 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
     });
 
-    let verdict = property.tolerating_panics(&unusual_calls(), |property| {
-        property.cases(128).forall(scripts, obeys(Rule::Majority))
-    });
-    property.require_progress(verdict, progress::instance_chooses())
-}
-
-/// Returns scripts on which a panic does no harm.
-fn unusual_calls() -> [Vec<Step>; 3] {
-    let only_acceptor_fails_twice = vec![instance(0, 1, 1), fail(0), fail(0), propose(1)];
-    let acceptor_refuses = vec![instance(0, 1, 1), rival(0, rival_number(FAR_AHEAD)), propose(1)];
-    let no_learner = vec![instance(0, 1, 0), propose(1)];
-    [only_acceptor_fails_twice, acceptor_refuses, no_learner]
+    let verdict = property.cases(128).forall(scripts, obeys(Rule::Majority));
+    property.require_progress(verdict, progress::instance_survives_a_failure())
 }
 
 /// Generates the creation of an instance with `total` acceptors.
@@ -99,12 +90,15 @@ fn proposals_between(total: usize, failure_counts: RangeInclusive<usize>) -> imp
         .prop_map(|(creation, calls, last_proposal)| [vec![creation], calls, vec![last_proposal]].concat())
 }
 
-/// Generates proposals to an instance whose acceptors have heard two other proposals, with rounds
-/// below `rounds`. A minority has accepted the lower number, and a majority the higher number. Some
-/// acceptors then fail.
-fn proposals_after_rivals(total: usize, rounds: u64) -> impl Strategy<Value = Vec<Step>> {
+/// Generates proposals to an instance whose acceptors have heard two other proposals, from the
+/// first `rounds` of [`RIVAL_ROUNDS`]. A minority has accepted the lower number, and a majority the
+/// higher number. Some acceptors then fail.
+fn proposals_after_rivals(total: usize, rounds: usize) -> impl Strategy<Value = Vec<Step>> {
     let numbers_of = |round| (1..OWN_ID).map(move |proposer| Number { round, proposer });
-    let numbers = subsequence(Vec::from_iter((0..rounds).flat_map(numbers_of)), 2);
+    let numbers = subsequence(
+        Vec::from_iter(RIVAL_ROUNDS.into_iter().take(rounds).flat_map(numbers_of)),
+        2,
+    );
     let quorum = bare_majority(total);
     let acceptors = acceptor_subsets(total, quorum..=total).prop_shuffle();
     let failures = failures(total, 0..=total - quorum);

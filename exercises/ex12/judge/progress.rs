@@ -109,6 +109,13 @@ pub fn instance_chooses() -> Progress<'static, Script> {
     Progress::new(&script, "all acceptors run, and nothing is chosen", is_chosen)
 }
 
+/// Requires an instance to choose a value while one acceptor of five is down.
+pub fn instance_survives_a_failure() -> Progress<'static, Script> {
+    let script = [instance(0, 5, 1), fail(1), propose(VALUE)];
+    let is_chosen = |response: &Response| matches!(response, Response::propose(Decision::Chosen(_)));
+    Progress::new(&script, "a majority runs, and nothing is chosen", is_chosen)
+}
+
 /// Requires the first append to a log to return `Chosen`.
 pub fn append_succeeds() -> Progress<'static, Script> {
     let script = [new_log(TOTAL), append(LEADER, VALUE)];
