@@ -9,6 +9,10 @@ use runner::Protocol;
 use crate::judge::backup_model::{Rule, obeys};
 use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
 
+/// The number of voters from outside the group in critical checks. The three handlers cannot
+/// verify a sender, so a test of membership alone protects no invariant.
+const NO_STRANGERS: u64 = 0;
+
 /// R4: `on_pre_prepare` returns the backup's own `Prepare` for the same view, number and digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
@@ -42,7 +46,7 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
 /// R4: `on_pre_prepare` accepts only proposals of the backup's view, and one request per number.
 pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Prepare);
+    let verdict = check_hostile_runs(property, first, Rule::Prepare, NO_STRANGERS);
     property.require_progress(verdict, prepares(first))
 }
 
@@ -50,7 +54,7 @@ pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRu
 /// number and digest.
 pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Commit);
+    let verdict = check_hostile_runs(property, first, Rule::Commit, NO_STRANGERS);
     property.require_progress(verdict, commits(first))
 }
 
@@ -58,7 +62,17 @@ pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<
 /// members.
 pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Execute);
+    let verdict = check_hostile_runs(property, first, Rule::Execute, NO_STRANGERS);
+    property.require_progress(verdict, executes(first))
+}
+
+/// R6, R5: a backup ignores false messages, including the votes of replicas outside its group.
+pub fn votes_from_outside_the_group_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
+    const STRANGERS: u64 = 2;
+
+    let first = first_proposal(property);
+    let verdict = check_hostile_runs(property, first, Rule::Commit, STRANGERS)
+        .and_then(|| check_hostile_runs(property, first, Rule::Execute, STRANGERS));
     property.require_progress(verdict, executes(first))
 }
 
@@ -67,7 +81,6 @@ pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<S
     let first = first_proposal(property);
     let mut script = vec![SEVEN.create(BACKUP)];
     script.extend(first.on_prepares(&SEVEN.members_except(&[BACKUP])));
-    script.push(prepare(first.vote(SEVEN.size())));
 
     let verdict = property.every([script], ignores_all_votes);
     property.require_progress(verdict, commits(first))
@@ -161,7 +174,7 @@ fn check_honest_runs(
 fn honest_runs(group: Group, id: u64, first: Proposal) -> impl Strategy<Value = Vec<Step>> {
     let others = Just(group.members_except(&[PRIMARY, id])).prop_shuffle();
 
-    (others, vec(any::<bool>(), 1..=3)).prop_map(move |(others, lies)| {
+    (others, vec(any::<bool>(), 1..=3), any::<bool>()).prop_map(move |(others, lies, is_pipelined)| {
         let (traitors, loyal) = others.split_at(group.faults.into());
         let honest = [&[id, PRIMARY], loyal].concat();
 
@@ -177,18 +190,19 @@ fn honest_runs(group: Group, id: u64, first: Proposal) -> impl Strategy<Value = 
             script.extend(rival.on_commits(liars));
             script.extend(proposal.on_commits(&honest));
         }
+
+        // A primary need not wait for one request before it proposes the next request.
+        if is_pipelined {
+            script.sort_by_key(|step| matches!(step, Step::prepare { .. } | Step::commit { .. }));
+        }
         script
     })
 }
 
 /// Enforces `rule` on runs with lost, repeated, reordered and false messages.
-fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, rule: Rule) -> Verdict {
-    // A panic at the vote of a non-member casts no wrong vote.
-    let stranger = first.vote(FOUR.size());
-    let has_strangers = property.returns(&[first.on_pre_prepare(), prepare(stranger), commit(stranger)]);
-
+fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, rule: Rule, strangers: u64) -> Verdict {
     let scripts = backups().prop_flat_map(move |(group, id)| {
-        let voters = group.size() + if has_strangers { 2 } else { 0 };
+        let voters = group.size() + strangers;
         let round = prop_oneof![3 => Just(first), 2 => near(first)]
             .prop_flat_map(move |proposal| hostile_rounds(voters, proposal));
         vec(round, 1..=3).prop_map(move |rounds| [vec![group.create(id)], rounds.concat()].concat())

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 /// The quorum of a script that creates no manager.
@@ -26,33 +26,11 @@ pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner
 /// R8: a quorum of requests completes a view, and `complete_view_change` enters it exactly if it is
 /// higher.
 pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
-    complete_views(property, matches_model)
-}
-
-/// R8: a view change needs a quorum of distinct replicas, and `complete_view_change` a higher view.
-pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unrequested_views = [votes(3), is_complete(1), complete(1), complete(0)];
-    let verdict = property.tolerating_panics(&[unrequested_views], |property| {
-        complete_views(property, enters_only_allowed_views)
-    });
-
-    let unanimous = [votes(3), vote(1, 0), vote(1, 1), vote(1, 2), vote(1, 3), complete(1)];
-    let progress = Progress::new(&unanimous, "view 1 never begins", |response| {
-        *response == Response::complete(true)
-    });
-    property.require_progress(verdict, progress)
-}
-
-/// Checks `predicate` on requests for several views, mixed with attempts to enter them.
-fn complete_views(
-    property: &mut PropertyRunner<Script>,
-    predicate: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
     let query = (1..=3_u64).prop_map(is_complete);
     let step = prop_oneof![6 => requests(), 4 => (0..=3_u64).prop_map(complete), 1 => query];
     let scripts = (2..=3_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
 
-    property.forall(scripts, predicate)
+    property.forall(scripts, matches_model)
 }
 
 /// The model of a manager, which enters a view whenever the submission does.
@@ -117,22 +95,6 @@ fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
                 ensure!(*actual == expected, manager.violation(at, *view, *actual));
             }
             _ => {}
-        }
-        manager.record(step, response);
-    }
-    Ok(())
-}
-
-/// The property that the manager enters only views that the model allows. A refusal is safe.
-fn enters_only_allowed_views(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut manager = Manager::new(DEFAULT_QUORUM);
-    for (at, step, response) in case.steps() {
-        if let (Step::complete { view }, Response::complete(true)) = (step, response) {
-            ensure!(manager.may_enter(*view), manager.violation(at, *view, true));
-        }
-        if let (Step::is_complete { view }, Response::is_complete(true)) = (step, response) {
-            let is_past = *view <= manager.current_view;
-            ensure!(is_past || manager.has_quorum(*view), manager.violation(at, *view, true));
         }
         manager.record(step, response);
     }
