@@ -1,7 +1,7 @@
 //! The hidden checks of EX13: a key-value store on openraft.
 //!
 //! Scripts exercise the storage, the state machine or a whole cluster. The exact rules
-//! are compared with the reference. Critical checks use the modules of `model`, which accept every
+//! are compared with the reference. Other checks use the modules of `model`, which accept every
 //! answer that loses no data. Each fixed script is named after the mistake that it catches.
 //!
 //! `notes.md` lists the designs that must pass.

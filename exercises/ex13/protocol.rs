@@ -432,7 +432,7 @@ runner::protocol! {
         /// Returns the metrics of the isolated node after three seconds.
         fn isolated_metrics() -> Option<Metrics> => "sleep(3 s); isolated.metrics()";
         /// Runs tasks at the same time, in a cluster of three of their own.
-        fn together(programs: Vec<Vec<TimedAction>>) -> History => { format!("/* {} clients call `client_write` and `client_read` at once, while nodes are isolated in turn */", programs.len().saturating_sub(1)) };
+        fn together(programs: Vec<Vec<TimedAction>>) -> History => { format!("/* {} tasks run at once: each sends requests, or isolates nodes */", programs.len()) };
         /// A deletion at a follower.
         fn delete_at_follower(key: String) -> Reply => "follower.client_write(Delete({key:?})).await";
         /// Whether each running node's metrics give the last index in its storage.
@@ -468,4 +468,14 @@ runner::protocol! {
         "let mut m1 = KvStateMachine::open(&storage_of_m1).await?;",
         "let mut m2 = KvStateMachine::open(&storage_of_m2).await?;",
     ]);
+    refusal = |_, responses| match responses.last()? {
+        Response::get(reply) => Some(*reply == Reply::Read(None)),
+        Response::get_isolated(reply)
+        | Response::set_isolated(reply)
+        | Response::delete_isolated(reply)
+        | Response::get_at_follower(reply)
+        | Response::set_at_follower(reply)
+        | Response::delete_at_follower(reply) => Some(!reply.is_success()),
+        _ => None,
+    };
 }

@@ -99,8 +99,12 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
         // Random elections shift the indices. These writes put the deletion into a snapshot anyway.
         script.extend((0..SNAPSHOT_INTERVAL).map(|value| set("last".to_owned(), vec![value])));
 
-        // The node returns and then becomes the only voter, so the reads show its data.
-        script.extend([rejoin(), change(vec![lagging_node])]);
+        // Without another node, a write needs the node that has returned.
+        let other_node = lagging_node % 3 + 1;
+        script.extend([rejoin(), isolate(other_node), set("last".to_owned(), vec![0])]);
+
+        // The node becomes the only voter, so the reads show its data.
+        script.push(change(vec![lagging_node]));
         script
     });
     check_all_keys_after(property, histories)

@@ -23,16 +23,25 @@ const UNAPPLIED_WRITES: u8 = 70;
 
 /// R3, R8: `client_read` and `client_write` are linearizable, also across changes of leader.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A partition causes refusals, which cannot be dropped from a concurrent history.
+    let generated = vec(client(), 3..6).prop_map(|programs| vec![together(programs)]);
+    let read_does_not_wait_for_apply = shrink::never([[get_at_new_leader(UNAPPLIED_WRITES)]]);
+
+    let verdict = property
+        .cases(12)
+        .forall(generated, is_linearizable)
+        .and_then(|| property.every(read_does_not_wait_for_apply, new_leader_is_current));
+    property.require_progress(verdict, serves_requests())
+}
+
+/// R3, R8: concurrent requests stay linearizable while nodes are isolated in turn.
+pub fn operations_stay_linearizable_during_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (vec(client(), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
         programs.push(faults);
         vec![together(programs)]
     });
-    let read_does_not_wait_for_apply = shrink::never([[get_at_new_leader(UNAPPLIED_WRITES)]]);
 
-    let verdict = property
-        .cases(34)
-        .forall(generated, is_linearizable)
-        .and_then(|| property.every(read_does_not_wait_for_apply, new_leader_is_current));
+    let verdict = property.cases(34).forall(generated, is_linearizable);
     property.require_progress(verdict, serves_requests())
 }
 

@@ -1,6 +1,6 @@
 //! Checks of a cluster in which one node is isolated.
 
-use ex13_protocol::{LEADER, NO_SNAPSHOTS, Script, Step, steps::*};
+use ex13_protocol::{LEADER, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -9,9 +9,6 @@ use crate::judge::generators::{
 };
 use crate::judge::in_cluster::{CLUSTER_RUNS_ON, InCluster};
 use crate::judge::model::keeps_data;
-
-/// A snapshot interval that even a short script exceeds.
-pub const FREQUENT_SNAPSHOTS: u8 = 5;
 
 /// R8: acknowledged writes stay readable when the leader fails and when it returns.
 pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -30,10 +27,9 @@ pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<
         .and_then(|| property.every_in_cluster(vec![returning_leader_serves_its_cache], keeps_data))
 }
 
-/// R8: `client_read` returns only the last acknowledged write, through isolations and snapshots.
+/// R8: `client_read` returns only the last acknowledged write, whichever node is isolated.
 pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunner<Script>) -> Verdict {
-    let size = select(vec![3, 3, 5]);
-    let snapshot_interval = select(vec![NO_SNAPSHOTS, FREQUENT_SNAPSHOTS]);
+    let size = select(vec![3, 3, 4, 5]);
 
     let step = prop_oneof![
         8 => leader_request(),
@@ -45,11 +41,7 @@ pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunne
     ];
     let history = ending_with(vec(step, 1..20), read_keys(get));
 
-    let start = (
-        snapshot_interval.prop_map(set_snapshot_policy),
-        size.prop_map(start_cluster),
-    );
-    let scripts = (start, history).prop_map(|((policy, start), history)| [vec![policy, start], history].concat());
+    let scripts = (size, history).prop_map(|(size, history)| [vec![start_cluster(size)], history].concat());
     property.epilogue(CLUSTER_RUNS_ON);
     property.cases(8).forall_in_cluster(scripts, keeps_data)
 }

@@ -14,8 +14,6 @@ use crate::judge::model::keeps_data;
 /// R10: in an idle cluster, `metrics`, `is_leader` and `current_leader` agree, and the whole log is
 /// applied.
 pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
-    const SNAPSHOT_INTERVAL: u8 = 4;
-
     let step = prop_oneof![2 => leader_request(), 2 => Just(node_metrics())];
     let generated = ending_with(vec(step, 1..8), vec![node_metrics()]);
     let mut term_stands_still = vec![node_metrics()];
@@ -23,7 +21,6 @@ pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -
 
     // An isolated leader may append a write, but cannot apply the write.
     let last_and_applied_index_are_confused = shrink::never([[
-        set_snapshot_policy(SNAPSHOT_INTERVAL),
         start_cluster(3),
         fill(10),
         last_index_matches(),

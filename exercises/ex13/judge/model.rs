@@ -1,11 +1,9 @@
-//! The models of the critical checks, one for each component. They fail only if data is lost, stale
+//! The models of a state machine and of a cluster. They fail only if data is lost, stale
 //! or wrong, or if an operation makes no progress.
 
-mod log;
 mod machine;
 mod store;
 
-pub use log::keeps_entries;
 pub use machine::keeps_state;
 pub use store::keeps_data;
 

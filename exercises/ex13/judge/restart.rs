@@ -4,10 +4,12 @@ use ex13_protocol::{LEADER, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::failover::FREQUENT_SNAPSHOTS;
 use crate::judge::generators::{any_key, any_pause, ending_with, get_a, leader_request, read_keys, set_a};
 use crate::judge::in_cluster::{CLUSTER_RUNS_ON, InCluster};
 use crate::judge::model::keeps_data;
+
+/// A snapshot interval that even a short script exceeds.
+const FREQUENT_SNAPSHOTS: u8 = 5;
 
 /// R12: `client_read` returns only the last acknowledged write, also after `shutdown` and `start`.
 pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {

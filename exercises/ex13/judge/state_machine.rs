@@ -64,11 +64,10 @@ fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: `apply` executes the entries in order, as `get` and `applied_state` then show.
+/// R6: `apply` executes the entries in order, as `get` then shows.
 pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => apply_batch(any_op()),
-        1 => any_machine().prop_map(applied_state),
         3 => (any_machine(), any_key()).prop_map(|(machine, key)| value(machine, key)),
     ];
 

@@ -18,7 +18,7 @@ fn any_vote(terms: impl Strategy<Value = u64>) -> impl Strategy<Value = StoredVo
 /// R5: `read_vote` returns the last vote given to `save_vote`, whatever happens to the log.
 pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let votes = vec(any_vote(1..4_u64), 1..=MAX_VOTES);
-    let log_change = prop_oneof![3 => openraft_write(), 1 => (1..4_u64).prop_map(purge_beyond)];
+    let log_change = prop_oneof![3 => openraft_write(), 1 => (1..6_u8).prop_map(purge)];
 
     let scripts = (votes, vec(log_change, MAX_VOTES)).prop_map(|(mut votes, log_changes)| {
         votes.sort_unstable();
