@@ -7,12 +7,11 @@ use ex17::{
     CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use ex17_protocol::{Library, MAIN_ACTOR, Slot, actor, counts_of, written_value};
+use ex17_protocol::{Library, Literal, MAIN_ACTOR, Slot, WasPresent, actor, counts_of, written_value};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
 use std::hash::{Hash, Hasher};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The clocks and replicas of one script.
 #[derive(Default)]
@@ -183,24 +182,12 @@ impl Library for Driver {
         }
     }
 
-    fn orswot_remove(&mut self, slot: Slot, value: String) {
+    fn orswot_remove(&mut self, slot: Slot, value: String) -> WasPresent {
+        let was_present = self.orswot_contains(slot, value.clone());
         if let Some(set) = self.orswots.writable(slot, Orswot::new) {
             set.remove(&Key(value));
         }
-    }
-
-    fn orswot_try_remove(&mut self, slot: Slot, value: String) {
-        let Some(set) = self.orswots.writable(slot, Orswot::new) else {
-            return;
-        };
-
-        let key = Key(value);
-        if set.contains(&key) {
-            set.remove(&key);
-        } else {
-            // A panic on an absent element loses no data.
-            let _ = catch_unwind(AssertUnwindSafe(|| set.remove(&key)));
-        }
+        WasPresent(was_present)
     }
 
     fn orswot_contains(&mut self, slot: Slot, value: String) -> bool {
@@ -384,10 +371,16 @@ impl Library for Driver {
         self.documents.get_or_create(slot, Automerge::new).merge(&other);
     }
 
-    fn document_merge_floats(&mut self, floats: [String; 2]) -> bool {
-        let [mut first, mut second] = floats.map(|text| {
+    fn document_merge_values(&mut self, values: [Literal; 2]) -> bool {
+        let [mut first, mut second] = values.map(|literal| {
+            let value = match literal {
+                Literal::Null => Value::Null,
+                Literal::Float(text) => Value::Float(text.parse().unwrap_or_default()),
+                Literal::List(number) => Value::List(vec![Value::Int(number)]),
+            };
+
             let mut document = Automerge::new();
-            document.put("x", Value::Float(text.parse().unwrap_or_default()));
+            document.put("x", value);
             document
         });
 
@@ -396,6 +389,10 @@ impl Library for Driver {
         second.merge(&message);
         match (first.get("x"), second.get("x")) {
             (Some(Value::Float(one)), Some(Value::Float(other))) => one.to_bits() == other.to_bits(),
+            (Some(Value::List(one)), Some(Value::List(other))) => {
+                matches!((&one[..], &other[..]), ([Value::Int(one)], [Value::Int(other)]) if one == other)
+            }
+            (Some(Value::Null), Some(Value::Null)) => true,
             _ => false,
         }
     }

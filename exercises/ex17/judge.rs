@@ -58,7 +58,7 @@ fn keeps_messages_apart(case: &Case<'_, Script>) -> bool {
             is_message(copy)
         }
         Step::orswot_add { slot, .. }
-        | Step::orswot_try_remove { slot, .. }
+        | Step::orswot_remove { slot, .. }
         | Step::list_insert { slot, .. }
         | Step::list_delete { slot, .. }
         | Step::document_put { slot, .. } => !is_message(slot),

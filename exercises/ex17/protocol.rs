@@ -5,7 +5,10 @@
 //! actors and the driver ignores writes to a copy, so two writers never share an actor.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
 
 /// The number of a replica, or of a clock.
 pub type Slot = u8;
@@ -30,6 +33,38 @@ const SIMILAR_ACTORS: [[u64; 2]; 7] = [
 
 /// The highest count in the clock of a register's write. The driver builds a clock by `inc`.
 const MAX_COUNT: u64 = 2000;
+
+/// Whether a set had an element before its removal. The judge drops a panicking removal if the
+/// reference lacks the element. Reports show only the `()` that `remove` returns.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct WasPresent(pub bool);
+
+impl fmt::Debug for WasPresent {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("()")
+    }
+}
+
+/// A `Value` of a document.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub enum Literal {
+    /// `Value::Null`.
+    Null,
+    /// A float, as text so that the float can be NaN.
+    Float(String),
+    /// A list of one integer.
+    List(i64),
+}
+
+impl fmt::Display for Literal {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Null => write!(formatter, "Value::Null"),
+            Self::Float(text) => write!(formatter, "Value::Float({text})"),
+            Self::List(number) => write!(formatter, "Value::List(vec![Value::Int({number})])"),
+        }
+    }
+}
 
 /// Returns the ID of the actor with the index `actor_index` among the actors of `slot`. No other
 /// slot uses this ID.
@@ -197,9 +232,7 @@ runner::protocol! {
             format!("orswot{slot}.add({}, /* actor */ {});", render_element(value), actor(*slot, *actor_index))
         };
         /// Removes an element.
-        fn orswot_remove(slot: Slot, value: String) => { format!("orswot{slot}.remove(&{});", render_element(value)) };
-        /// Removes, and ignores a panic if the value is absent.
-        fn orswot_try_remove(slot: Slot, value: String) => {
+        fn orswot_remove(slot: Slot, value: String) -> WasPresent => {
             format!("orswot{slot}.remove(&{});", render_element(value))
         };
         /// Returns whether the set contains a value.
@@ -273,11 +306,11 @@ runner::protocol! {
         fn document_merge(slot: Slot, other: Slot) => { render_merge("doc", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
         fn document_copy(slot: Slot, copy: Slot) => "let mut doc{copy} = doc{slot}.clone();";
-        /// Two new documents write a float each under one key, and merge each other. Returns
-        /// whether they then agree. The floats are text, so that they can be NaN.
-        fn document_merge_floats(floats: [String; 2]) -> bool => {
-            let [first, second] = floats;
-            let puts = format!("doc0.put(\"x\", Value::Float({first})); doc1.put(\"x\", Value::Float({second}));");
+        /// Two new documents write a value each under one key, and merge each other. Returns
+        /// whether they then agree.
+        fn document_merge_values(values: [Literal; 2]) -> bool => {
+            let [first, second] = values;
+            let puts = format!("doc0.put(\"x\", {first}); doc1.put(\"x\", {second});");
             let merges = "let old = doc0.clone(); doc0.merge(&doc1); doc1.merge(&old);";
             format!("{puts} {merges} doc0.get(\"x\") == doc1.get(\"x\") /* bit for bit */")
         };
@@ -292,4 +325,6 @@ runner::protocol! {
         fn orswot_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| orswot{slot}.contains(&i.to_string())).count()";
     }
     setup = declare_variables;
+    // A clock answers 0 for an unknown actor.
+    refusal = |_, responses| matches!(responses.last(), Some(Response::clock_get(0))).then_some(true);
 }

@@ -12,9 +12,6 @@ use crate::judge::HISTORIES;
 /// An actor that has no events.
 const SILENT_ACTOR: u64 = 7;
 
-/// A slot that no history uses.
-const SCRATCH: Slot = 60;
-
 const CLOCK: Replicas<Script> = Replicas {
     copy: clock_copy,
     merge: clock_merge,
@@ -31,25 +28,6 @@ fn read_counts(slot: Slot) -> Vec<Step> {
         reads.push(clock_get(slot, actor(owner, MAIN_ACTOR)));
     }
     reads
-}
-
-/// Moves each `get` to a copy of its clock, on which the actor first counts one event. The answer
-/// still shows the original count, but the actor is never unknown.
-fn avoid_unknown_actors(script: Vec<Step>) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for step in script {
-        match step {
-            Step::clock_get { slot, actor: id } => {
-                steps.extend([
-                    clock_copy(slot, SCRATCH),
-                    clock_inc(SCRATCH, id),
-                    clock_get(SCRATCH, id),
-                ]);
-            }
-            other => steps.push(other),
-        }
-    }
-    steps
 }
 
 /// Generates one of three actors, which keeps equal and ordered clocks frequent.
@@ -80,14 +58,7 @@ fn count_own_event(slot: Slot) -> Step {
 
 /// R1: `get` counts each `inc` of an actor, and `merge` keeps the larger count of each actor.
 pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = some(prop_oneof![2 => increment(), 1 => on_any_two(clock_merge), 2 => read()]).boxed();
-    let mut clocks = CLOCK;
-
-    // A panic on an unknown actor loses no event. A public test catches the panic.
-    if !property.returns(&[clock_get(0, SILENT_ACTOR)]) {
-        scripts = scripts.prop_map(avoid_unknown_actors).boxed();
-        clocks.look = |slot| avoid_unknown_actors(read_counts(slot));
-    }
+    let scripts = some(prop_oneof![2 => increment(), 1 => on_any_two(clock_merge), 2 => read()]);
 
     // A clock has no keys and no removals, so both kinds of write in a history are events.
     let event = |slot, _key, _number| count_own_event(slot);
@@ -95,7 +66,7 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
     let verdict = property
         .cases(96)
         .forall(scripts, illustrated(CLOCK, matches_reference));
-    verdict.and_then(|| HISTORIES.check(property, clocks, [event, event], matches_reference))
+    verdict.and_then(|| HISTORIES.check(property, CLOCK, [event, event], matches_reference))
 }
 
 /// R2: `happens_before` is true exactly if no count is larger and one is smaller; an absent actor

@@ -3,16 +3,14 @@
 
 use std::ops::Range;
 
-use ex17_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::replicas::histories::{OLD, illustrated};
+use ex17_protocol::{Literal, Response, Script, Slot, Step, steps::*};
+use judge::replicas::histories::{KEYS, OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::{HISTORIES, READER, TWO_REPLICAS, WRITER, keeps_messages_apart};
-
-const KEYS: [&str; 2] = ["x", "y"];
 
 const DOCUMENT: Replicas<Script> = Replicas {
     copy: document_copy,
@@ -88,30 +86,19 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
         document_merge(READER, OLD),
         get_x(READER),
     ];
-    let merge_loses_a_key = [
-        put(WRITER, 0, 1),
-        put(READER, 1, 2),
-        document_merge(READER, WRITER),
-        get_x(READER),
-        document_get(READER, "y".into()),
-    ];
 
-    let float = || select(&["0.25", "0.5", "NaN"]).prop_map(str::to_owned);
-    let floats_tie = [float(), float()].prop_map(|floats| vec![document_merge_floats(floats)]);
+    let float = select(&["0.25", "0.5", "NaN"]).prop_map(|text| Literal::Float(text.to_owned()));
+    let literal = prop_oneof![1 => Just(Literal::Null), 3 => float, 3 => (0..9_i64).prop_map(Literal::List)];
+    let values_tie = [literal.clone(), literal].prop_map(|values| vec![document_merge_values(values)]);
 
-    // A panic on a missing key loses no update. The check above catches the panic.
-    let verdict = property.tolerating_panics(&[[get_x(WRITER)]], |property| {
-        let predicate = illustrated(DOCUMENT, follows_one_order);
-        let verdict = property.cases(160).forall(observed_changes(), predicate);
-        verdict
-            .and_then(|| HISTORIES.check(property, DOCUMENT, [put, put], follows_one_order))
-            .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
-            .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
-    });
+    let predicate = illustrated(DOCUMENT, follows_one_order);
+    let verdict = property.cases(160).forall(observed_changes(), predicate);
     verdict
+        .and_then(|| HISTORIES.check(property, DOCUMENT, [put, put], follows_one_order))
+        .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
         .and_then(|| property.every(shrink::never([merge_skips_an_equal_value]), matches_reference))
-        .and_then(|| property.every(shrink::never([merge_loses_a_key]), matches_reference))
-        .and_then(|| property.cases(32).forall(floats_tie, matches_reference))
+        .and_then(|| property.cases(160).forall(values_tie, matches_reference))
 }
 
 /// Checks that one order of the writes, consistent with causality, explains all reads. Stops
@@ -147,14 +134,5 @@ pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script
         REPLICAS.prop_map(commit_keys),
     ];
 
-    // A panic on a missing key loses no update, so the script then writes every key first.
-    let mut setup = Vec::new();
-    if !property.returns(&[commit_get(WRITER, "x".into())]) {
-        for slot in REPLICAS {
-            setup.extend(KEYS.map(|key| commit_put(slot, key.into(), 0)));
-        }
-    }
-
-    let scripts = some(step).prop_map(move |steps| [setup.clone(), steps].concat());
-    property.cases(192).forall(scripts, matches_reference)
+    property.cases(192).forall(some(step), matches_reference)
 }

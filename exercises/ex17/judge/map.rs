@@ -8,10 +8,10 @@ use ex17_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, illustrated};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::{MANY, READER, TWO_REPLICAS, WRITER};
+use crate::judge::{MANY, TWO_REPLICAS, WRITER};
 
 /// The numbers that generated scripts put into the values.
 const NOTES: Range<u32> = 0..5;
@@ -82,26 +82,10 @@ pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let later_steps = some(prop_oneof![2 => change, 1 => read(REPLICAS)]);
     let scripts = (insertions, later_steps).prop_map(|(insertions, later_steps)| [insertions, later_steps].concat());
 
-    // A panic on a missing key loses no update. The checks above catch the panic.
-    let probes = [[map_get(WRITER, "x".into())], [map_note(WRITER, "x".into(), 0)]];
-    let merge_loses_a_key = [
-        map_insert(WRITER, "x".into(), 1),
-        map_insert(READER, "y".into(), 2),
-        map_merge(READER, WRITER),
-        map_get(READER, "x".into()),
-        map_get(READER, "y".into()),
-        map_insert(WRITER, "y".into(), 3),
-        map_merge(READER, WRITER),
-        map_get(READER, "y".into()),
-    ];
-
-    let verdict = property.tolerating_panics(&probes, |property| {
-        let verdict = property.cases(96).forall(scripts, illustrated(MAP, matches_reference));
-        verdict
-            .and_then(|| replicas::laws(property.cases(16), &MAP, changes(REPLICAS)))
-            .and_then(|| replicas::converges(property.cases(16), &MAP, |count| changes(0..count)))
-    });
-    verdict.and_then(|| property.every(shrink::never([merge_loses_a_key]), matches_reference))
+    let verdict = property.cases(96).forall(scripts, illustrated(MAP, matches_reference));
+    verdict
+        .and_then(|| replicas::laws(property.cases(16), &MAP, changes(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(16), &MAP, |count| changes(0..count)))
 }
 
 /// Generates a script of writes, merges and messages among the maps in `slots`.

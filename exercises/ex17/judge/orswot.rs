@@ -1,7 +1,4 @@
 //! Checks of `Orswot`. The causal history determines every answer, so dots are never inspected.
-//!
-//! A panic on the removal of an absent element does no harm, so critical checks use
-//! `orswot_try_remove`.
 
 use std::ops::Range;
 
@@ -34,7 +31,7 @@ const LISTING: Replicas<Script> = Replicas {
 /// Builds the additions and the removals of [`HISTORIES`].
 const ADD_AND_REMOVE: [Writer<Script>; 2] = [
     |slot, key_index, _number| orswot_add(slot, KEYS[key_index].into(), MAIN_ACTOR),
-    |slot, key_index, _number| orswot_try_remove(slot, KEYS[key_index].into()),
+    |slot, key_index, _number| orswot_remove(slot, KEYS[key_index].into()),
 ];
 
 /// Generates mostly `"x"`, so that replicas add and remove the same element concurrently.
@@ -46,17 +43,11 @@ fn contains_x(slot: Slot) -> Step {
     orswot_contains(slot, "x".to_owned())
 }
 
-/// Generates an addition or a removal in one of the sets in `slots`. A removal of an absent element
-/// may panic.
+/// Generates an addition or a removal in one of the sets in `slots`.
 fn write(slots: Range<Slot>) -> impl Strategy<Value = Step> {
-    write_with(slots, orswot_try_remove)
-}
-
-/// Generates an addition, or the step `remove`, in one of the sets in `slots`.
-fn write_with(slots: Range<Slot>, remove: fn(Slot, String) -> Step) -> impl Strategy<Value = Step> {
     let addition = (slots.clone(), element(), ACTOR_INDICES)
         .prop_map(|(slot, element, actor_index)| orswot_add(slot, element, actor_index));
-    let removal = (slots, element()).prop_map(move |(slot, element)| remove(slot, element));
+    let removal = (slots, element()).prop_map(|(slot, element)| orswot_remove(slot, element));
     prop_oneof![3 => addition, 2 => removal]
 }
 
@@ -84,8 +75,8 @@ fn replica_or_message() -> impl Strategy<Value = Slot> {
 /// R6: an `Orswot` contains an element from `add` until `remove`, which accepts an absent element.
 pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = (TWO_REPLICAS, element()).prop_map(|(slot, element)| orswot_contains(slot, element));
-    let scripts = some(prop_oneof![write_with(TWO_REPLICAS, orswot_remove), read]);
-    property.cases(128).forall(scripts, matches_reference)
+    let scripts = some(prop_oneof![write(TWO_REPLICAS), read]);
+    property.cases(128).forall(scripts, is_observed_remove_set)
 }
 
 /// R7: `Orswot::remove` cancels exactly the additions that its replica has observed, also after
@@ -145,7 +136,7 @@ pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Scrip
     let verdict = property
         .cases(128)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
-    verdict.and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, matches_reference))
+    verdict.and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, is_observed_remove_set))
 }
 
 /// Returns a script in which an old state arrives after the removal of many elements.
@@ -181,7 +172,7 @@ fn is_observed_remove_set(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::orswot_add { slot, value, .. }, _) => model.insert(at, *slot, value),
-            (Step::orswot_try_remove { slot, value }, _) => model.remove(at, *slot, value),
+            (Step::orswot_remove { slot, value }, _) => model.remove(at, *slot, value),
             (Step::orswot_merge { slot, other }, _) => model.merge(*slot, *other),
             (Step::orswot_copy { slot, copy }, _) => model.copy(*slot, *copy),
             (Step::orswot_contains { slot, value }, Response::orswot_contains(answer)) => {
