@@ -4,7 +4,6 @@ mod slots;
 
 use std::hash::{Hash, Hasher};
 use std::mem;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -177,15 +176,6 @@ impl Registry for Driver {
         match self.sets.writer(slot, ORSet::new) {
             Some(set) => set.remove(&Key(value)),
             None => false,
-        }
-    }
-
-    fn set_try_remove(&mut self, slot: Slot, value: String) {
-        if self.set_contains(slot, value.clone()) {
-            self.set_remove(slot, value);
-        } else {
-            // A panic on an absent value loses no insertion.
-            let _ = catch_unwind(AssertUnwindSafe(|| self.set_remove(slot, value)));
         }
     }
 

@@ -108,10 +108,6 @@ runner::protocol! {
         fn set_insert(slot: Slot, value: String) => { format!("set{slot}.insert({});", element(value)) };
         /// Removes a value. Returns whether the value was present.
         fn set_remove(slot: Slot, value: String) -> bool => { format!("set{slot}.remove(&{})", element(value)) };
-        /// Removes a value, and ignores a panic if the value is absent.
-        fn set_try_remove(slot: Slot, value: String) => {
-            format!("set{slot}.remove(&{});", element(value))
-        };
         /// Returns whether a value is present.
         fn set_contains(slot: Slot, value: String) -> bool => { format!("set{slot}.contains(&{})", element(value)) };
         /// Returns the values, sorted.

@@ -18,7 +18,6 @@ pub fn keeps_replicas_and_messages_apart(case: &Case<'_>) -> bool {
         Step::register_set { slot, .. }
         | Step::set_insert { slot, .. }
         | Step::set_remove { slot, .. }
-        | Step::set_try_remove { slot, .. }
         | Step::map_insert { slot, .. }
         | Step::map_remove { slot, .. } => Some((slot, false)),
         Step::register_copy { copy, .. } | Step::set_copy { copy, .. } | Step::map_copy { copy, .. } => {
@@ -74,7 +73,7 @@ pub fn sets_show_unremoved_insertions(case: &Case<'_>) -> Result<(), Violation> 
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::set_insert { slot, value }, _) => sets.insert(at, *slot, value),
-            (Step::set_remove { slot, value } | Step::set_try_remove { slot, value }, _) => {
+            (Step::set_remove { slot, value }, _) => {
                 sets.remove(at, *slot, value);
             }
             (Step::set_merge { slot, other }, _) => sets.merge(*slot, *other),

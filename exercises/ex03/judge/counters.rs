@@ -16,9 +16,6 @@ use crate::judge::{A, B, BURST, HISTORIES, UNMERGED};
 const OWN_ID: u8 = 0;
 const IDS: Range<u8> = 0..2;
 
-/// The amounts of critical checks. A panic on 0 loses no count.
-const AMOUNTS: Range<u64> = 1..5;
-
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
     merge: gcounter_merge,
@@ -32,15 +29,12 @@ const PNCOUNTER: Replicas<Script> = Replicas {
 
 /// Generates an amount. Most amounts are small.
 fn amount() -> impl Strategy<Value = u64> {
-    prop_oneof![6 => 0..5_u64, 1 => 0..100_000_u64]
+    prop_oneof![6 => 0..5_u64, 1 => 0..100_000_u64, 1 => 0..1_u64 << 40]
 }
 
 /// Generates an increment of one of the `counters`.
 fn increment(counters: Range<Slot>) -> impl Strategy<Value = Step> {
-    prop_oneof![
-        3 => (counters.clone(), IDS).prop_map(|(slot, id)| gcounter_increment(slot, id)),
-        1 => (counters, IDS, AMOUNTS).prop_map(|(slot, id, amount)| gcounter_increment_by(slot, id, amount)),
-    ]
+    (counters, IDS).prop_map(|(slot, id)| gcounter_increment(slot, id))
 }
 
 /// R2: `value` is the sum of all increments, and `replica_value` is the sum for one replica.
@@ -76,25 +70,37 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
         .and_then(|| property.burst(&merge_drops_ids, matches_reference))
 }
 
+/// R3: `merge` passes on the amounts of `increment_by`.
+pub fn gcounter_merge_keeps_added_amounts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let add = (REPLICAS, IDS, amount()).prop_map(|(slot, id, amount)| gcounter_increment_by(slot, id, amount));
+    let step = prop_oneof![2 => GCOUNTER.among(REPLICAS, add), 1 => REPLICAS.prop_map(gcounter_value)];
+
+    property.forall(some(step), illustrated(GCOUNTER, matches_reference))
+}
+
 /// Generates an increment or a decrement of one of the `counters`.
 fn signed_write(counters: Range<Slot>) -> impl Strategy<Value = Step> {
     prop_oneof![
         (counters.clone(), IDS).prop_map(|(slot, id)| pncounter_increment(slot, id)),
-        (counters.clone(), IDS).prop_map(|(slot, id)| pncounter_decrement(slot, id)),
-        (counters.clone(), IDS, AMOUNTS).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
-        (counters, IDS, AMOUNTS).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
+        (counters, IDS).prop_map(|(slot, id)| pncounter_decrement(slot, id)),
     ]
 }
 
 /// R4: the value of a `PNCounter` is its increments minus its decrements.
 pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        2 => signed_write(UNMERGED),
-        1 => (UNMERGED, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
-        1 => (UNMERGED, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
-        4 => UNMERGED.prop_map(pncounter_value),
+        2 => signed_write(REPLICAS),
+        2 => PNCOUNTER.merging(REPLICAS),
+        1 => (REPLICAS, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
+        1 => (REPLICAS, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
+        4 => REPLICAS.prop_map(pncounter_value),
     ];
-    property.cases(128).forall(some(step), matches_reference)
+    let total_is_rounded = vec![pncounter_increment_by(A, OWN_ID, (1 << 53) + 1), pncounter_value(A)];
+
+    property
+        .cases(128)
+        .forall(some(step), matches_reference)
+        .and_then(|| property.every([total_is_rounded], matches_reference))
 }
 
 /// R4, R11: a `PNCounter` counts each increment and decrement exactly once, also after `merge`.
@@ -107,7 +113,6 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
     // In the histories, a write is an increment and a removal is a decrement.
     let increment = |slot, _key, _value| pncounter_increment(slot, OWN_ID);
     let decrement = |slot, _key, _value| pncounter_decrement(slot, OWN_ID);
-    let total_is_rounded = [pncounter_increment_by(A, OWN_ID, (1 << 53) + 1), pncounter_value(A)];
 
     property
         .cases(128)
@@ -115,5 +120,4 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
         .and_then(|| HISTORIES.check(property, PNCOUNTER, [increment, decrement], matches_reference))
         .and_then(|| replicas::laws(property.cases(32), &PNCOUNTER, some(update(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(32), &PNCOUNTER, |count| some(update(0..count))))
-        .and_then(|| property.burst(&total_is_rounded, matches_reference))
 }

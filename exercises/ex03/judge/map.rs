@@ -40,12 +40,6 @@ fn updates(maps: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
     some(MAP.among(maps.clone(), write(maps))).prop_map(with_distinct_values)
 }
 
-/// Returns a script that removes a key without a value. A panic on such a call loses no write.
-fn needless_removals() -> [Step; 4] {
-    let remove = || map_remove(A, KEY.into());
-    [remove(), map_insert(A, KEY.into(), 1), remove(), remove()]
-}
-
 /// R9: `get` returns the last value inserted under a key, unless the key was removed since.
 pub fn map_get_returns_the_last_value_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![write(UNMERGED), lookup(UNMERGED)];
@@ -84,42 +78,39 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
     ];
 
     let predicate = illustrated(MAP, one_order_explains_all_reads);
-    let verdict = property.tolerating_panics(&[needless_removals()], |property| {
-        property
-            .forall(scripts, &predicate)
-            .and_then(|| HISTORIES.check(property, MAP, [insert, remove], one_order_explains_all_reads))
-            .and_then(|| property.cases(4).forall(new_map_ignores_older_writes, &predicate))
-            .and_then(|| replicas::laws(property.cases(96), &MAP, updates(REPLICAS)))
-            .and_then(|| replicas::converges(property.cases(96), &MAP, |count| updates(0..count)))
-    });
-    verdict.and_then(|| property.burst(&large_map_loses_writes, matches_reference))
+
+    property
+        .forall(scripts, &predicate)
+        .and_then(|| HISTORIES.check(property, MAP, [insert, remove], one_order_explains_all_reads))
+        .and_then(|| property.cases(4).forall(new_map_ignores_older_writes, &predicate))
+        .and_then(|| replicas::laws(property.cases(96), &MAP, updates(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(96), &MAP, |count| updates(0..count)))
+        .and_then(|| property.burst(&large_map_loses_writes, matches_reference))
 }
 
-/// R9: `keys` and `contains_key` agree with `get`, also after removals and merges.
+/// R9: `keys` agrees with `get`, also after removals and merges.
 pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_query(property, map_keys)
+}
+
+/// R9: `contains_key` agrees with `get`, also after removals and merges.
+pub fn map_contains_key_agrees_with_get_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_query(property, |slot| map_contains_key(slot, KEY.into()))
+}
+
+/// Checks `query` against `get` on every map, after generated updates.
+fn check_query(property: &mut PropertyRunner<Script>, query: fn(Slot) -> Step) -> Verdict {
     let mut queries = Vec::new();
     for slot in REPLICAS.chain(MESSAGES) {
-        for key in KEYS {
-            queries.extend([map_get(slot, key.into()), map_contains_key(slot, key.into())]);
-        }
-        queries.push(map_keys(slot));
+        queries.extend((MAP.look)(slot));
+        queries.push(query(slot));
     }
 
-    // The check stops at the first call of an unwritten `contains_key`, so `keys` is judged first.
-    let mut keys_queries = queries.clone();
-    keys_queries.retain(|step| !matches!(step, Step::map_contains_key { .. }));
-
-    let keys_scripts = with_suffix(updates(REPLICAS), &keys_queries);
     let scripts = with_suffix(updates(REPLICAS), &queries);
-    let verdict = property.tolerating_panics(&[needless_removals()], |property| {
-        property
-            .cases(128)
-            .forall(keys_scripts, queries_agree_with_get)
-            .and_then(|| property.cases(128).forall(scripts, queries_agree_with_get))
-    });
+    let verdict = property.cases(128).forall(scripts, queries_agree_with_get);
 
-    let insertion = [map_insert(A, KEY.into(), 1), map_contains_key(A, KEY.into())];
-    let is_found = |response: &Response| *response == Response::map_contains_key(true);
+    let insertion = [map_insert(A, KEY.into(), 1), map_get(A, KEY.into())];
+    let is_found = |response: &Response| *response == Response::map_get(Some(1));
     property.require_progress(
         verdict,
         Progress::new(&insertion, "an inserted key is absent", is_found),

@@ -12,7 +12,7 @@ use crate::judge::set_scripts::{
     SET, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions, merges_from_both,
     removals_are_forgotten, replica_or_message, replicas_are_forgotten, tags_collide, update, write,
 };
-use crate::judge::{HISTORIES, UNMERGED};
+use crate::judge::{A, HISTORIES, MANY, UNMERGED};
 
 /// Sets that are read by looking up the two values of the shared histories, which have one hash.
 const LOOKED_UP_SET: Replicas<Script> = Replicas {
@@ -29,19 +29,19 @@ const LISTED_SET: Replicas<Script> = Replicas {
 /// Builds the insertions and the removals of the shared histories.
 const WRITERS: [Writer<Script>; 2] = [
     |slot, key, _number| set_insert(slot, KEYS[key].into()),
-    |slot, key, _number| set_try_remove(slot, KEYS[key].into()),
+    |slot, key, _number| set_remove(slot, KEYS[key].into()),
 ];
 
 /// R7: `contains` and `remove` return `true` exactly for a value inserted and not removed since.
 pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![write(UNMERGED, set_remove), lookup(UNMERGED)];
+    let step = prop_oneof![write(UNMERGED), lookup(UNMERGED)];
     property.cases(256).forall(some(step), matches_reference)
 }
 
 /// R8: a set keeps exactly the insertions that no `remove` has observed, also after `merge`.
 pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        6 => write(REPLICAS, set_try_remove),
+        6 => write(REPLICAS),
         4 => SET.merging(REPLICAS),
         2 => lookup(REPLICAS),
     ];
@@ -60,8 +60,7 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
     let step = prop_oneof![
         4 => update(REPLICAS),
         1 => SET.messages(REPLICAS),
-        1 => lookup(replica_or_message()),
-        1 => replica_or_message().prop_map(set_values),
+        2 => lookup(replica_or_message()),
     ];
     let scripts = some_meetings(step, prop_oneof![meeting(), merges_from_both()]);
 
@@ -79,9 +78,11 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
 /// R8: `values`, `len` and `is_empty` agree with the observed insertions and removals.
 pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => update(REPLICAS), 2 => listing(replica_or_message())];
+    let listing_is_truncated = [set_insert_many(A, MANY), set_values(A)];
 
     property
         .cases(256)
         .forall(some(step), illustrated(SET, sets_show_unremoved_insertions))
-        .and_then(|| HISTORIES.check(property, LISTED_SET, WRITERS, matches_reference))
+        .and_then(|| HISTORIES.check(property, LISTED_SET, WRITERS, sets_show_unremoved_insertions))
+        .and_then(|| property.burst(&listing_is_truncated, matches_reference))
 }

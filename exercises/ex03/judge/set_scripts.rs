@@ -25,16 +25,16 @@ fn any_value() -> impl Strategy<Value = String> {
     select(&[COMMON, COMMON, COMMON, RARE]).prop_map(str::to_owned)
 }
 
-/// Generates an insertion into one of the `sets`, or the step `remove`.
-pub fn write(sets: Range<Slot>, remove: fn(Slot, String) -> Step) -> impl Strategy<Value = Step> {
+/// Generates an insertion into one of the `sets`, or a removal.
+pub fn write(sets: Range<Slot>) -> impl Strategy<Value = Step> {
     let insertion = (sets.clone(), any_value()).prop_map(|(slot, value)| set_insert(slot, value));
-    let removal = (sets, any_value()).prop_map(move |(slot, value)| remove(slot, value));
+    let removal = (sets, any_value()).prop_map(|(slot, value)| set_remove(slot, value));
     prop_oneof![3 => insertion, 2 => removal]
 }
 
 /// Generates a write, a merge or a message among `sets`.
 pub fn update(sets: Range<Slot>) -> impl Strategy<Value = Step> {
-    SET.among(sets.clone(), write(sets, set_try_remove))
+    SET.among(sets.clone(), write(sets))
 }
 
 /// Generates a call of `contains` on one of the `sets`.
@@ -91,7 +91,6 @@ pub fn large_set_loses_removals() -> Vec<Step> {
         set_copy(A, OLD),
         set_merge(B, A),
         read(B),
-        set_values(B),
         // C learns of the removals before it gets the old state.
         set_remove_many(B, MANY - 2),
         set_merge(C, B),
@@ -126,13 +125,13 @@ pub fn removals_are_forgotten() -> Vec<Step> {
 /// Returns a script in which an old state arrives after merges with very many other replicas.
 pub fn replicas_are_forgotten() -> Vec<Step> {
     vec![
-        set_insert(B, COMMON.into()),
+        set_insert_many(B, 1),
         set_merge(A, B),
-        set_remove(A, COMMON.into()),
+        set_remove_many(A, 1),
         set_merge_many(A, BURST),
         set_churn(A, 1),
         set_merge(A, B),
-        set_contains(A, COMMON.into()),
+        set_count(A, 1),
     ]
 }
 
