@@ -93,8 +93,8 @@ pub struct Conflictable {
     pub value: u16,
     /// The version.
     pub version: u64,
-    /// The timestamp, in milliseconds since 1970.
-    pub ms: u32,
+    /// The timestamp, in microseconds since 1970.
+    pub micros: u32,
     /// The ID of the leader that accepted the value.
     pub origin: u8,
 }
@@ -169,4 +169,9 @@ runner::protocol! {
         fn replicated_copies() -> Copies => "cluster.replicate().await; // then k0 on each leader";
     }
     setup = lines::setup;
+    refusal = |_, responses| match responses.last()? {
+        Response::put(written) => Some(!written.is_ok),
+        Response::perform(observed) => Some(matches!(observed.returned, Returned::Write(false) | Returned::Read(None))),
+        _ => None,
+    };
 }

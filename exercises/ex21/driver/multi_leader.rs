@@ -27,7 +27,7 @@ fn to_api(value: Conflictable) -> ConflictableValue {
     ConflictableValue {
         value: value.value.to_string(),
         version: value.version,
-        timestamp: DateTime::UNIX_EPOCH + TimeDelta::milliseconds(value.ms.into()),
+        timestamp: DateTime::UNIX_EPOCH + TimeDelta::microseconds(value.micros.into()),
         origin: value.origin.to_string(),
     }
 }

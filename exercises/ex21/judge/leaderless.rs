@@ -1,18 +1,19 @@
 //! The checks of leaderless replication.
 
-use std::collections::BTreeSet;
-
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
-use ex21_protocol::steps::{accepts_quorums, leaderless, perform, synchronize_keys, write_many};
+use ex21_protocol::steps::{accepts_quorums, leaderless, perform, race_quorum, synchronize_keys, write_many};
 use ex21_protocol::{Quorums, Response, Returned, Script, Step};
 use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
+use runner::schedule::Schedule;
 
 use crate::judge::leaderless_model::*;
 use crate::judge::{Case, LONG_BURST};
 
 /// Three nodes, of which any two are a quorum.
 pub const MAJORITY: Quorums = Quorums { n: 3, r: 2, w: 2 };
+/// Two nodes, both of which a write needs.
+const PAIR: Quorums = Quorums { n: 2, r: 1, w: 2 };
 const MAX_NODES: usize = 5;
 
 /// R9: `new` panics exactly if `r + w <= n`.
@@ -21,35 +22,34 @@ pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Ve
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R10: `write` reaches `W` available nodes if there are that many, and fails if there is none.
+/// R10: `write` reaches `W` available nodes if there are that many.
 pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = outages(true, can_read_unknown_keys(property));
-    check(property, scripts, writes_to_a_quorum)
+    check(property, outages(false), writes_to_a_quorum)
 }
 
 /// R10: `read` returns the last write that had a quorum, whichever nodes are available.
 pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = outages(false, can_read_unknown_keys(property));
-    check(property, scripts, reads_the_last_write).and_then(|| require_write(property))
+    let verdict = check(property, outages(false), reads_the_last_write);
+    property.require_progress(verdict, confirms_a_write(MAJORITY, &[Write(0, 1)]))
 }
 
 /// R11: outages, hints and repairs lose no confirmed write.
 pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = outages(true, can_read_unknown_keys(property));
-    let verdict = check(property.cases(384), scripts, |model, call, observed| {
+    let verdict = check(property.cases(384), outages(true), |model, call, observed| {
+        writes_to_a_quorum(model, call, observed)?;
         delivers_hints(model, call, observed)?;
         keeps_newer_versions(model, call, observed)?;
         reads_the_last_write(model, call, observed)
     });
 
-    let pair = Quorums { n: 2, r: 1, w: 2 };
-    let mut hints_overflow = script(pair, Vec::new(), &[SetAvailable(1, false), Write(0, 1)]);
+    let sloppy_write = [SetAvailable(1, false), Write(0, 1)];
+    let mut hints_overflow = script(PAIR, Vec::new(), &sloppy_write);
     hints_overflow.push(write_many(LONG_BURST));
     hints_overflow.extend([Write(1, 2), SetAvailable(1, true)].map(perform));
 
-    verdict
+    property
+        .require_progress(verdict, confirms_a_write(PAIR, &sloppy_write))
         .and_then(|| property.burst(&hints_overflow, |case: &Case<'_>| check_history(case, delivers_hints)))
-        .and_then(|| require_write(property))
 }
 
 /// R12: `read` updates the nodes that answered with an older version.
@@ -74,8 +74,12 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
         converges(model, call, observed)
     };
 
+    let mut repairs_deadlock = script(PAIR, vec![vec![1], vec![1]], &[]);
+    repairs_deadlock.push(race_quorum(AntiEntropy, AntiEntropy, Schedule::default()));
+
     check(property.cases(128), diverged(&ROUNDS), rule)
         .and_then(|| property.burst(&[synchronize_keys(LONG_BURST, ANTI_ENTROPY_ROUNDS)], matches_reference))
+        .and_then(|| property.races(vec![repairs_deadlock], |_: &Case<'_>| Ok(())))
 }
 
 fn check(
@@ -86,22 +90,14 @@ fn check(
     property.forall(scripts, |case: &Case<'_>| check_history(case, rule))
 }
 
-/// Helper: checks that a cluster without outages confirms a write.
-fn require_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = script(MAJORITY, Vec::new(), &[Write(0, 1)]);
+/// Requires a new cluster to confirm a write among `calls`.
+fn confirms_a_write(quorums: Quorums, calls: &[QuorumCall]) -> Progress<'static, Script> {
+    let script = script(quorums, Vec::new(), calls);
     let confirms = |response: &Response| match response {
         Response::perform(observed) => observed.returned == Returned::Write(true),
         _ => false,
     };
-    property.require_progress(
-        Verdict::Passed,
-        Progress::new(&script, "`write` does not return `Ok`", confirms),
-    )
-}
-
-/// Returns whether `read` returns for a key that no node has. A panic there loses no write.
-fn can_read_unknown_keys(property: &mut PropertyRunner<Script>) -> bool {
-    property.returns(&script(MAJORITY, Vec::new(), &[Read(0)]))
+    Progress::new(&script, "`write` does not return `Ok`", confirms)
 }
 
 /// Returns the steps that create a cluster and make `calls`.
@@ -140,8 +136,7 @@ fn change_availability(before: &[bool], after: &[bool]) -> Vec<QuorumCall> {
 }
 
 /// Generates periods with different available nodes. In the end, all nodes return and are read.
-/// Without `reads_unknown_keys`, a key is read only after a write that no design may refuse.
-fn outages(has_sloppy_writes: bool, reads_unknown_keys: bool) -> impl Strategy<Value = Vec<Step>> {
+fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
     let key = || weighted(0.25).prop_map(u8::from);
     let call = prop_oneof![
         6 => (key(), 0..10_u16).prop_map(|(key, value)| Write(key, value)),
@@ -154,7 +149,6 @@ fn outages(has_sloppy_writes: bool, reads_unknown_keys: bool) -> impl Strategy<V
         periods.push((vec![true; MAX_NODES], vec![Read(0), Read(1)]));
 
         let mut history = Vec::new();
-        let mut known_keys = BTreeSet::new();
         let mut previous = vec![true; quorums.n];
         for (mut available, mut calls) in periods {
             available.truncate(quorums.n);
@@ -166,17 +160,7 @@ fn outages(has_sloppy_writes: bool, reads_unknown_keys: bool) -> impl Strategy<V
 
             history.extend(change_availability(&previous, &available));
 
-            let must_confirm = has_quorum && available_count >= quorums.r;
-            for call in calls {
-                match call {
-                    Write(key, _) if must_confirm => {
-                        known_keys.insert(key);
-                    }
-                    Read(key) if !reads_unknown_keys && !known_keys.contains(&key) => continue,
-                    _ => {}
-                }
-                history.push(call);
-            }
+            history.extend(calls);
             previous = available;
         }
 

@@ -15,8 +15,8 @@ type Rule = fn(&Conflictable, &Conflictable, &Resolved) -> Option<String>;
 /// R7: with `LastWriteWins`, `resolve_conflict` returns the value with the later `timestamp`.
 pub fn last_write_wins_returns_the_later_value(property: &mut PropertyRunner<Script>) -> Verdict {
     check_conflicts(property, LastWrite, |left, right, resolved| {
-        let later = if left.ms > right.ms { left } else { right };
-        let is_wrong = left.ms != right.ms && resolved.value != Value::of(later.value);
+        let later = if left.micros > right.micros { left } else { right };
+        let is_wrong = left.micros != right.micros && resolved.value != Value::of(later.value);
         is_wrong.then(|| format!("ConflictableValue {{ value: v{}, .. }}", later.value))
     })
 }
@@ -26,7 +26,7 @@ pub fn timestamp_tie_break_ignores_argument_order(property: &mut PropertyRunner<
     let [one, other] = [1, 2].map(|origin: u8| Conflictable {
         value: origin.into(),
         version: 1,
-        ms: 1000,
+        micros: 1000,
         origin,
     });
     let script = [resolve(LastWrite, one, other), resolve(LastWrite, other, one)];
@@ -68,7 +68,7 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
 
     property
         .forall(replications(LastWrite), matches_reference)
-        .and_then(|| property.every_unless_panic([unknown_leader_writes], matches_reference))
+        .and_then(|| property.every([unknown_leader_writes], matches_reference))
         .and_then(|| property.burst(&[replicate_keys(LONG_BURST)], matches_reference))
         .and_then(|| property.races(vec![replication_erases_a_write], keeps_the_racing_write))
 }
@@ -110,10 +110,11 @@ fn check_conflicts(property: &mut PropertyRunner<Script>, tested: Resolver, rule
 /// Generates a conflict between two leaders.
 fn conflicts(resolver: Resolver) -> impl Strategy<Value = Vec<Step>> {
     let written_at = |origin| {
-        (0..100_u16, 1..5_u64, 0..4000_u32).prop_map(move |(value, version, ms)| Conflictable {
+        let times = prop_oneof![0..2000_u32, 0..4_000_000_u32];
+        (0..100_u16, 1..5_u64, times).prop_map(move |(value, version, micros)| Conflictable {
             value,
             version,
-            ms,
+            micros,
             origin,
         })
     };

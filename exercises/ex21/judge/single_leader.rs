@@ -1,6 +1,5 @@
 //! The checks of single-leader replication.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use ex21_protocol::Mode::{self, Asynchronous, SemiSynchronous, Synchronous};
@@ -9,6 +8,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::races::check_concurrent_writes;
 use crate::judge::single_leader_model::*;
 use crate::judge::{Case, LONG_BURST};
 
@@ -18,14 +18,27 @@ const IDS: Range<u8> = 0..30;
 
 /// R2: when a synchronous `write` succeeds, every node has the value.
 pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, histories(&[Synchronous], 1), has_enough_copies)
+    check(
+        property,
+        Synchronous,
+        histories(&[Synchronous], 1),
+        |model, step, response| {
+            has_enough_copies(model, step, response)?;
+            converges(model, step, response)
+        },
+    )
 }
 
 /// R3: when a semi-synchronous `write` succeeds, the leader and `min_acks` followers have the
 /// value.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let modes = &[SemiSynchronous(1), SemiSynchronous(2), SemiSynchronous(3)];
-    check(property, histories(modes, 1), has_enough_copies)
+    let modes = &[
+        SemiSynchronous(0),
+        SemiSynchronous(1),
+        SemiSynchronous(2),
+        SemiSynchronous(3),
+    ];
+    check(property, SemiSynchronous(1), histories(modes, 1), has_enough_copies)
 }
 
 /// R3: with `min_acks: 1`, `write` succeeds without waiting for all three followers.
@@ -38,8 +51,13 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
     check_some_write_is_prompt(property, Asynchronous, &[0b111])
 }
 
-/// R5: in every mode, each node ends up with the last confirmed `write`.
-pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R5: the leader reads the last semi-synchronous `write`, and each node ends up with that write.
+pub fn semi_synchronous_followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_catching_up(property, &[SemiSynchronous(1), SemiSynchronous(2)])
+}
+
+/// R5: the leader reads the last asynchronous `write`, and each node ends up with that write.
+pub fn asynchronous_followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut queue_overflows = cluster(Asynchronous, [(0, 1), (1, 1)]);
     queue_overflows.extend([
         put(0, 1, Timing::Normal),
@@ -50,19 +68,32 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     queue_overflows.extend(vec![settled_copies(KEYS.end); 15]);
     queue_overflows.extend(KEYS.map(settled_copies));
 
-    check(property, histories(ALL_MODES, 1), converges)
+    check_catching_up(property, &[Asynchronous])
         .and_then(|| property.burst(&queue_overflows, |case: &Case<'_>| check_history(case, converges)))
 }
 
 /// R6: `read_from_leader` returns the last confirmed write, also after another election.
 pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, histories(ALL_MODES, 4), reads_the_last_write)
+    let mut newcomer_is_elected = cluster(Synchronous, [(14, 0), (15, 0)]);
+    newcomer_is_elected.push(put(0, 1, Timing::Normal));
+    for id in IDS {
+        newcomer_is_elected.extend([add_node(id, 10), elect(), get(0)]);
+    }
+
+    let is_read = |case: &Case<'_>| check_history(case, reads_the_last_write);
+    check(
+        property,
+        Synchronous,
+        histories(&[Synchronous], 4),
+        reads_the_last_write,
+    )
+    .and_then(|| property.every([newcomer_is_elected], is_read))
 }
 
 /// R15: `write` reaches a follower only after that follower's `replication_lag`.
 pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = any_cluster(ALL_MODES, 3).prop_map(|start| [start, vec![put(0, 1, Timing::Normal)]].concat());
-    check(property, scripts, respects_lags)
+    check(property, Synchronous, scripts, respects_lags)
 }
 
 /// R16: confirmed writes are replicated and read, also after `remove_node` and `elect_leader`.
@@ -80,32 +111,32 @@ pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) 
         [start, before, newcomers, failover, after, vec![get(0), get(1)]].concat()
     });
 
-    check(property, scripts, |model, step, response| {
+    check(property, Synchronous, scripts, |model, step, response| {
         has_enough_copies(model, step, response)?;
         reads_the_last_write(model, step, response)
     })
 }
 
-/// Checks `rule` on `scripts`, and that a cluster with a leader confirms a write.
+/// Checks that confirmed writes are read and reach all nodes in each of `modes`. The first mode must
+/// need at most one follower.
+fn check_catching_up(property: &mut PropertyRunner<Script>, modes: &'static [Mode]) -> Verdict {
+    let verdict = check(property, modes[0], histories(modes, 2), |model, step, response| {
+        reads_the_last_write(model, step, response)?;
+        converges(model, step, response)
+    });
+    verdict.and_then(|| check_concurrent_writes(property, modes[0]))
+}
+
+/// Checks `rule` on `scripts`, and that a cluster in `mode` confirms a write.
 fn check(
     property: &mut PropertyRunner<Script>,
+    mode: Mode,
     scripts: impl Strategy<Value = Vec<Step>> + 'static,
     rule: Rule,
 ) -> Verdict {
-    // A panic on an unknown key loses no write. A public test catches the panic.
-    let mut probe = cluster(Synchronous, [(0, 0), (1, 0)]);
-    probe.push(get(0));
-    let can_read_unknown_keys = property.returns(&probe);
-
-    let scripts = scripts.prop_map(move |mut script| {
-        if !can_read_unknown_keys {
-            remove_reads_of_unknown_keys(&mut script);
-        }
-        script
-    });
     let verdict = property.forall(scripts, |case: &Case<'_>| check_history(case, rule));
 
-    let mut script = cluster(Synchronous, [(0, 0), (1, 0)]);
+    let mut script = cluster(mode, [(0, 0), (1, 0)]);
     script.push(put(0, 1, Timing::Normal));
     let elects = |response: &Response| matches!(response, Response::elect(Some(_)));
     let confirms = |response: &Response| matches!(response, Response::put(written) if written.is_ok);
@@ -115,37 +146,6 @@ fn check(
         verdict,
         Progress::new(&script, "`write` does not return `Ok`", confirms),
     )
-}
-
-/// Keeps a read only after a write of its key that no design may refuse or lose.
-fn remove_reads_of_unknown_keys(script: &mut Vec<Step>) {
-    let Some(&Step::single_leader { mode }) = script.first() else {
-        return;
-    };
-    let mut nodes: BTreeSet<u8> = BTreeSet::new();
-    let mut known_keys: BTreeSet<u8> = BTreeSet::new();
-    let mut election_may_lose_writes = false;
-
-    script.retain(|step| {
-        match step {
-            Step::get { key } => return known_keys.contains(key),
-            Step::add_node { id, .. } => {
-                nodes.insert(*id);
-            }
-            Step::put { key, timing, .. } => {
-                let lacks_followers = matches!(mode, SemiSynchronous(min_acks) if min_acks >= nodes.len());
-                let may_refuse = lacks_followers || matches!(timing, Timing::SlowFollowers { .. });
-                if !may_refuse {
-                    known_keys.insert(*key);
-                }
-                election_may_lose_writes = matches!(mode, Asynchronous);
-            }
-            Step::settled_copies { .. } => election_may_lose_writes = false,
-            Step::elect { .. } if election_may_lose_writes => known_keys.clear(),
-            _ => {}
-        }
-        true
-    });
 }
 
 /// Writes once for each of the `masks` of slow followers. At least one write must not wait, because

@@ -69,11 +69,11 @@ fn conflictable(
     Conflictable {
         value,
         version,
-        ms,
+        micros,
         origin,
     }: Conflictable,
 ) -> String {
-    format!("ConflictableValue {{ value: v{value}, version: {version}, timestamp: {ms} ms, origin: n{origin} }}")
+    format!("ConflictableValue {{ value: v{value}, version: {version}, timestamp: {micros} µs, origin: n{origin} }}")
 }
 
 /// Renders the resolution of a conflict by a new cluster.
