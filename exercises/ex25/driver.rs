@@ -121,8 +121,8 @@ impl Transactions for Driver {
         let mut store = SagaEventStore { events: Vec::new() };
         for index in 0..count {
             store.append(SagaEvent::StepStarted {
-                saga_id: format!("saga-{index}"),
-                step: "step-0".to_owned(),
+                saga_id: format!("saga-{}", index / 2),
+                step: format!("step-{}", index % 2),
             });
         }
         store.events.len()

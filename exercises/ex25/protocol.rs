@@ -221,4 +221,9 @@ runner::protocol! {
         fn rebuild(id: String, events: Vec<Event>) -> SagaState => "store.rebuild_state({id:?})";
     }
     setup = lines::setup;
+    // A timeout of zero leaves no time to vote. Any other abort is work that a coordinator must do.
+    refusal = |script, _| match script.last()? {
+        Step::two_phases { scenario } | Step::three_phases { scenario } => Some(scenario.timeout_ms == 0),
+        _ => None,
+    };
 }

@@ -2,7 +2,7 @@
 
 use ex25_protocol::steps::{recover, three_phases, two_phases};
 use ex25_protocol::{Behavior, Message, Request, Response, Scenario, Script, Step, Vote};
-use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
 use crate::judge::Case;
@@ -102,7 +102,12 @@ fn check_protocol(property: &mut PropertyRunner<Script>, protocol: Protocol, rul
 
 /// Checks votes that take up to two timeouts.
 fn check_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
-    let scripts = (MIN_TIMEOUT_MS..=MAX_TIMEOUT_MS, 0..200_u64).prop_map(move |(timeout_ms, percent)| {
+    let timeout_ms = prop_oneof![
+        MIN_TIMEOUT_MS..=MAX_TIMEOUT_MS,
+        50..MIN_TIMEOUT_MS,
+        MAX_TIMEOUT_MS..120_000
+    ];
+    let scripts = (timeout_ms, 0..200_u64).prop_map(move |(timeout_ms, percent)| {
         let participant = voter(Vote::Yes, timeout_ms * percent / 100);
         vec![protocol(single(timeout_ms, vec![participant]))]
     });
@@ -110,14 +115,10 @@ fn check_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> V
 }
 
 /// Checks that a timeout of zero does not turn a refusal into a commit. A design may reject that
-/// timeout, or retry for ever.
+/// timeout, or retry for ever, so the script runs as a burst.
 fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
     let script = [protocol(single(0, vec![voter(Vote::No, 0)]))];
-    if !property.returns(&script) {
-        return Verdict::Passed;
-    }
-
-    property.every(shrink::never([script]), |case: &Case<'_>| {
+    property.burst(&script, |case: &Case<'_>| {
         for (at, _, response) in case.steps() {
             ensure!(
                 !commits(response),
