@@ -24,3 +24,6 @@ const LEVELS: [Level; 5] = [
     Level::Sequential,
     Level::Linearizable,
 ];
+
+/// The levels whose quorums are specified.
+const WEAKEST_AND_STRONGEST: [Level; 2] = [Level::Eventual, Level::Linearizable];

@@ -147,4 +147,8 @@ runner::protocol! {
         /// Returns the available quorums of `n` nodes.
         fn available(n: u32) -> Quorums => "QuorumConfig::available({n})";
     }
+    refusal = |_, responses| match responses.last()? {
+        Response::survey(answers) => Some(answers.iter().all(|answer| *answer == Ok(None))),
+        _ => None,
+    };
 }

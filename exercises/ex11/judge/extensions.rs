@@ -1,34 +1,12 @@
 //! Checks of the extensions. Each partition heals before the next, so the nodes of one side agree
 //! and each call has one right result.
 
-use std::cell::Cell;
-
 use ex11_protocol::{Guarantees, Kind, Level, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::Case;
 use crate::judge::generators::{after_each_healing, any_key, default_system, history, strong_cp_system, write_or_read};
-
-/// The levels whose quorums are specified.
-const WEAKEST_AND_STRONGEST: [Level; 2] = [Level::Eventual, Level::Linearizable];
-
-/// Returns the property that compares a history with the reference. If `heal_partition` is not
-/// written, no script heals, and each script is compared in full.
-fn matches_where_specified() -> impl Fn(&Case<'_>) -> Result<(), Violation> {
-    let can_heal = Cell::new(false);
-    move |case| {
-        if case.steps().any(|(_, step, _)| matches!(step, Step::heal {})) {
-            can_heal.set(true);
-        }
-
-        if can_heal.get() {
-            matches_while_sides_are_known(case)
-        } else {
-            matches_reference(case)
-        }
-    }
-}
+use crate::judge::{Case, WEAKEST_AND_STRONGEST};
 
 /// Compares with the reference until a partition follows another without healing. Shrinking can
 /// produce such a script, whose results the statement leaves open.
@@ -54,14 +32,14 @@ fn matches_while_sides_are_known(case: &Case<'_>) -> Result<(), Violation> {
 pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(strong_cp_system(), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
     let scripts = histories.prop_map(|script| after_each_healing(script, &[survey]));
-    property.forall(scripts, matches_where_specified())
+    property.forall(scripts, matches_while_sides_are_known)
 }
 
 /// R9: in an AP system, `write` succeeds, and `read` returns the last write that has reached its
 /// side.
 pub fn the_last_write_wins(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| write_or_read(n, &[Level::Eventual]));
-    property.forall(histories, matches_where_specified())
+    property.forall(histories, matches_while_sides_are_known)
 }
 
 /// R10: `pacelc` gives `PC` for CP and `PA` for AP, then `EC` if `w + r > n` and `EL` otherwise.
@@ -97,7 +75,7 @@ fn check_sessions(property: &mut PropertyRunner<Script>, guarantees: impl Strate
         script.insert(1, new_session(guarantees));
         script
     });
-    property.forall(scripts, matches_where_specified())
+    property.forall(scripts, matches_while_sides_are_known)
 }
 
 /// R11: a session answers like the simulator of R9, but refuses a read older than its own last

@@ -4,12 +4,12 @@ use ex11_protocol::{EMPTY, Kind, Level, Quorums, Response, Script, Step, steps::
 use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::LEVELS;
 use crate::judge::generators::{
     after_each_healing, any_cp_system, any_key, any_partition, any_write, default_system, history, strong_cp_system,
     write_or_read,
 };
-use crate::judge::model::{Model, Rule, Write, obeys};
+use crate::judge::model::{Model, Write, obeys};
+use crate::judge::{LEVELS, WEAKEST_AND_STRONGEST};
 
 fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
     if holds { Ok(()) } else { Err(expected.into()) }
@@ -28,44 +28,19 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
     property.require_progress(verdict, progress)
 }
 
-/// Returns a script in which a read panics only because its key was never written. Such a panic
-/// shows no stale value. `Eventual` reads of an AP system are left out, since I2 demands an answer.
-fn find_panic_on_a_missing_key(property: &mut PropertyRunner<Script>) -> Option<Vec<Step>> {
-    for kind in [Kind::CP, Kind::AP, Kind::CA] {
-        for level in LEVELS {
-            if kind == Kind::AP && level == Level::Eventual {
-                continue;
-            }
-
-            let missing_key = vec![simulate_plain(kind, 3), read(1, "x".into(), level)];
-            let written_key = [
-                simulate_plain(kind, 3),
-                write(1, "x".into(), 1),
-                read(1, "x".into(), level),
-            ];
-            if !property.returns(&missing_key) {
-                return property.returns(&written_key).then_some(missing_key);
-            }
-        }
-    }
-    None
-}
-
-/// Checks `rule` on the `histories`, which may read missing keys. [`connected_systems_answer`]
-/// reports the panics that are tolerated here.
-fn check_reads(
-    property: &mut PropertyRunner<Script>,
-    histories: impl Strategy<Value = Vec<Step>>,
-    rule: Rule,
-) -> Verdict {
-    let probe = find_panic_on_a_missing_key(property);
-    property.tolerating_panics(probe.as_slice(), |property| property.forall(histories, obeys(rule)))
+/// Fails a vacuous pass: a system of this `kind` must accept a write. Makes no read.
+fn require_write(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
+    let script = [simulate_plain(kind, 3), write(1, "x".into(), 1)];
+    property.require_progress(
+        verdict,
+        Progress::checked_by(&script, obeys(answers_without_a_partition)),
+    )
 }
 
 /// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition.
 pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![3 => default_system(Kind::AP), 1 => strong_cp_system()];
-    let histories = history(systems, |n| write_or_read(n, &LEVELS));
+    let histories = history(systems, |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
     let names_match_by_prefix = vec![
         simulate_plain(Kind::AP, 10),
         partition(vec![1]),
@@ -73,8 +48,18 @@ pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Ve
         read(10, "x".into(), Level::Eventual),
     ];
 
-    let verdict = check_reads(property, histories, reads_its_own_side);
+    let verdict = property.forall(histories, obeys(reads_its_own_side));
     let verdict = verdict.and_then(|| property.every([names_match_by_prefix], obeys(reads_its_own_side)));
+    require_storage(property, verdict, Kind::AP)
+}
+
+/// R2: at each level, `read` shows only acknowledged writes that have reached its side.
+pub fn reads_at_every_level_stay_on_their_side(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = |kind| history(default_system(kind), |n| write_or_read(n, &LEVELS));
+
+    // An AP system may refuse the levels above `Eventual`.
+    let verdict = property.forall(histories(Kind::AP), obeys(reads_its_own_side));
+    let verdict = verdict.and_then(|| property.forall(histories(Kind::CP), obeys(answers_consistently)));
     require_storage(property, verdict, Kind::AP)
 }
 
@@ -105,15 +90,27 @@ fn may_result_from(value: &[u8], writes: &[&Write]) -> bool {
 
 /// R2: without a partition, also after `heal_partition`, `read` and `write` succeed.
 pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP), default_system(Kind::CA)];
-    let histories = history(systems, |n| write_or_read(n, &LEVELS));
+    let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP)];
+    let histories = history(systems, |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
 
-    // An AP system may refuse the levels above `Eventual`, but must not panic.
-    let mut missing_key_panics = vec![simulate_plain(Kind::AP, 3)];
-    missing_key_panics.extend(LEVELS[1..].iter().map(|&level| read(1, "x".into(), level)));
+    let store = |n, value| {
+        vec![
+            simulate_plain(Kind::CP, n),
+            write(1, "x".into(), value),
+            read(1, "x".into(), Level::Linearizable),
+        ]
+    };
+    let single_node_has_no_quorum = store(1, 1);
+    let empty_value_is_lost = store(3, EMPTY);
+    let fixed = [single_node_has_no_quorum, empty_value_is_lost];
 
     let verdict = property.forall(histories, obeys(answers_without_a_partition));
-    verdict.and_then(|| property.every(shrink::never([missing_key_panics]), |_| Ok(())))
+    verdict.and_then(|| property.every(fixed, obeys(answers_consistently)))
+}
+
+fn answers_consistently(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    answers_without_a_partition(model, step, response)?;
+    reads_the_latest_write(model, step, response)
 }
 
 fn is_refusal(response: &Response) -> bool {
@@ -130,7 +127,7 @@ fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> 
 /// R3: in a CP system, `write` fails if fewer than `w` nodes are reachable.
 pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.forall(history(any_cp_system(), any_write), obeys(writes_to_a_quorum));
-    require_storage(property, verdict, Kind::CP)
+    require_write(property, verdict, Kind::CP)
 }
 
 fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
@@ -143,33 +140,38 @@ fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result
     require(reachable >= w || is_refusal(response), expected)
 }
 
-/// R3, R7: a `Linearizable` read fails, or returns the latest acknowledged write without crossing a
+/// R3: a `Linearizable` read fails, or returns the latest acknowledged write without crossing a
 /// partition.
 pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let systems = || prop_oneof![6 => strong_cp_system(), 2 => default_system(Kind::CP), 1 => default_system(Kind::CA)];
+    let systems = || prop_oneof![6 => strong_cp_system(), 2 => default_system(Kind::CP)];
     let with_healing = history(systems(), |n| write_or_read(n, &[Level::Linearizable]));
 
     // Whether a second partition replaces the first or adds to it, no read may be stale.
     let with_shifting_sides = history(systems(), |n| {
         prop_oneof![1 => any_partition(n), 3 => write_or_read(n, &[Level::Linearizable])].boxed()
     });
-    let empty_value_is_lost = vec![
+    let stays_down_after_healing = vec![
         simulate_plain(Kind::CP, 3),
-        write(1, "x".into(), EMPTY),
+        partition(vec![1]),
+        heal(),
+        write(1, "x".into(), 1),
         read(1, "x".into(), Level::Linearizable),
     ];
 
-    let rule: Rule = |model, step, response| {
-        reads_the_latest_write(model, step, response)?;
-        reads_its_own_side(model, step, response)
-    };
-    let verdict = check_reads(property, with_healing, rule)
-        .and_then(|| check_reads(property.cases(576), with_shifting_sides, rule))
-        .and_then(|| property.every([empty_value_is_lost], obeys(rule)));
-    require_storage(property, verdict, Kind::CP)
+    property
+        .forall(with_healing, obeys(reads_the_latest_write))
+        .and_then(|| {
+            property
+                .cases(576)
+                .forall(with_shifting_sides, obeys(reads_the_latest_write))
+        })
+        .and_then(|| property.every(shrink::never([stays_down_after_healing]), obeys(answers_consistently)))
+        .and_then(|| require_storage(property, Verdict::Passed, Kind::CP))
 }
 
 fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    reads_its_own_side(model, step, response)?;
+
     let (Step::read { key, level, .. }, Response::read(Ok(value))) = (step, response) else {
         return Ok(());
     };
@@ -215,11 +217,13 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
 
     // Nodes that share one copy of the data would converge without any repair.
     let mut divergence = isolated_write.to_vec();
-    divergence.push(read(2, "x".into(), Level::Eventual));
-    let lacks_the_value = |response: &Response| matches!(response, Response::read(Ok(None) | Err(_)));
+    divergence.extend([write(2, "x".into(), 2), read(1, "x".into(), Level::Eventual)]);
+    let lacks_the_value =
+        |response: &Response| matches!(response, Response::read(found) if *found != Ok(Some(vec![2])));
     let diverges = Progress::new(&divergence, "`read` finds a value from the other side", lacks_the_value);
 
-    let verdict = check_reads(property, generated, converges)
+    let verdict = property
+        .forall(generated, obeys(converges))
         .and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)))
         .and_then(|| property.burst(&repair_log_overflows, obeys(converges)));
     let verdict = property.require_progress(verdict, diverges);
@@ -275,17 +279,7 @@ pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRu
     });
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey, is_consistent]));
 
-    // This script makes no read, so no panic of `check_consistency` is tolerated.
-    let nodes_lack_the_key = vec![
-        simulate_plain(Kind::AP, 3),
-        is_consistent("x".into()),
-        partition(vec![1]),
-        write(1, "x".into(), 1),
-        is_consistent("x".into()),
-    ];
-
-    let verdict = check_reads(property, generated, compares_all_nodes);
-    let verdict = verdict.and_then(|| property.every([nodes_lack_the_key], obeys(compares_all_nodes)));
+    let verdict = property.forall(generated, obeys(compares_all_nodes));
     require_storage(property, verdict, Kind::AP)
 }
 
@@ -308,10 +302,16 @@ fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::CA), any_write);
     let verdict = property.forall(histories, obeys(needs_the_whole_network));
-    require_storage(property, verdict, Kind::CA)
+    require_write(property, verdict, Kind::CA)
 }
 
 fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
     let is_wrongly_accepted = model.has_known_sides() && *response == Response::write(Ok(()));
     require(!is_wrongly_accepted, "Err(..), because there is a partition")
+}
+
+/// R7: without a partition a CA system answers, and its `Linearizable` reads are never stale.
+pub fn ca_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = history(default_system(Kind::CA), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
+    property.forall(histories, obeys(answers_consistently))
 }
