@@ -83,6 +83,10 @@ impl Gossip for Driver {
         members::push(self, updates)
     }
 
+    fn ack(&mut self) {
+        members::deliver(self, GossipMessage::Ack);
+    }
+
     fn pull(&mut self) -> Message {
         members::pull(self)
     }
@@ -165,10 +169,6 @@ impl Gossip for Driver {
 
     fn race_averages(&mut self, first: AverageCall, second: AverageCall, schedule: Schedule) -> Raced<()> {
         self.averages.race(&self.runtime, first, second, schedule)
-    }
-
-    fn race_sets(&mut self, replica: Replica, schedule: Schedule) -> Raced<()> {
-        self.keys.race_sets(&self.runtime, replica, schedule)
     }
 
     fn race_keys(&mut self, first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> {

@@ -292,6 +292,8 @@ runner::protocol! {
         fn receive(updates: Vec<Update>) => { format!("node.handle_data(Push({}));", show_updates(updates)) };
         /// Delivers a `Push`.
         fn push(updates: Vec<Update>) -> Message => { format!("node.handle_data(Push({}))", show_updates(updates)) };
+        /// Delivers an `Ack` and ignores the reply.
+        fn ack() => "node.handle_data(Ack);";
         /// Delivers a `Pull`.
         fn pull() -> Message => "node.handle_data(Pull)";
         /// Delivers a `PushPull`. Returns the reply without the `updates`, which a reply may omit.
@@ -399,8 +401,6 @@ runner::protocol! {
         fn merge(replica: Replica, other: Replica) => "c{replica}.merge(&c{other}.state.read().clone());";
         /// Merges the state of `replica` into a new node that never writes.
         fn copy(replica: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\"); c{copy}.merge(&c{replica}.state.read().clone());";
-        /// A node writes two keys on two threads. Unlike `race_keys`, compiles without `merge`.
-        fn race_sets(replica: Replica, schedule: Schedule) -> Raced<()> => "race(|| c{replica}.set(\"k1\", \"v1\"), || c{replica}.set(\"k2\", \"v2\"));";
         /// Makes two calls on two threads.
         fn race_keys(first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
     }

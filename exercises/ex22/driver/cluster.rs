@@ -138,7 +138,10 @@ impl Cluster {
                 };
 
                 let receiver = index as Node;
-                if let Some(reply) = self.transmit(sender, receiver, message).await {
+                let reply = self.transmit(sender, receiver, message).await;
+
+                // An `Ack` carries nothing, so convergence must not depend on its handling.
+                if let Some(reply) = reply.filter(|reply| !matches!(reply, GossipMessage::Ack)) {
                     self.transmit(receiver, sender, reply).await;
                 }
             }

@@ -123,16 +123,6 @@ impl Keys {
         runtime.race(schedule, || keys.perform(first), || keys.perform(second))
     }
 
-    /// Writes two keys of `replica` on two threads, which `schedule` interleaves.
-    pub(super) fn race_sets(&mut self, runtime: &Runtime, replica: Replica, schedule: Schedule) -> Raced<()> {
-        let node = self.get_or_create(replica);
-        runtime.race(
-            schedule,
-            || node.set("k1".to_owned(), "v1".to_owned()),
-            || node.set("k2".to_owned(), "v2".to_owned()),
-        )
-    }
-
     /// Makes one call in a race. The nodes must exist.
     async fn perform(&self, call: KeyCall) {
         match call {

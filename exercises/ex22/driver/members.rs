@@ -26,7 +26,7 @@ pub(super) fn announce(driver: &mut Driver, port: u16) {
 }
 
 /// Delivers `message` to the single node, and returns the reply.
-fn deliver(driver: &mut Driver, message: GossipMessage) -> Message {
+pub(super) fn deliver(driver: &mut Driver, message: GossipMessage) -> Message {
     let (runtime, node) = single_node(driver);
     let reply = wait(runtime, node.handle_data(message));
     to_message(&reply)
@@ -100,9 +100,12 @@ async fn perform(node: &GossipProtocol, call: MemberCall) {
         MemberCall::Pull => {
             node.handle_data(GossipMessage::Pull).await;
         }
-        MemberCall::Round => {
-            node.gossip_round().await;
-        }
+        MemberCall::Round => run_round(node).await,
         MemberCall::Announce(port) => node.announce(local_address(port)).await,
     }
+}
+
+/// Calls `gossip_round` in a function of its own, so that the other races compile without that method.
+async fn run_round(node: &GossipProtocol) {
+    node.gossip_round().await;
 }

@@ -1,4 +1,4 @@
-//! The critical checks of clusters: without message loss, the member tables end up agreeing.
+//! Checks of clusters: without message loss, the member tables end up agreeing.
 
 use crate::judge::updates::{state_at, update};
 use crate::judge::{MODES, NEXT_PORT, PORT};

@@ -54,7 +54,7 @@ pub fn exchanges_converge_to_the_cluster_mean(property: &mut PropertyRunner<Scri
                 }
             }
         }
-        script.extend((0..SIZE).map(average));
+        script.extend((0..SIZE).flat_map(|node| [shares(node), average(node)]));
         script
     });
     property.cases(12).forall(scripts, matches_model)

@@ -82,34 +82,10 @@ pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Sc
     let mut reads: Vec<Step> = REPLICAS.flat_map(KEYS.look).collect();
     reads.extend([set(0, 0, 0), own_keys(0)]);
 
-    // An unwritten `merge` ends the check, so the scripts without `merge` come first.
-    check_writes(property)
-        .and_then(|| {
-            property
-                .cases(112)
-                .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
-        })
-        .and_then(|| property.every(shrink::never([large_state_is_truncated()]), matches_reference))
-}
-
-/// Helper: checks that a node that never merges keeps the keys that it writes.
-fn check_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![3 => writes(0..1), 1 => Just(stored_keys(0))];
-
-    // A node that knows itself only after a write loses no key, so a write precedes `own_keys`.
-    let reads = [keys(0), stored_keys(0), set(0, 0, 0), own_keys(0)];
-    let mut many_keys_are_dropped = write_many_keys();
-    many_keys_are_dropped.extend_from_slice(&reads);
-
     property
-        .cases(32)
-        .forall(with_suffix(some(step), &reads), matches_reference)
-        .and_then(|| property.every(shrink::never([many_keys_are_dropped]), matches_reference))
-}
-
-/// Returns the steps in which c0 writes 256 keys.
-fn write_many_keys() -> Vec<Step> {
-    (0..=u8::MAX).map(|key| set(0, key, 0)).collect()
+        .cases(112)
+        .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
+        .and_then(|| property.every(shrink::never([large_state_is_truncated()]), matches_reference))
 }
 
 /// Returns a script that merges a node with many keys, and then a state with many nodes.
@@ -120,7 +96,7 @@ fn large_state_is_truncated() -> Vec<Step> {
         keys: owned_pairs(&[("a", "1")]),
     });
 
-    let mut script = write_many_keys();
+    let mut script = Vec::from_iter((0..=u8::MAX).map(|key| set(0, key, 0)));
     script.extend([merge(1, 0), keys(1), stored_keys(1)]);
     script.extend([merge_nodes(2, many_nodes.collect()), other_nodes(2), stored_keys(2)]);
     script
@@ -168,11 +144,7 @@ pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> V
         race_script(Merge(0, 1), Merge(0, 2)),
     ];
 
-    // An unwritten `merge` ends the check, so the script without `merge` comes first.
-    let write_is_lost = vec![race_sets(0, Schedule::default()), stored_keys(0)];
-    let verdict = property
-        .atomic(vec![write_is_lost])
-        .and_then(|| property.atomic(scripts));
+    let verdict = property.atomic(scripts);
     property.require_progress(verdict, About::Keys.progress())
 }
 

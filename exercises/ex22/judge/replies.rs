@@ -60,3 +60,8 @@ pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner
         .forall(vec(step, 1..6), matches_reference)
         .and_then(|| property.every(reply_depends_on_mode_or_length, matches_reference))
 }
+
+/// R4: `handle_data` accepts an `Ack`, and keeps its members.
+pub fn ack_changes_no_member(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([vec![receive(mixed_members(4)), ack(), members()]], matches_reference)
+}

@@ -92,9 +92,9 @@ pub fn are_close(left: f64, right: f64) -> bool {
     (left - right).abs() < 1e-6
 }
 
-/// Generates a whole number from -100 to 100.
+/// Generates a multiple of 0.1 from -100 to 100.
 pub fn any_value() -> impl Strategy<Value = f64> {
-    (-100..=100_i32).prop_map(f64::from)
+    (-1000..=1000_i32).prop_map(|tenths| f64::from(tenths) / 10.0)
 }
 
 /// Generates two different nodes.

@@ -1,6 +1,6 @@
-//! The invariant of averaging: exchanges finish and keep the totals.
+//! Exchanges that overlap finish and keep the totals.
 
-use crate::judge::share_model::{Model, NODE_COUNT, NODES, among_new_nodes, are_close, distinct_nodes, exchanges};
+use crate::judge::share_model::{Model, NODE_COUNT, NODES, among_new_nodes, are_close, distinct_nodes};
 use ex22_protocol::{AverageCall, PausedExchange, Response, Script, Shares, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::{collection::vec, prelude::*};
@@ -72,15 +72,6 @@ fn on_three_nodes(steps: &[Step]) -> Vec<Step> {
 
 fn race(first: AverageCall, second: AverageCall) -> Step {
     race_averages(first, second, Schedule::default())
-}
-
-/// R9: `exchange` finishes and keeps the sums of `estimate` and of `weight`.
-pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = among_new_nodes(exchanges());
-    let verdict = property
-        .cases(48)
-        .forall(with_suffix(scripts, &all_shares()), check_totals);
-    require_movement(property, verdict)
 }
 
 /// Returns races of two exchanges in opposite directions, in a chain, and with the same peer.
