@@ -403,14 +403,6 @@ impl Registry for Driver {
         expiry::await_service_expiry(self)
     }
 
-    fn outlives_lease(&mut self, service: Service, millis: u32) -> bool {
-        expiry::outlives_lease(self, &service, millis)
-    }
-
-    fn loses_replacement(&mut self, service: Service, millis: u32) -> bool {
-        expiry::loses_replacement(self, &service, millis)
-    }
-
     fn register(&mut self, slot: Slot, service: Service) -> bool {
         services::register_with(self, slot, service, vec![services::long_ttl_check()])
     }

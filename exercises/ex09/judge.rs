@@ -8,6 +8,9 @@
 //! and the numbering of versions. Stress on real threads remains only for the delivery of events,
 //! which a submission may leave to tasks that no schedule controls.
 //!
+//! The main subject is present keys, live watches, leases and discovery. History, transactions,
+//! options, filters and health checks have no critical check of their own.
+//!
 //! Each fixed script is named after the mistake that it catches.
 //!
 //! # Designs that must pass

@@ -208,11 +208,6 @@ runner::protocol! {
         fn register_with_ttl(slot: Slot, service: Service, millis: u32) -> Lifetime => "let l{slot} = registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?;";
         /// Like `await_expiry`, and also waits for the services of the short leases to disappear.
         fn await_service_expiry() -> Expiry => "/* wait until the short leases have expired */";
-        /// Returns whether a service with a `Ttl` check of `millis` outlives a key of its lease.
-        fn outlives_lease(service: Service, millis: u32) -> bool => "let lease = registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; /* does the service outlive a key of this lease? */";
-        /// Replaces a service that has a `Ttl` check of `millis`. Returns whether the replacement
-        /// disappears before a key of its lease.
-        fn loses_replacement(service: Service, millis: u32) -> bool => "registry.register_service({{ {service}, health_checks: [Ttl({millis} ms)], .. }}).await?; let lease = registry.register_service({{ {service}, health_checks: [Ttl(3600000 ms)], .. }}).await?; /* does a key of this lease outlive the service? */";
         /// Removes a service.
         fn deregister(id: String, namespace: String) -> Result<(), ErrorKind> => "registry.deregister_service({id:?}, {namespace:?}).await";
         /// What is known of the services of a name. Sorted by id.
@@ -244,4 +239,9 @@ runner::protocol! {
         fn concurrent_puts(tasks: u8, times: u8) -> Vec<u64> => "for _ in 0..{times} {{ registry.put(\"/{{task}}\", [task], ..).await?.revision }} /* in {tasks} tasks at once; sorted */";
     }
     setup = render_setup;
+    refusal = |_, responses| match responses.last()? {
+        Response::delete(0) | Response::delete_prefix(0) | Response::erase(0) | Response::erase_prefix(0) => Some(true),
+        Response::race(raced) => Some(raced.results.iter().any(|it| matches!(it, Reply::Refused | Reply::Unchanged))),
+        _ => None,
+    };
 }

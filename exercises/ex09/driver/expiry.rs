@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use ex09::{HealthCheckDef, ServiceRegistry};
+use ex09::HealthCheckDef;
 use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, poll_until};
 use runner::polling::INTERVAL;
 use runner::real_time;
@@ -13,10 +13,6 @@ use super::{Driver, keys, leases, prefixes, services};
 const MAX_SHORT_TTL: Duration = Duration::from_millis(200);
 /// The shortest lease of a service that outlasts every script.
 const MIN_LONG_TTL: Duration = Duration::from_secs(60);
-/// The longest wait for a lease of unknown duration. A registry may end leases once a second.
-const MAX_EXPIRY_WAIT: Duration = Duration::from_millis(1200);
-/// The key that shows whether a service's lease of unknown duration has expired.
-const SERVICE_WITNESS: &str = "witness";
 
 /// Attaches the witness to `lease`, and remembers the lease. The `put` fails if the lease has
 /// already expired, which leaves the witness absent as it should be.
@@ -174,65 +170,4 @@ pub(super) fn await_service_expiry(driver: &mut Driver) -> Expiry {
         }
     }
     expiry
-}
-
-/// Registers `service`, and attaches [`SERVICE_WITNESS`] to its lease. Returns whether both calls
-/// succeeded.
-fn register_with_witness(driver: &mut Driver, service: &Service, check: HealthCheckDef) -> bool {
-    // Work without leases cannot attach a key. This line keeps the step from compiling for such work.
-    let _ = ServiceRegistry::lease_grant;
-
-    let slot = service.number;
-    let is_registered = services::register_with(driver, slot, service.clone(), vec![check]);
-    is_registered && leases::put_leased(driver, SERVICE_WITNESS, 1, slot).is_ok()
-}
-
-/// Registers `service` with a `Ttl` check of `millis`. Returns whether the witness of its lease
-/// expires while the service stays.
-pub(super) fn outlives_lease(driver: &mut Driver, service: &Service, millis: u32) -> bool {
-    let timeout = Duration::from_millis(millis.into());
-    let started = Instant::now();
-    if !register_with_witness(driver, service, HealthCheckDef::Ttl { timeout }) {
-        if started.elapsed() >= timeout {
-            real_time::report_stall();
-        }
-        return false;
-    }
-
-    // A long lease is correct, so the witness need not expire.
-    let polls = MAX_EXPIRY_WAIT.as_millis() / INTERVAL.as_millis();
-    for _ in 0..polls {
-        driver.runtime.advance(INTERVAL);
-        if !keys::exists(driver, SERVICE_WITNESS) {
-            return !poll_until(&driver.runtime, &mut || !is_discovered(driver, service));
-        }
-    }
-    false
-}
-
-/// Registers `service` with a `Ttl` check of `millis`, and again with a long check. Returns whether
-/// the service disappears while the witness of its second lease stays. `millis` must be below
-/// [`MAX_SHORT_TTL`].
-pub(super) fn loses_replacement(driver: &mut Driver, service: &Service, millis: u32) -> bool {
-    let timeout = Duration::from_millis(millis.into());
-    let started = Instant::now();
-    services::register_with(
-        driver,
-        service.number,
-        service.clone(),
-        vec![HealthCheckDef::Ttl { timeout }],
-    );
-    let has_witness = register_with_witness(driver, service, services::long_ttl_check());
-    if started.elapsed() >= timeout {
-        real_time::report_stall();
-    }
-
-    driver.runtime.advance(MAX_SHORT_TTL);
-    if !has_witness || is_discovered(driver, service) {
-        return false;
-    }
-
-    // The second lease may be short too.
-    let witness_expires = poll_until(&driver.runtime, &mut || !keys::exists(driver, SERVICE_WITNESS));
-    !witness_expires
 }

@@ -151,15 +151,20 @@ pub(super) fn register_checked(driver: &mut Driver, slot: Slot, checks: Vec<Prob
     let timeout = Duration::from_secs(60);
     let mut health_checks = Vec::new();
     for check in checks {
+        let method = if matches!(check, Probe::Head(..)) {
+            "HEAD"
+        } else {
+            "GET"
+        };
         health_checks.push(match check {
             Probe::Ttl => long_ttl_check(),
             Probe::Tcp(server) => HealthCheckDef::Tcp {
                 address: driver.servers.address(server),
                 timeout,
             },
-            Probe::Http(server, expected_status) => HealthCheckDef::Http {
+            Probe::Http(server, expected_status) | Probe::Head(server, expected_status) => HealthCheckDef::Http {
                 url: format!("http://{}/health", driver.servers.address(server)),
-                method: "GET".to_owned(),
+                method: method.to_owned(),
                 expected_status,
                 timeout,
             },

@@ -7,13 +7,13 @@ use ex09_protocol::Action::{
     self, Compact, Create, Delete, DeleteAll, Deregister, Discover, Get, GetAll, GetBoth, GetPast, KeepAlive, Put,
     PutLeased, Register, Revoke, Swap, TxnLeased, Watch,
 };
-use ex09_protocol::{Operation, Response, Script, Service, Step, steps::*};
+use ex09_protocol::{Response, Script, Service, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
 
-use crate::judge::safety::{read_all, refusals, require_progress};
+use crate::judge::safety::{read_all, read_all_at, require_progress};
 use crate::judge::{L0, ONE_HOUR, W0, W1};
 
 /// Returns a script that writes `/x` and `/y`, and then runs `before`, the race and `after`.
@@ -25,12 +25,18 @@ fn racing(before: &[Step], [first, second]: [Action; 2], after: &[Step]) -> Vec<
     steps
 }
 
-/// The texts of the responses to a race and to the later steps.
-struct Outcome(Vec<String>);
+/// The responses to a race and to the later steps.
+#[derive(PartialEq)]
+struct Outcome(Vec<Response>);
 
 impl fmt::Debug for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.join("; "))
+        let describe = |response: &Response| match response {
+            Response::revisions(ranks) => describe_order(ranks),
+            _ => Script::show(response),
+        };
+        let descriptions = Vec::from_iter(self.0.iter().map(describe));
+        f.write_str(&descriptions.join("; "))
     }
 }
 
@@ -48,10 +54,10 @@ fn describe_order(revisions: &[u64]) -> String {
     text
 }
 
-/// Describes the responses from the race on. Revisions are reduced to their order, because their
+/// Returns the responses from the race on. Revisions are reduced to their ranks, because their
 /// values are unspecified.
 fn outcome(case: &Case<'_, Script>) -> Outcome {
-    let mut descriptions = Vec::new();
+    let mut responses = Vec::new();
     let mut has_raced = false;
 
     for (_, step, response) in case.steps() {
@@ -61,18 +67,13 @@ fn outcome(case: &Case<'_, Script>) -> Outcome {
         }
 
         if let Response::revisions(revisions) = response {
-            descriptions.push(describe_order(revisions));
+            let rank = |revision| revisions.iter().filter(|other| *other < revision).count() as u64;
+            responses.push(Response::revisions(revisions.iter().map(rank).collect()));
         } else {
-            descriptions.push(Script::show(response));
+            responses.push(response.clone());
         }
     }
-    Outcome(descriptions)
-}
-
-/// Returns whether calls that must be refused return. If they do not, a race that may make such a
-/// call is left out, because a panic there does no harm.
-fn refusals_return(property: &mut PropertyRunner<Script>) -> bool {
-    refusals().iter().all(|script| property.returns(script))
+    Outcome(responses)
 }
 
 /// R12: two concurrent operations have the outcome of running one after the other.
@@ -94,39 +95,41 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
     ];
     let mut scripts = Vec::from(conflicts.map(|pair| racing(&[], pair, &after)));
 
-    let second_version = [write("/x".into(), 1)];
-    scripts.push(racing(&second_version, [Compact, Put(2)], &after));
+    scripts.push(racing(&[write("/x".into(), 1)], [Compact, Put(2)], &after));
     scripts.extend(lease_races(&after));
 
-    if refusals_return(property) {
-        scripts.push(racing(&[grant(L0, ONE_HOUR)], [PutLeased, Revoke], &after));
-        scripts.push(racing(&[grant(L0, ONE_HOUR)], [TxnLeased, Revoke], &after));
-        scripts.push(racing(
-            &[grant(L0, ONE_HOUR)],
-            [KeepAlive, Revoke],
-            &[put_leased("/x".into(), 1, L0)],
-        ));
-        scripts.push(racing(&second_version, [Compact, GetPast], &after));
-    }
-
-    let simple = [
-        write("/x".into(), 0),
-        commit(vec![Operation::Put("/x".into(), 1)]),
-        get("/x".into()),
-    ];
+    let simple = [write("/x".into(), 0), get("/x".into())];
     let verdict = require_progress(property, &simple, "R12: a write takes effect before its response.");
     verdict.and_then(|| property.atomic_by(scripts, outcome))
 }
 
 /// Returns races that could leave a key with the wrong lease, or show half of a revocation.
 fn lease_races(after: &[Step]) -> Vec<Vec<Step>> {
+    let no_key = [grant(L0, ONE_HOUR)];
     let one_key = [grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)];
     let two_keys = [&one_key[..], &[put_leased("/y".into(), 0, L0)]].concat();
     vec![
         racing(&one_key, [Put(1), Revoke], after),
         racing(&two_keys, [Revoke, GetAll], after),
-        racing(&[grant(L0, ONE_HOUR)], [PutLeased, Put(2)], &[revoke(L0), read_all()]),
+        racing(&no_key, [PutLeased, Put(2)], &[revoke(L0), read_all()]),
+        racing(&no_key, [PutLeased, Revoke], after),
+        racing(&no_key, [TxnLeased, Revoke], after),
+        racing(&no_key, [KeepAlive, Revoke], &[put_leased("/x".into(), 1, L0)]),
     ]
+}
+
+/// R12: a read or a watch of the past is not disturbed by a concurrent write or compaction.
+pub fn concurrent_reads_of_the_past_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
+    let second_version = [write("/x".into(), 1)];
+    let scripts = vec![
+        racing(&second_version, [Compact, GetPast], &[]),
+        racing(&second_version, [Watch, Compact], &[drain(W1)]),
+        racing(&[], [Watch, Put(1)], &[drain(W1)]),
+    ];
+
+    let simple = [write("/x".into(), 0), write("/x".into(), 1), read_all_at(1)];
+    let rule = "R4: `get` at a revision returns the state after that commit.";
+    require_progress(property, &simple, rule).and_then(|| property.atomic_by(scripts, outcome))
 }
 
 /// R12: two concurrent calls on a service have the outcome of running one after the other.
@@ -153,10 +156,6 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
     let mut scripts = Vec::new();
     for other in [Put(2), Delete, Swap(2)] {
         scripts.push(racing(&watching, [Put(1), other], &after));
-    }
-    scripts.push(racing(&[], [Watch, Put(1)], &[drain(W1)]));
-    if refusals_return(property) {
-        scripts.push(racing(&[write("/x".into(), 1)], [Watch, Compact], &[drain(W1)]));
     }
 
     // A schedule does not control the tasks that a submission spawns to deliver events.

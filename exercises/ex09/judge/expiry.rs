@@ -1,16 +1,15 @@
-//! The critical checks of leases that expire in real time.
+//! Checks of leases that expire in real time.
 //!
 //! A registry may take two seconds to notice an expiry. So a check has few histories, each with
 //! many keys, which share one wait.
 
-use ex09_protocol::Operation::{Delete, Put, PutLeased};
 use ex09_protocol::{Event, Response, Script, Slot, Step, Wanted, steps::*};
 use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
 use crate::judge::generators::key;
-use crate::judge::safety::{is_refusal, read_all, read_all_at, refusals, require_progress, safe};
+use crate::judge::safety::{is_refusal, read_all, read_all_at, require_progress, safe};
 use crate::judge::{L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
 
 /// A short lease that is neither renewed nor revoked.
@@ -46,13 +45,18 @@ const READ_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
     is_query: |_| false,
 };
 
-/// After each history, the short leases expire. The live watch, the revisions before and after the
-/// expiry, and a replay of the whole history are then read.
+/// After each history, the short leases expire. The live watch is then read.
 const WATCH_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
+    pass_time: |_| vec![await_expiry(), drain(W0)],
+    is_query: |_| false,
+};
+
+/// After each history, the short leases expire. The revisions before and after the expiry, and a
+/// replay of the whole history, are then read.
+const REPLAY_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
     pass_time: |_| {
         vec![
             await_expiry(),
-            drain(W0),
             write("/after".into(), 0),
             read_all_at(2),
             read_all_at(3),
@@ -67,12 +71,9 @@ const WATCH_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
 #[derive(Debug, Clone, Copy)]
 enum Change {
     Attach(Slot),
-    AttachInTransaction(Slot),
     Overwrite,
-    OverwriteInTransaction,
     Recreate,
     RecreateAfterPrefixDeletion,
-    RecreateAfterTransaction,
 }
 
 impl Change {
@@ -82,28 +83,20 @@ impl Change {
         let make_permanent = put(key.clone(), 2);
         match self {
             Self::Attach(slot) => vec![put_leased(key, 1, slot)],
-            Self::AttachInTransaction(slot) => vec![commit(vec![PutLeased(key, slot)])],
             Self::Overwrite => vec![make_permanent],
-            Self::OverwriteInTransaction => vec![commit(vec![Put(key, 2)])],
             Self::Recreate => vec![delete(key), make_permanent],
             Self::RecreateAfterPrefixDeletion => vec![delete_prefix(key), make_permanent],
-            Self::RecreateAfterTransaction => vec![commit(vec![Delete(key)]), make_permanent],
         }
     }
 }
 
 /// Generates the changes of one key: an attachment to a lease, and often a second change.
 fn changes_of_a_key() -> impl Strategy<Value = Vec<Change>> {
-    let attachment = || {
-        let lease = || select(vec![EARLY, LATE, RENEWED, REVOKED, LASTING]);
-        prop_oneof![3 => lease().prop_map(Change::Attach), 1 => lease().prop_map(Change::AttachInTransaction)]
-    };
+    let attachment = || select(vec![EARLY, LATE, RENEWED, REVOKED, LASTING]).prop_map(Change::Attach);
     let detachment = select(vec![
         Change::Overwrite,
-        Change::OverwriteInTransaction,
         Change::Recreate,
         Change::RecreateAfterPrefixDeletion,
-        Change::RecreateAfterTransaction,
     ]);
     let later_changes = prop_oneof![
         3 => Just(Vec::new()),
@@ -161,11 +154,7 @@ pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> V
     let verdict = require_progress(property, &grants_a_short_lease(), rule);
 
     property.cases(3).epilogue(READ_AFTER_EXPIRY);
-    verdict.and_then(|| {
-        property.tolerating_panics(&refusals(), |property| {
-            property.forall(histories(Vec::new()), safe(rule))
-        })
-    })
+    verdict.and_then(|| property.forall(histories(Vec::new()), safe(rule)))
 }
 
 /// R10: a watch delivers every event, including a `Delete` for each key of an expired lease.
@@ -177,7 +166,16 @@ pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -
 
     let watched = histories(vec![watch_prefix(W0, "/".into())]);
     property.cases(2).epilogue(WATCH_AFTER_EXPIRY);
-    verdict.and_then(|| property.tolerating_panics(&refusals(), |property| property.forall(watched, safe(rule))))
+    verdict.and_then(|| property.forall(watched, safe(rule)))
+}
+
+/// R10: an expiry is a commit, which reads and watches of the past show like any other.
+pub fn lease_expiry_is_recorded_in_the_history(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R10: an expiry is a commit, which reads and watches of the past show like any other.";
+    let verdict = require_progress(property, &grants_a_short_lease(), rule);
+
+    property.cases(1).epilogue(REPLAY_AFTER_EXPIRY);
+    verdict.and_then(|| property.forall(histories(Vec::new()), safe(rule)))
 }
 
 /// R10: watchers learn of an expiry even if nothing else calls the registry.

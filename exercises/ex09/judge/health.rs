@@ -1,6 +1,6 @@
 //! Checks of the statuses that active health checks give to services.
 
-use ex09_protocol::Probe::{Http, Tcp};
+use ex09_protocol::Probe::{Head, Http, Tcp};
 use ex09_protocol::Status::{Critical, Passing, Warning};
 use ex09_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
@@ -29,7 +29,7 @@ pub fn health_checks_determine_the_service_status(property: &mut PropertyRunner<
     const STOPPED: Slot = 2;
 
     let services = [
-        (vec![Tcp(OK), Http(OK, 200)], vec![Passing]),
+        (vec![Tcp(OK), Http(OK, 200), Head(OK, 204)], vec![Passing]),
         (vec![Http(UNAVAILABLE, 503)], vec![Passing]),
         (vec![Http(UNAVAILABLE, 200)], vec![Warning, Critical]),
         (vec![Tcp(OK), Tcp(STOPPED)], vec![Warning, Critical]),

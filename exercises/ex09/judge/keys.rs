@@ -6,6 +6,7 @@ use proptest::prelude::*;
 
 use crate::judge::compare;
 use crate::judge::generators::{hot_key, key, prefix, puts, script, value, writes};
+use crate::judge::safe_keys::rewrite_with_similar_values;
 
 /// R1: `delete` removes a key or a prefix, and counts and returns the removed keys.
 pub fn deletions_are_counted_and_returned(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -39,5 +40,6 @@ pub fn put_with_ignore_value_skips_an_unchanged_value(property: &mut PropertyRun
         2 => hot_key().prop_map(modified),
     ];
 
-    compare(property, script(steps, 20), Vec::new())
+    let values_are_compared_inexactly = rewrite_with_similar_values(put_if_changed);
+    compare(property, script(steps, 20), vec![values_are_compared_inexactly])
 }

@@ -1,10 +1,10 @@
 //! Checks that discovery follows registrations, removals and the ends of leases.
 
-use ex09_protocol::{Probe, Response, Script, Service, Slot, Step, steps::*};
-use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, shrink};
+use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
+use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::safety::{refusals, require_progress, safe};
+use crate::judge::safety::{require_progress, safe};
 use crate::judge::service_scripts::{NAMES, NAMESPACES, register_as, service, similar_services};
 use crate::judge::{CASES, L0, L1, L2, PAUSE_MS, SHORT_MS};
 
@@ -21,15 +21,8 @@ const DISCOVER_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
 
 /// R11: `discover` returns exactly the live services, at their current addresses.
 pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut refused_calls = refusals();
-    refused_calls.push(vec![deregister("i".into(), "p".into())]);
-
     let simple = [register_as(L0, "i", "a", "p"), find("a"), revoke(L0), find("a")];
-    require_progress(property, &simple, RULE).and_then(|| {
-        property.tolerating_panics(&refused_calls, |property| {
-            property.cases(CASES).forall(histories(), safe(RULE))
-        })
-    })
+    require_progress(property, &simple, RULE).and_then(|| property.cases(CASES).forall(histories(), safe(RULE)))
 }
 
 /// R11: `deregister_service` removes its service for good, and no service with a similar ID.
@@ -48,30 +41,6 @@ pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> V
             property.cases(1).epilogue(DISCOVER_AFTER_EXPIRY);
             property.forall(expiring_histories(), safe(RULE))
         })
-        .and_then(|| property.every(shrink::never(scripts_without_renewal()), ends_with_its_witness))
-}
-
-/// Returns scripts that see the end of a service's lease through an attached key. The other scripts
-/// learn the lease's duration from `lease_keepalive`, which may be unwritten.
-fn scripts_without_renewal() -> [Vec<Step>; 2] {
-    let service = service(L0, "i", "a", "p");
-    [
-        vec![limit_leases(0), outlives_lease(service.clone(), SHORT_MS.into())],
-        vec![limit_leases(0), loses_replacement(service, SHORT_MS.into())],
-    ]
-}
-
-/// The property that a service and a key of the same lease disappear together.
-fn ends_with_its_witness(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let actual = match response {
-            Response::outlives_lease(true) => "only the key has disappeared",
-            Response::loses_replacement(true) => "only the service has disappeared",
-            _ => continue,
-        };
-        return Err(Violation::new(at, "the service and the key disappear together", actual));
-    }
-    Ok(())
 }
 
 /// Returns the step that discovers `name` in the namespace `p`.
@@ -111,8 +80,10 @@ enum Call {
     Renew,
 }
 
-/// The number of service IDs in a history. Half of them are in each namespace.
-const IDENTITIES: usize = 4;
+/// Service IDs that share a prefix.
+const IDS: [&str; 2] = ["id-1", "id-10"];
+/// The number of services in a history: one for each ID in each namespace.
+const IDENTITIES: usize = IDS.len() * NAMESPACES.len();
 
 /// Generates histories in which a few IDs are registered, replaced, deregistered and revoked.
 fn histories() -> impl Strategy<Value = Vec<Step>> {
@@ -134,7 +105,7 @@ fn history(calls: &[(usize, Call)]) -> Vec<Step> {
 
     let mut steps = Vec::new();
     for (new_slot, &(identity, call)) in (0..).zip(calls) {
-        let id = format!("id-{}", identity / NAMESPACES.len());
+        let id = IDS[identity / NAMESPACES.len()].to_owned();
         let namespace = NAMESPACES[identity % NAMESPACES.len()];
         let name = NAMES[identity / NAMESPACES.len()];
         let latest = latest_slots[identity];

@@ -1,20 +1,21 @@
-//! The critical checks of reads, in the present and in the past.
+//! Checks of reads, in the present and in the past.
 
 use ex09_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, script, similar_values, value};
-use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, read_all, read_all_at, read_key_at, safe};
+use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, script, similar_values, writes};
+use crate::judge::safety::{
+    BURST, Invariant, changes, fallible_transactions, grant_two_leases, read_all, read_all_at, read_key_at, safe,
+};
 use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
 
 /// R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        6 => puts(key()),
+        8 => writes(key()),
         6 => puts(prop::sample::select(related_keys()).boxed()),
-        2 => (key(), value()).prop_map(|(key, value)| put_if_changed(key, vec![value])),
-        1 => (key(), value()).prop_map(|(key, value)| put_with_prev_kv(key, value)),
+        1 => moment().prop_map(compact_to),
         1 => (key(), prop::sample::select(similar_values())).prop_map(|(key, value)| put_bytes(key, value)),
         2 => key().prop_map(delete),
         2 => prefix().prop_map(delete_prefix),
@@ -24,12 +25,7 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
 
     let large_table_loses_keys = fill_and_empty(MANY_KEYS);
     let values_are_altered = rewrite_with_similar_values(put_bytes);
-    let ignore_value_compares_inexactly = rewrite_with_similar_values(put_if_changed);
-    let fixed = vec![
-        large_table_loses_keys,
-        values_are_altered,
-        ignore_value_compares_inexactly,
-    ];
+    let fixed = vec![large_table_loses_keys, values_are_altered];
 
     let rule = "R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.";
     let invariant = Invariant {
@@ -38,8 +34,13 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
         histories: framed(Vec::new(), script(steps, 48), vec![list(String::new())]),
         fixed,
     };
-    let verdict = invariant.check(property);
-    verdict.and_then(|| property.burst(&fill_and_empty(BURST), safe(rule)))
+
+    let aging = shrink::never([automatic_compaction_changes_the_present()]);
+    let aging_rule = "R5: automatic compaction does not change the present.";
+    invariant
+        .check(property)
+        .and_then(|| property.burst(&fill_and_empty(BURST), safe(rule)))
+        .and_then(|| property.every(aging, safe(aging_rule)))
 }
 
 /// Returns a script that writes `count` keys and deletes them at once, reading after each phase.
@@ -54,7 +55,7 @@ fn fill_and_empty(count: u16) -> Vec<Step> {
 }
 
 /// Returns a script that stores similar values with `store`, and reads each back.
-fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> {
+pub fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> {
     let mut steps = Vec::new();
     for value in similar_values() {
         steps.extend([store("/a".into(), value), get("/a".into())]);
@@ -65,7 +66,7 @@ fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> 
 /// R4: `get` returns the state after the requested commit, or else after the last commit.
 pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        12 => changes(),
+        12 => changes(fallible_transactions()),
         1 => moment().prop_map(compact_to),
         4 => (key(), moment()).prop_map(|(key, moment)| read_key_at(&key, moment)),
         2 => (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment)),
@@ -96,13 +97,10 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         read_all_at(BURST),
         read_all_at(BURST + 1),
     ];
-    let aging = shrink::never([automatic_compaction_changes_the_present()]);
-    let aging_rule = "R5: automatic compaction does not change the present.";
     invariant
         .check(property)
         .and_then(|| property.burst(&old_versions_are_dropped, safe(rule)))
         .and_then(|| property.burst(&large_deletion_is_cut, safe(rule)))
-        .and_then(|| property.every(aging, safe(aging_rule)))
 }
 
 /// Returns a script in which the last write of `/a` and the deletion of `/b` become older than the

@@ -6,14 +6,14 @@ use judge::{PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::generators::{framed, grants, key, leased_puts, script, slot};
-use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, read_all, safe};
+use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, plain_transactions, read_all, safe};
 use crate::judge::{L0, L1, L2, MANY_KEYS, ONE_HOUR};
 
 /// R10: a key lives as long as its current lease, and an ended lease cannot be used again.
 pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         8 => leased_puts(key(), slot()),
-        10 => changes(),
+        10 => changes(plain_transactions()),
         4 => slot().prop_map(revoke),
         2 => grants(),
         1 => slot().prop_map(unknown_lease),

@@ -1,4 +1,4 @@
-//! The critical check of transactions.
+//! The check that transactions are atomic.
 
 use ex09_protocol::Operation::{Delete, GetAbsent, GetPrefix, GetPrefixAt, Put, PutLeased, PutTwice};
 use ex09_protocol::{Relation, Script, Step, steps::*};

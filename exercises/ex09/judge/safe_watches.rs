@@ -1,4 +1,5 @@
-//! The critical check of the events that watches deliver.
+//! Compares the events that watches deliver with the model. The critical check uses neither
+//! `start_revision` nor `filters`, which may be unfinished.
 
 use ex09_protocol::Operation::Put;
 use ex09_protocol::{Action, Event, Script, Slot, Step, Wanted, steps::*};
@@ -8,8 +9,10 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::generators::{
     drain_all, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
 };
-use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, makes_progress, safe};
-use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2};
+use crate::judge::safety::{
+    BURST, Invariant, changes, fallible_transactions, grant_two_leases, makes_progress, plain_transactions, safe,
+};
+use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2, check};
 
 /// The number of generated scripts with waiting watches, each of which sleeps for about 10 ms.
 const WAITING_CASES: u32 = 12;
@@ -22,27 +25,19 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
         simple: vec![
             write("/a".into(), 1),
             watch(W0, "/a".into()),
-            watch_from(W1, "/a".into(), 1),
+            watch_prefix(W1, "/".into()),
             write("/a".into(), 2),
             drain(W0),
             drain(W1),
         ],
-        histories: histories(),
-        fixed: [
-            replay_loses_events(),
-            dispatch_loses_events(),
-            full_buffer_drops_events(),
-        ]
-        .concat(),
+        histories: histories(
+            prop_oneof![2 => key_watches(), 1 => prefix_watches()].boxed(),
+            plain_transactions(),
+        ),
+        fixed: [dispatch_loses_events(), full_buffer_drops_events()].concat(),
     };
 
-    let huge_backlog_is_cut = [
-        watch(W0, "/a".into()),
-        rewrite("/a".into(), BURST),
-        watch_from(W1, "/a".into(), 2),
-        drain(W0),
-        drain(W1),
-    ];
+    let huge_backlog_is_cut = [watch(W0, "/a".into()), rewrite("/a".into(), BURST), drain(W0)];
     let with_an_ended_watch = shrink::never(ended_watch_ends_another());
     let lag_rule = "R9: a lagging watch delivers all its events or ends; it never skips one.";
     let waiting_rule = "R8: an event wakes every watch that waits for it.";
@@ -57,26 +52,26 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
         .and_then(|| property.burst(&huge_backlog_is_cut, safe(lag_rule)))
 }
 
-/// Generates the start of a watch, with any options.
-fn any_watch() -> BoxedStrategy<Step> {
-    let wanted = || select(vec![Wanted::All, Wanted::All, Wanted::Puts, Wanted::Deletes]);
-    prop_oneof![
-        2 => key_watches(),
-        1 => prefix_watches(),
-        1 => (slot(), prefix(), wanted()).prop_map(|(slot, prefix, wanted)| watch_filtered(slot, prefix, wanted)),
-        2 => (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
-        2 => (slot(), prefix(), moment(), wanted())
-            .prop_map(|(slot, prefix, moment, wanted)| watch_with(slot, prefix, moment, wanted)),
-    ]
-    .boxed()
+/// Helper: checks that watches which start in the past skip and repeat no event.
+pub fn check_replays(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R8: a watch delivers each event of its keys once and in order.";
+    let replays = prop_oneof![
+        (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
+        (slot(), prefix(), moment()).prop_map(|(slot, prefix, from)| watch_with(slot, prefix, from, Wanted::All)),
+    ];
+    let generated = histories(replays.boxed(), fallible_transactions());
+    let huge_replay_is_cut = [rewrite("/a".into(), BURST), watch_from(W0, "/a".into(), 2), drain(W0)];
+
+    check(property, generated, replay_loses_events(), safe(rule))
+        .and_then(|| property.burst(&huge_replay_is_cut, safe(rule)))
 }
 
 /// Generates histories of changes and watches. A third have a buffer that overflows.
-fn histories() -> BoxedStrategy<Vec<Step>> {
+fn histories(watches: BoxedStrategy<Step>, transactions: BoxedStrategy<Step>) -> BoxedStrategy<Vec<Step>> {
     let buffer = select(vec![3, DEFAULT_BUFFER, DEFAULT_BUFFER]);
     let step = prop_oneof![
-        12 => changes(),
-        5 => any_watch(),
+        12 => changes(transactions),
+        5 => watches,
         2 => slot().prop_map(drain),
         1 => prop_oneof![slot().prop_map(abandon), slot().prop_map(cancel)],
     ];
@@ -99,7 +94,6 @@ fn waiting_watches() -> impl Strategy<Value = Vec<Step>> {
     let deletion = Event::Delete("/x".into());
     let call_and_event = select(vec![
         (Action::Put(7), Event::Put("/x".into(), vec![7])),
-        (Action::TxnLeased, Event::Put("/x".into(), vec![1])),
         (Action::Delete, deletion.clone()),
         (Action::DeleteAll, deletion.clone()),
         (Action::Revoke, deletion),

@@ -1,4 +1,4 @@
-//! The parts that the critical checks share. Each such check first requires that its operations
+//! The parts that the checks of the model share. Each such check first requires that its operations
 //! succeed in a simple case, and then compares histories with the model.
 
 use ex09_protocol::Operation::{self, GetPrefixAt, PutLeased};
@@ -9,12 +9,12 @@ use runner::Protocol;
 
 use crate::judge::generators::{distinct_writes, grants, key, leased_puts, moment, operations, prefix, slot};
 use crate::judge::model::is_safe;
-use crate::judge::{L0, L1, ONE_HOUR, W0, check};
+use crate::judge::{L0, L1, ONE_HOUR, check};
 
 /// More commits or keys than a history, a table or a channel of 10,000 or 16,384 holds.
 pub const BURST: u16 = 17_000;
 
-/// The scripts that test one invariant.
+/// The scripts that test one rule.
 pub struct Invariant {
     /// The requirement that a violation names.
     pub rule: &'static str,
@@ -35,9 +35,7 @@ impl Invariant {
         } = self;
 
         let verdict = require_progress(property, &simple, rule);
-        verdict.and_then(|| {
-            property.tolerating_panics(&refusals(), |property| check(property, histories, fixed, safe(rule)))
-        })
+        verdict.and_then(|| check(property, histories, fixed, safe(rule)))
     }
 }
 
@@ -71,41 +69,13 @@ pub fn is_refusal(response: &Response) -> bool {
         Response::put_leased(result)
         | Response::revoke(result)
         | Response::watch(result)
-        | Response::watch_from(result) => result.is_err(),
-        Response::commit(result) => result.is_err(),
+        | Response::watch_prefix(result) => result.is_err(),
+        Response::commit(result) => result.as_ref().map_or(true, Vec::is_empty),
         Response::if_modified(result) | Response::keep_alive(result) => result.is_err(),
         Response::read_at(result) => result.is_none(),
         Response::drain(delivery) => delivery.end != End::Complete,
         _ => false,
     }
-}
-
-/// Returns scripts whose last call must be refused, changes nothing or has an unspecified result.
-/// A panic there does no harm.
-pub fn refusals() -> Vec<Vec<Step>> {
-    let mut scripts = vec![vec![delete("/a".into())], vec![delete_prefix("/a".into())]];
-
-    let uses_of_a_lease = [
-        revoke(L0),
-        keep_alive(L0),
-        put_leased("/a".into(), 0, L0),
-        commit(vec![PutLeased("/a".into(), L0)]),
-    ];
-    for call in uses_of_a_lease {
-        scripts.push(vec![grant(L0, ONE_HOUR), revoke(L0), call]);
-    }
-
-    for compacted_moment in [1, 2] {
-        let uses_of_the_past = [
-            read_key_at("/a", compacted_moment),
-            watch_from(W0, "/a".into(), compacted_moment),
-            commit(vec![GetPrefixAt("/a".into(), compacted_moment)]),
-        ];
-        for call in uses_of_the_past {
-            scripts.push(vec![rewrite("/a".into(), 3), compact_to(2), call]);
-        }
-    }
-    scripts
 }
 
 /// Returns the step that reads one key at a moment.
@@ -156,13 +126,20 @@ pub fn fallible_transactions() -> BoxedStrategy<Step> {
     .boxed()
 }
 
+/// Generates a transaction that only writes one key. Critical checks need no more to see whether
+/// `txn` bypasses watches or leases.
+pub fn plain_transactions() -> BoxedStrategy<Step> {
+    let transaction = |(key, value)| commit(vec![Operation::Put(key, value)]);
+    (key(), any::<u8>()).prop_map(transaction).boxed()
+}
+
 /// Generates changes of every kind. Leases are revoked, replaced and used after their end.
-pub fn changes() -> BoxedStrategy<Step> {
+pub fn changes(transactions: BoxedStrategy<Step>) -> BoxedStrategy<Step> {
     prop_oneof![
         5 => distinct_writes(key()),
         2 => key().prop_map(erase),
         1 => prefix().prop_map(erase_prefix),
-        2 => fallible_transactions(),
+        2 => transactions,
         2 => leased_puts(key(), slot()),
         1 => prop_oneof![2 => slot().prop_map(revoke), 1 => grants()],
         1 => moment().prop_map(compact_to),

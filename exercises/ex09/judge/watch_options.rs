@@ -5,6 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{distinct_writes, key, moment, one_of, prefix, script, slot};
+use crate::judge::safe_watches::check_replays;
 use crate::judge::watches::{compare_deliveries, key_changes};
 use crate::judge::{CASES, DEFAULT_BUFFER, W0, W1, W2};
 
@@ -29,7 +30,7 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
         drain(W0),
     ];
 
-    compare_deliveries(property, steps.boxed(), vec![long_replay_is_cut])
+    compare_deliveries(property, steps.boxed(), vec![long_replay_is_cut]).and_then(|| check_replays(property))
 }
 
 /// R8: a watch delivers all events of its keys, except the kinds that `filters` excludes.

@@ -106,6 +106,7 @@ impl fmt::Debug for Probe {
         match self {
             Self::Tcp(server) => write!(f, "Tcp(server{server})"),
             Self::Http(server, status) => write!(f, "Http(server{server}, {status})"),
+            Self::Head(server, status) => write!(f, "Http(HEAD, server{server}, {status})"),
             Self::Ttl => write!(f, "Ttl(HOUR)"),
         }
     }

@@ -101,11 +101,11 @@ async fn answer(mut stream: TcpStream, status: u16) -> io::Result<()> {
     }
     let line = String::from_utf8_lossy(&head);
     let mut words = line.split(' ');
-    let known = match (words.next(), words.next()) {
-        (Some("GET"), Some(target)) => target.ends_with("/health"),
-        _ => false,
+    let status = match (words.next(), words.next()) {
+        (Some("GET"), Some(target)) if target.ends_with("/health") => status,
+        (Some("HEAD"), _) => 204,
+        _ => 404,
     };
-    let status = if known { status } else { 404 };
     let answer = format!("HTTP/1.1 {status} Answer\r\nAge: 200\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     stream.write_all(answer.as_bytes()).await
 }

@@ -108,6 +108,8 @@ pub enum Probe {
     Tcp(Slot),
     /// An `Http` check of `GET /health` with the expected status.
     Http(Slot, u16),
+    /// Like `Http`, with the method `HEAD`, which every open server answers with status 204.
+    Head(Slot, u16),
     /// A `Ttl` check of one hour.
     Ttl,
 }

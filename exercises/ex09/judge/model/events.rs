@@ -38,9 +38,6 @@ impl Model {
             (Step::watch_prefix { slot, prefix }, Response::watch_prefix(Ok(()))) => {
                 self.start_watch(*slot, KeyRange::prefix(prefix), Wanted::All, NO_MOMENT);
             }
-            (Step::watch_filtered { slot, prefix, wanted }, Response::watch_filtered(Ok(()))) => {
-                self.start_watch(*slot, KeyRange::prefix(prefix), *wanted, NO_MOMENT);
-            }
             (Step::watch_from { slot, key, moment }, Response::watch_from(Ok(()))) => {
                 self.start_watch(*slot, KeyRange::key(key), Wanted::All, *moment);
             }
@@ -60,7 +57,7 @@ impl Model {
             }
             (Step::drain { slot }, Response::drain(delivery)) => return self.judge_delivery(*slot, delivery),
             (Step::await_event { watches, event, call }, Response::await_event(waited)) => {
-                self.follow_call_during_wait(*call, waited)?;
+                self.follow_call_during_wait(*call, waited);
                 return self.judge_waiters(watches, event, &waited.ends);
             }
             _ => {}
@@ -106,25 +103,23 @@ impl Model {
     }
 
     /// Applies the `call` that was made while watches waited. Without a call, short leases expire.
-    fn follow_call_during_wait(&mut self, call: Option<Action>, waited: &Waited) -> Judged {
+    fn follow_call_during_wait(&mut self, call: Option<Action>, waited: &Waited) {
         let Some(call) = call else {
             self.expire_short_leases();
-            return Ok(());
+            return;
         };
         if waited.reply != Some(Reply::Done) {
-            return Ok(());
+            return;
         }
 
         match call {
             Action::Put(value) => self.put("/x", vec![value], None),
-            Action::TxnLeased => self.put_leased("/x", 1, L0)?,
             Action::Delete => self.delete(&KeyRange::key("/x")),
             Action::DeleteAll => self.delete(&KeyRange::prefix("/")),
             Action::Revoke => self.revoke(L0),
             _ => self.is_state_unknown = true,
         }
         self.commit();
-        Ok(())
     }
 
     /// Requires that `event` has reached each waiting watch in `slots` that must deliver it.

@@ -26,6 +26,12 @@ impl Model {
             return Ok(());
         };
 
+        // An unfinished `txn` gives no responses, whether or not it has run the operations.
+        if results.is_empty() && matches!(operations.first(), Some(Operation::Put(..) | Operation::Delete(_))) {
+            self.is_state_unknown = true;
+            return Ok(());
+        }
+
         let expected_reads = self.run_operations(operations)?;
         self.commit_and_record_if(results.iter().any(Done::is_change));
 

@@ -8,13 +8,11 @@ impl Model {
     /// Applies a write that the submission has acknowledged, a deletion, or a compaction.
     pub(super) fn follow_write(&mut self, step: &Step, response: &Response) {
         match (step, response) {
-            (Step::put { key, value }, Response::put(true))
-            | (Step::put_with_prev_kv { key, value }, Response::put_with_prev_kv(Ok(_))) => {
+            (Step::put { key, value }, Response::put(true)) => {
                 self.put(key, vec![*value], None);
                 self.commit();
             }
-            (Step::put_bytes { key, value }, Response::put_bytes(true))
-            | (Step::put_if_changed { key, value }, Response::put_if_changed(true)) => {
+            (Step::put_bytes { key, value }, Response::put_bytes(true)) => {
                 self.put(key, value.clone(), None);
                 self.commit();
             }
