@@ -13,12 +13,13 @@ use runner::collections::VecMap;
 use runner::{real_time, trace};
 use std::collections::BTreeMap;
 use std::mem;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
 /// The service, guards and tokens of one script.
 pub struct Driver {
     epoch: Epoch,
-    guards: VecMap<Slot, LockGuard>,
+    guards: Guards<LockGuard>,
     service: LockService,
     tokens: BTreeMap<Slot, u64>,
     /// For each lock, the latest possible end of its [`Term::Millis`] leases and renewals.
@@ -31,11 +32,30 @@ impl Default for Driver {
     fn default() -> Self {
         Self {
             epoch: Epoch::default(),
-            guards: VecMap::new(),
+            guards: Default::default(),
             service: start(&Settings::default()),
             tokens: BTreeMap::new(),
             short_lease_ends: VecMap::new(),
             last_guard_token: 0,
+        }
+    }
+}
+
+/// The guards by slot. The type is generic, so that it compiles if the submission lacks `LockGuard`.
+struct Guards<G>(VecMap<Slot, G>);
+
+impl<G> Default for Guards<G> {
+    fn default() -> Self {
+        Self(VecMap::new())
+    }
+}
+
+impl<G> Drop for Guards<G> {
+    /// Ends the threads of the remaining guards. A panic here would count against the script's last
+    /// step, which may be a core operation. The step `drop_guard` reports such a panic.
+    fn drop(&mut self) {
+        for guard in mem::take(&mut self.0) {
+            let _ = catch_unwind(AssertUnwindSafe(|| drop(guard)));
         }
     }
 }
@@ -167,7 +187,7 @@ impl Locks for Driver {
 
     fn drop_guard(&mut self, g: Slot) {
         trace::note(format_args!("drop(guard{g})"));
-        self.guards.remove(&g);
+        self.guards.0.remove(&g);
     }
 
     fn tick_while_valid(&mut self, lock: String, millis: u64) -> bool {

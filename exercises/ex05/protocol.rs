@@ -367,6 +367,37 @@ runner::protocol! {
             "service.tick(); service.is_valid({lock:?}, /* the last guard token */) // both calls every 5 ms, for {millis} ms";
     }
     setup = implicit_setup;
+    refusal = is_refusal;
+}
+
+/// Returns whether the last step is a core operation that is refused, or that has nothing to free.
+fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
+    match (script.last()?, responses.split_last()?) {
+        (_, (Response::try_acquire(answer), _)) => Some(!matches!(answer.value, Answer::Acquired { .. })),
+        (_, (Response::is_valid(answer), _)) => Some(!answer.value),
+        (Step::release { lock, .. }, (Response::release(answer), earlier)) => {
+            let was_held = answer.to < end_of_last_grant(lock, script, earlier);
+            Some(answer.value.is_err() || !was_held)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the end of the last lease that `try_acquire` gave for the lock `name`, or the start of the
+/// script if the lock was released since.
+fn end_of_last_grant(name: &str, script: &[Step], responses: &[Response]) -> At {
+    for call in script.iter().zip(responses).rev() {
+        match call {
+            (Step::try_acquire { lock, .. }, Response::try_acquire(answer)) if lock == name => {
+                if let Answer::Acquired { expires_at, .. } = answer.value {
+                    return expires_at;
+                }
+            }
+            (Step::release { lock, .. }, Response::release(answer)) if lock == name && answer.value.is_ok() => break,
+            _ => {}
+        }
+    }
+    At::default()
 }
 
 /// Declares the default service, and the tokens that a script uses before any grant.

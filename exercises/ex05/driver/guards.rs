@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 const TICK_PERIOD: Duration = Duration::from_millis(5);
 
 pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
-    driver.guards.remove(&g);
+    driver.guards.0.remove(&g);
 
     let owner = LockClient::new(client.clone());
     let duration = term.for_guard().duration().unwrap_or_default();
@@ -21,14 +21,14 @@ pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String
         guard.is_some()
     });
 
-    driver.guards.extend(guard.map(|guard| (g, guard)));
+    driver.guards.0.extend(guard.map(|guard| (g, guard)));
     driver.record_lease(&lock, term);
     trace_call(&client, "acquire_with_auto_renew", &lock, &answer);
     answer
 }
 
 pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<GuardToken> {
-    let guard = driver.guards.get(&g);
+    let guard = driver.guards.0.get(&g);
     let read = || GuardToken(guard.map(|guard| guard.fencing_token().0));
     let answer = driver.epoch.timed(read);
 
@@ -40,11 +40,11 @@ pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<GuardToken> {
 }
 
 pub(super) fn lock(driver: &Driver, g: Slot) -> Option<String> {
-    driver.guards.get(&g).map(|guard| guard.lock_id().clone())
+    driver.guards.0.get(&g).map(|guard| guard.lock_id().clone())
 }
 
 pub(super) fn remaining(driver: &Driver, g: Slot) -> Timed<Option<At>> {
-    let guard = driver.guards.get(&g);
+    let guard = driver.guards.0.get(&g);
     driver.epoch.timed(|| guard.map(|guard| At::of(guard.time_remaining())))
 }
 

@@ -6,7 +6,7 @@
 use ex05_protocol::{Answer, Response, Script, Step, Term, Token, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 
-use crate::judge::scenarios::{AGAIN, FIRST, Lease, NEXT, OTHER};
+use crate::judge::scenarios::{AGAIN, FIRST, Lease, NEXT, OTHER, SELDOM, configure_ticks};
 
 /// The leases of successive attempts, in milliseconds.
 const LEASES_MS: [u64; 4] = [80, 160, 320, 640];
@@ -25,7 +25,7 @@ type Scenario = fn(Term) -> Vec<Step>;
 /// called.
 pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script>) -> Verdict {
     let scenarios: [Scenario; 3] = [
-        other_guards_stop_the_renewals,
+        rare_cleanups_or_other_guards_stop_the_renewals,
         other_calls_stop_the_renewals,
         drop_of_a_stale_guard_stops_the_renewals,
     ];
@@ -38,10 +38,11 @@ pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script
     verdict
 }
 
-fn other_guards_stop_the_renewals(term: Term) -> Vec<Step> {
+fn rare_cleanups_or_other_guards_stop_the_renewals(term: Term) -> Vec<Step> {
     let later = Lease { lock: "stock", ..AGAIN };
     let dropped = Lease { lock: "mail", ..NEXT }.by(FIRST);
     vec![
+        configure_ticks(SELDOM),
         OTHER.guard(term),
         FIRST.guard(term),
         guard_token(FIRST.slot),

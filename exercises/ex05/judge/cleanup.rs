@@ -5,24 +5,18 @@ use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{after, client, mostly_short, script, some_expired};
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, SHORT_MS, TICK_MS, expired, with_ticks};
+use crate::judge::scenarios::{
+    AGAIN, FIRST, LONG, NEXT, OTHER, SELDOM, SHORT, SHORT_MS, TICK_MS, configure_ticks, expired, with_ticks,
+};
 use crate::judge::{Rule, SLEEPING_CASES, check};
 
-// Cleanup intervals, in milliseconds.
+/// A cleanup interval, in milliseconds.
 const EVERY_FOURTH_TICK: u64 = 4 * TICK_MS as u64;
-const SELDOM: u64 = 5000;
 
 /// The first slot for the locks of [`more_locks`].
 const MORE_SLOTS: Slot = 10;
 /// The first slot for the locks of [`released_locks`].
 const RELEASED_SLOTS: Slot = 20;
-
-fn configure_ticks(cleanup_ms: u64) -> Step {
-    configure(Settings {
-        cleanup_ms,
-        ..Settings::default()
-    })
-}
 
 /// Generates acquisitions of further locks, to make the table larger.
 fn more_locks() -> impl Strategy<Value = Vec<Step>> {

@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::generators::{acquiring, after, client, lock, long, script};
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, TICK_MS, with_ticks};
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SELDOM, TICK_MS, configure_ticks, with_ticks};
 use crate::judge::{Rule, check, obeys};
 
 /// The number of generated scripts in a check.
@@ -80,7 +80,12 @@ pub fn guard_describes_its_lease(property: &mut PropertyRunner<Script>) -> Verdi
 pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     // A thread may release the lock, so a failed script is repeated with longer pauses.
     let attempts = [TICK_MS, 50, 250].map(|pause_ms| {
-        let start = [FIRST.guard(RENEWED), OTHER.guard(LONG), NEXT.acquire(LONG)];
+        let start = [
+            configure_ticks(SELDOM),
+            FIRST.guard(RENEWED),
+            OTHER.guard(LONG),
+            NEXT.acquire(LONG),
+        ];
         let drops = [drop_guard(FIRST.slot), drop_guard(OTHER.slot)];
 
         let mut script = with_ticks(&start, tick_expired, PAST_RENEWED_MS, &drops);

@@ -23,17 +23,11 @@ pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) ->
     property.require_progress(verdict, progress)
 }
 
-/// R1, R3, R4, R6: `try_acquire` grants a free, released or expired lock, with a token that
+/// R1, R3, R6: `try_acquire` grants a free, released or expired lock, with a token that
 /// `is_valid` accepts.
 pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Script>) -> Verdict {
     let reuse = [tick_expired(), cleanup(), NEXT.acquire(LONG), NEXT.validate()];
-    let whole_lease = [
-        FIRST.acquire(LONG),
-        FIRST.validate(),
-        FIRST.renew(LONG),
-        FIRST.release(),
-        pause(TICK_MS),
-    ];
+    let whole_lease = [FIRST.acquire(LONG), FIRST.validate(), FIRST.release(), pause(TICK_MS)];
 
     let release_keeps_the_lock = [&whole_lease[..], &reuse].concat();
     let second_lock_is_refused = vec![FIRST.acquire(LONG), OTHER.acquire(LONG), OTHER.validate()];
@@ -54,10 +48,6 @@ fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
             Response::try_acquire(answer) if is_made_much_longer(step, answer) => return Ok(()),
             Response::try_acquire(answer) if !matches!(answer.value, Answer::Acquired { .. }) => {
                 return Err(violation("Acquired, because the lock is free").rule(grant_rule));
-            }
-            Response::renew(answer) if answer.value.is_err() => {
-                let rule = "R4: the holder can renew its lease.";
-                return Err(violation("Ok, because the caller holds the lock").rule(rule));
             }
             // Either the grant or `is_valid` may be at fault, so no rule is named.
             Response::is_valid(answer) if !answer.value => {

@@ -8,21 +8,22 @@ use crate::judge::PAST_U8;
 use crate::judge::histories::{SHAPES, TICKS_GO_ON, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::progress::require_grant;
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, many, refused_calls, with_ticks};
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, many, with_ticks};
 
 /// Checks `invariant` on the `fixed` scripts, and then on generated histories after which time
 /// passes.
 fn check(property: &mut PropertyRunner<Script>, invariant: &'static [Rule], fixed: Vec<Vec<Step>>) -> Verdict {
-    let verdict = property.tolerating_panics(&[refused_calls()], |property| {
-        let mut verdict = property.every(fixed, obeys(invariant));
+    // The driver drops the remaining guards during a script's last step. If that drop hangs here, the
+    // hang counts against the guard, and the check goes on without guards.
+    let ends_with_a_guard = vec![FIRST.acquire(LONG), OTHER.guard(LONG)];
+    let fixed = [vec![ends_with_a_guard], fixed].concat();
+    let mut verdict = property.every(fixed, obeys(invariant));
 
-        property.epilogue(TICKS_GO_ON);
-        for shape in &SHAPES {
-            let scripts = histories(shape);
-            verdict = verdict.and_then(|| property.cases(shape.cases).forall(scripts, obeys(invariant)));
-        }
-        verdict
-    });
+    property.epilogue(TICKS_GO_ON);
+    for shape in &SHAPES {
+        let scripts = histories(shape);
+        verdict = verdict.and_then(|| property.cases(shape.cases).forall(scripts, obeys(invariant)));
+    }
     require_grant(property, verdict)
 }
 

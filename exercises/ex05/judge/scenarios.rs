@@ -13,6 +13,8 @@ pub const TOO_LONG: Term = Term::Exact(10_000 * HOUR_MS);
 
 /// The time between two [`ticks`], in milliseconds.
 pub const TICK_MS: u8 = 4;
+/// A cleanup interval that outlasts any script, in milliseconds.
+pub const SELDOM: u64 = 5000;
 
 /// A client's request for a lock, and the slot of its token.
 #[derive(Debug, Clone, Copy)]
@@ -105,20 +107,11 @@ impl Lease<'_> {
     }
 }
 
-/// Returns a script with each kind of call that must be refused or ignored.
-pub fn refused_calls() -> Vec<Step> {
-    let on_free_lock = [FIRST.validate(), FIRST.renew(LONG), FIRST.release()];
-    let mut script = on_free_lock.to_vec();
-
-    script.extend([FIRST.acquire(LONG), FIRST.acquire(TOO_LONG), FIRST.renew(TOO_LONG)]);
-    for caller in [FIRST.by(NEXT), AGAIN] {
-        script.extend([caller.validate(), caller.renew(LONG), caller.release()]);
-    }
-
-    // The release comes last, because a panic on a grant after it must not be tolerated.
-    script.push(FIRST.release());
-    script.extend(on_free_lock);
-    script
+pub fn configure_ticks(cleanup_ms: u64) -> Step {
+    configure(Settings {
+        cleanup_ms,
+        ..Settings::default()
+    })
 }
 
 /// Configures a default lease that is shorter than [`SHORT`], and a cleanup interval that is longer

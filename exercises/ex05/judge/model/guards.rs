@@ -6,6 +6,8 @@ use judge::Violation;
 use super::lease::{Phase, Request};
 use super::{Guard, Model, Rule};
 
+const OWN_TOKEN: &str = "the token of the guard's own grant, which no other grant has";
+
 impl Model<'_> {
     /// Checks and records a call of `acquire_with_auto_renew`, whose guard goes into the slot `g`.
     pub(super) fn acquire_guard(&mut self, g: Slot, request: &Request<'_>, is_granted: bool) {
@@ -57,6 +59,8 @@ impl Model<'_> {
         let index = guard.lease;
         let is_repeated = self.leases[index].is_repeated;
         match guard.token {
+            // An unfinished accessor returns 0, which reveals nothing about the lease.
+            None if token == 0 => self.report.require(index == 0, Rule::GuardIdentity, OWN_TOKEN),
             None => {
                 guard.token = Some(token);
                 let lock = guard.lock.clone();
@@ -79,8 +83,7 @@ impl Model<'_> {
     /// Records the token of the guard `g`, which the script has read for the first time.
     fn learn_guard_token(&mut self, g: Slot, lock: &str, index: usize, token: u64) {
         let is_own = self.leases[index].is_repeated || !self.tokens.contains(&token);
-        let expected = "the token of the guard's own grant, which no other grant has";
-        self.report.require(is_own, Rule::GuardIdentity, expected);
+        self.report.require(is_own, Rule::GuardIdentity, OWN_TOKEN);
         self.add_token(lock, index, token);
 
         let lease = &mut self.leases[index];

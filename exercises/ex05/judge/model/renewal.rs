@@ -20,8 +20,13 @@ impl Model<'_> {
             }
         }
 
-        if let Ok(expires_at) = answer {
-            self.extend(request, token, *expires_at);
+        if let Ok(expires_at) = *answer {
+            if expires_at > request.window.to {
+                self.extend(request, token, expires_at);
+            } else if let Some(index) = self.last_lease(request.lock) {
+                // An end that is already past promises nothing, and the call may have had no effect.
+                self.leases[index].lose_track_of_end(expires_at, expires_at);
+            }
         }
         self.last_change = request.window.to;
     }
