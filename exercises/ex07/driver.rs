@@ -88,10 +88,6 @@ impl Tracing for Driver {
         self.contexts.insert(context, contexts::with_fields(fields));
     }
 
-    fn set_state(&mut self, context: Slot, state: String) {
-        slots::context(self, context).trace_state = state;
-    }
-
     fn ids(&mut self, context: Slot) -> Ids {
         contexts::ids(slots::context(self, context))
     }

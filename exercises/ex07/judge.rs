@@ -10,7 +10,6 @@ mod contexts;
 mod exporting;
 mod fractions;
 mod generators;
-mod header_safety;
 mod headers;
 mod histories;
 mod ids;
@@ -63,7 +62,6 @@ fn is_unspecified(step: &Step) -> bool {
         Step::set_header { key, value, .. } if key == "tracestate" => {
             !generators::VALID_STATES.contains(&value.as_str())
         }
-        Step::set_state { state, .. } => !generators::VALID_STATES.contains(&state.as_str()),
         _ => false,
     }
 }

@@ -404,8 +404,6 @@ runner::protocol! {
         fn child(context: Slot, parent: Slot) => "let mut ctx{context} = ctx{parent}.child();";
         /// Creates a context with these fields.
         fn set_context(context: Slot, fields: FixedContext) => "let mut ctx{context} = {fields};";
-        /// Sets the `trace_state` of a context.
-        fn set_state(context: Slot, state: String) => "ctx{context}.trace_state = {state:?}.into();";
         /// Returns the IDs of a context.
         fn ids(context: Slot) -> Ids => "ctx{context}";
         /// Returns the sampled flag of a context.

@@ -7,12 +7,12 @@ use proptest::prelude::*;
 use crate::judge::generators::{one_of, scripts_of, slot};
 
 fn key() -> impl Strategy<Value = String> {
-    one_of(&["tenant", "user", "user_id"])
+    one_of(&["tenant", "user", "User", "user_id"])
 }
 
 /// Generates an insertion or a removal.
 fn change() -> impl Strategy<Value = Step> {
-    let value = one_of(&["1", "2", "acme"]);
+    let value = one_of(&["1", "", "acme", "a=b, é"]);
     prop_oneof![
         3 => (slot(), key(), value).prop_map(|(bag, key, value)| set_item(bag, key, value)),
         1 => (slot(), key()).prop_map(|(bag, key)| remove_item(bag, key)),

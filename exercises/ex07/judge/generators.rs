@@ -13,7 +13,7 @@ pub const SPAN: &str = "1234567890123456";
 /// `tracestate` values that are valid in both levels of the standard.
 pub const VALID_STATES: [&str; 4] = [
     "foo=1",
-    "foo=1,bar=2",
+    "foo=1,t3n@vendor=a b",
     "rojo=00f067aa0ba902b7,congo=t61rcWkgMzE",
     "foo=1,bar=2,rojo=1,congo=2,baz=3",
 ];

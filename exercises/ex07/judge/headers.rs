@@ -9,7 +9,7 @@ use crate::judge::generators::{SPAN, TRACE, any_context, header_with_flags, one_
 use crate::judge::{CTX_A, matches_if_specified};
 
 /// The length of a header of version 00.
-pub const HEADER_BYTES: usize = 55;
+const HEADER_BYTES: usize = 55;
 
 /// The version, the trace ID, the span ID and the flags of a header.
 type Fields = [String; 4];
@@ -65,7 +65,7 @@ pub fn valid_header() -> impl Strategy<Value = String> {
 }
 
 /// Generates a header with one invalid field.
-pub fn header_with_an_invalid_field() -> impl Strategy<Value = String> {
+fn header_with_an_invalid_field() -> impl Strategy<Value = String> {
     let version = one_of(&["00", "00", "01", "cc"]);
     let invalid_field = (0..INVALID_FIELDS.len()).prop_flat_map(|index| (Just(index), one_of(INVALID_FIELDS[index])));
 
@@ -77,7 +77,7 @@ pub fn header_with_an_invalid_field() -> impl Strategy<Value = String> {
 }
 
 /// Generates a text that does not consist of exactly four fields with dashes between them.
-pub fn header_with_an_invalid_structure() -> impl Strategy<Value = String> {
+fn header_with_an_invalid_structure() -> impl Strategy<Value = String> {
     let missing_field = (valid_fields(), 0..4_usize).prop_map(|(fields, index)| {
         let mut fields = fields.to_vec();
         fields.remove(index);
@@ -111,7 +111,7 @@ pub fn header_with_an_invalid_structure() -> impl Strategy<Value = String> {
 }
 
 /// Generates a header of a version from 01 to fe, with a valid or an invalid tail.
-pub fn header_of_a_later_version() -> impl Strategy<Value = String> {
+fn header_of_a_later_version() -> impl Strategy<Value = String> {
     let version = prop_oneof![
         one_of(&["01", "02", "12", "cc", "fe"]),
         (0x01..=0xfe_u8).prop_map(|version| format!("{version:02x}"))
@@ -134,7 +134,7 @@ pub fn header_of_a_later_version() -> impl Strategy<Value = String> {
 }
 
 /// Returns two headers of this version: with a zero trace ID, and with a zero span ID.
-pub fn headers_with_a_zero_id(version: &str) -> [String; 2] {
+fn headers_with_a_zero_id(version: &str) -> [String; 2] {
     [
         format!("{version}-{:032}-{SPAN}-01", 0),
         format!("{version}-{TRACE}-{:016}-01", 0),

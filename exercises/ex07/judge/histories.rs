@@ -1,4 +1,4 @@
-//! Generates the histories of the critical checks: several traces that overlap, whose spans end in
+//! Generates histories of several traces that overlap, whose spans end in
 //! any order, with flushes in between.
 //!
 //! The span with the number `n` is in the span slot `n`, and its context in the context slot `n`.
@@ -54,8 +54,6 @@ const CALLS: [Call; 8] = [
 #[derive(Clone)]
 pub struct Shape {
     pub sampler: SamplerKind,
-    /// The probability that a scripted sampler accepts a trace.
-    pub sampled_probability: f64,
     pub paths: &'static [Path],
     /// The ways in which a span may end before the end of the history.
     pub endings: &'static [StepOn],
@@ -66,11 +64,10 @@ pub struct Shape {
 }
 
 impl Default for Shape {
-    /// Returns the shape of local traces, sampled or not, whose spans are dropped.
+    /// Returns the shape of local, sampled traces whose spans are dropped.
     fn default() -> Self {
         Self {
-            sampler: SamplerKind::Scripted,
-            sampled_probability: 0.5,
+            sampler: SamplerKind::On,
             paths: LOCAL_PATHS,
             endings: &[drop_span],
             context_queries: &[],
@@ -102,7 +99,7 @@ pub fn histories(shape: Shape) -> impl Strategy<Value = Vec<Step>> {
 /// Generates the random choices for one span of a history.
 fn turn(shape: &Shape) -> impl Strategy<Value = Turn> + use<> {
     let parent = option::weighted(0.75, any::<Index>());
-    let root_decision = weighted(shape.sampled_probability);
+    let root_decision = any::<bool>();
     let calls = vec(select(&CALLS), 0..=2);
     let endings = vec((any::<Index>(), select(shape.endings)), 0..=2);
     let flushes = weighted(0.25);

@@ -39,7 +39,7 @@ pub fn from_hex_parses_the_output_of_to_hex(property: &mut PropertyRunner<Script
     property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R1: `generate` never returns zero or an earlier ID, even across threads.
+/// R1: `generate` never returns an earlier ID, even across threads.
 pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
     const THREADS: u8 = 2;
     /// Together the threads draw more than 4,096 span IDs, which shows a short period.
@@ -58,15 +58,29 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
 
     property
         .cases(3)
-        .forall(with_suffix(vec(drawing, 1..=4), &suffix), ids_are_distinct_and_not_zero)
+        .forall(with_suffix(vec(drawing, 1..=4), &suffix), ids_are_distinct)
         .and_then(|| property.burst(&[count_repeated_ids(LONG_RUN)], ids_have_no_period))
 }
 
-/// Requires that no ID of a script is zero, or equals an earlier ID of the same kind.
-fn ids_are_distinct_and_not_zero(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // Zero counts as drawn from the start.
-    let mut traces = BTreeSet::from([TraceBits::of(0)]);
-    let mut spans = BTreeSet::from([0]);
+/// R1: `generate` never returns zero.
+pub fn generated_ids_are_not_zero(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([vec![generate_spans(2, 64), generate_traces(2, 64)]], |case| {
+        for (at, _, response) in case.steps() {
+            let has_zero = match response {
+                Response::generate_traces(drawn) => drawn.contains(&TraceBits::of(0)),
+                Response::generate_spans(drawn) => drawn.contains(&0),
+                _ => false,
+            };
+            ensure!(!has_zero, Violation::new(at, "non-zero IDs", "an ID is zero"));
+        }
+        Ok(())
+    })
+}
+
+/// Requires that no ID of a script equals an earlier ID of the same kind.
+fn ids_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut traces = BTreeSet::new();
+    let mut spans = BTreeSet::new();
 
     for (at, _, response) in case.steps() {
         let are_all_new = match response {
@@ -74,10 +88,7 @@ fn ids_are_distinct_and_not_zero(case: &Case<'_, Script>) -> Result<(), Violatio
             Response::generate_spans(drawn) => drawn.iter().all(|id| spans.insert(*id)),
             _ => true,
         };
-        ensure!(
-            are_all_new,
-            Violation::new(at, "distinct non-zero IDs", "an ID is zero or repeated")
-        );
+        ensure!(are_all_new, Violation::new(at, "distinct IDs", "an ID is repeated"));
     }
     Ok(())
 }

@@ -44,7 +44,7 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
     let exports_all = matches_reference_under("R11: `flush` hands each ended span to its tracer's exporter, once.");
 
     let shape = Shape {
-        sampled_probability: 0.8,
+        endings: &[drop_span, drop_span, end],
         ..Shape::default()
     };
     let tracers_share_a_queue = [two_tracers()];

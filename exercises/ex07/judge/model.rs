@@ -8,7 +8,7 @@ mod rules;
 use std::collections::BTreeMap;
 
 use ex07_protocol::{Ids, SamplerKind, Slot, Step};
-pub use rules::{Rule, has_zero_id, obeys};
+pub use rules::{Rule, obeys};
 
 /// The index of a context in [`Model::contexts`].
 type ContextId = usize;

@@ -5,11 +5,39 @@ use ex07_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::generators::{any_context, header_with_flags, one_of, scripts_of, slot};
+use crate::judge::generators::{
+    any_context, header_with_flags, one_of, scripts_of, set_traceparent, set_tracestate, slot,
+};
 use crate::judge::headers::valid_header;
-use crate::judge::{CTX_A, HEADERS, matches_if_specified};
+use crate::judge::{CTX_A, CTX_B, HEADERS, matches_if_specified};
 
 const PROPAGATORS: &[PropagatorKind] = &[W3C, Custom(1), Custom(2), Custom(3)];
+
+/// R5, R3: `inject` writes the `traceparent` of a context, and `extract` reads the context back.
+pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = any_context().prop_map(|fields| {
+        vec![
+            set_context(CTX_A, fields),
+            inject(HEADERS, CTX_B),
+            inject(HEADERS, CTX_A),
+            get_header(HEADERS, W3C.header()),
+            extract(HEADERS),
+        ]
+    });
+    property.cases(64).forall(scripts, matches_reference)
+}
+
+/// Returns a script that extracts a valid `traceparent` beside unusual `tracestate` values.
+fn unusual_state_hides_the_context() -> Vec<Step> {
+    let too_many = ["a=1"; 33].join(",");
+    let states = ["é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many];
+
+    let mut script = vec![set_traceparent(header_with_flags(0x01))];
+    for list in states {
+        script.extend([set_tracestate(list), extract(HEADERS)]);
+    }
+    script
+}
 
 /// R5: `extract` returns the context in `traceparent`, or `None` if that header is absent or
 /// invalid.
@@ -27,7 +55,10 @@ pub fn extract_reads_the_context(property: &mut PropertyRunner<Script>) -> Verdi
         3 => slot().prop_map(extract),
     ];
 
-    property.cases(128).forall(scripts_of(step, 10), matches_if_specified)
+    property
+        .cases(128)
+        .forall(scripts_of(step, 10), matches_if_specified)
+        .and_then(|| property.every([unusual_state_hides_the_context()], matches_reference))
 }
 
 /// Generates the propagators of a composite.

@@ -8,7 +8,8 @@ use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::generators::{any_context, context_in, one_of};
-use crate::judge::histories::StepOn;
+use crate::judge::histories::{Shape, StepOn, histories};
+use crate::judge::model::{Rule, obeys};
 use crate::judge::{CTX_B, SPAN_A};
 
 /// The calls on the span [`SPAN_A`].
@@ -180,18 +181,19 @@ pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> V
     let then_end = |calls: Calls| calls.script(end, &[ended_attributes, ended_events]);
 
     let status_scripts = status_calls().map(|calls| calls.script(end, &[ended_status]));
-    let single_field_scripts = prop_oneof![
-        vec(attribute(with_attribute), 0..5)
-            .prop_map(Calls::on_builder)
-            .prop_map(then_end),
-        vec(event(), 0..7).prop_map(Calls::on_span).prop_map(then_end),
-        link_calls().prop_map(|calls| calls.script(end, &[ended_links])),
+    let scripts = prop_oneof![
+        2 => mixed_calls().prop_map(then_end),
+        1 => link_calls().prop_map(|calls| calls.script(end, &[ended_links])),
     ];
-    let mixed_scripts = mixed_calls().prop_map(then_end);
+    let shape = Shape {
+        endings: &[end],
+        context_queries: &[ids],
+        span_queries: &[ended_ids],
+        ..Shape::default()
+    };
 
-    // The check stops at the first call of an unwritten `set_attribute`, so those calls come last.
     property
         .every(shrink::never(status_scripts), matches_if_status_is_set)
-        .and_then(|| property.cases(192).forall(single_field_scripts, matches_reference))
-        .and_then(|| property.cases(96).forall(mixed_scripts, matches_reference))
+        .and_then(|| property.cases(128).forall(scripts, matches_reference))
+        .and_then(|| property.cases(32).forall(histories(shape), obeys(&[Rule::Lineage])))
 }

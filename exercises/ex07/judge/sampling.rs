@@ -4,10 +4,10 @@ use ex07_protocol::{SamplerKind, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::generators::{receive_unknown_flag, scripts_of, slot};
+use crate::judge::generators::{UNSAMPLED, receive_unknown_flag, scripts_of, slot};
 use crate::judge::histories::{Path, Shape, histories};
 use crate::judge::model::{Rule, obeys};
-use crate::judge::{CTX_A, SPAN_A, SPAN_B, SPAN_C, matches_reference_under};
+use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B, SPAN_C, matches_reference_under};
 
 /// Generates scripts that start and drop root spans under one of `samplers`, among flushes and
 /// `other` steps. At the end, all spans are dropped and flushed.
@@ -58,6 +58,7 @@ pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<S
         "R8: a whole trace has its root's sampled flag, and a dropped span is exported once if sampled, else never.";
 
     let shape = Shape {
+        sampler: SamplerKind::Scripted,
         paths: &[
             Path::SpanWithParent,
             Path::WithParent,
@@ -78,4 +79,29 @@ pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<S
     let fixed = shrink::never([unknown_flag_hides_the_decision]);
 
     verdict.and_then(|| property.every(fixed, matches_reference_under(RULE)))
+}
+
+/// R8, R7: a span is a child of its parent, whether or not the trace is sampled.
+pub fn unsampled_span_keeps_its_parent(property: &mut PropertyRunner<Script>) -> Verdict {
+    let shape = Shape {
+        sampler: SamplerKind::Scripted,
+        context_queries: &[ids],
+        ..Shape::default()
+    };
+
+    // The sampler and the parent disagree, which no generated history tries.
+    let sampled_child_leaves_an_unsampled_trace = [
+        set_context(CTX_A, UNSAMPLED),
+        ids(CTX_A),
+        build_under(SPAN_B, CTX_A),
+        start(SPAN_B),
+        keep_context(CTX_B, SPAN_B),
+        ids(CTX_B),
+    ];
+    let fixed = shrink::never([&sampled_child_leaves_an_unsampled_trace]);
+
+    property
+        .cases(32)
+        .forall(histories(shape), obeys(&[Rule::Lineage]))
+        .and_then(|| property.every(fixed, obeys(&[Rule::Lineage])))
 }

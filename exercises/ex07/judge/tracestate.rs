@@ -21,6 +21,9 @@ pub fn tracestate_reaches_the_next_service(property: &mut PropertyRunner<Script>
         script.extend([extract_state(HEADERS), receive(CTX_A, HEADERS)]);
         script.extend(descent);
         script.extend([state(CTX_B), inject(HEADERS_B, CTX_B), header_state(HEADERS_B)]);
+
+        // The list must not displace the `traceparent`.
+        script.extend([inject(HEADERS_B, CTX_A), extract(HEADERS_B)]);
         script
     });
     property.cases(96).forall(scripts, matches_if_specified)

@@ -89,7 +89,7 @@ impl Model {
         self.check_ids_are_new(at, context, ids)
     }
 
-    /// Stores the IDs of a context. Fails if they have changed or are zero.
+    /// Stores the IDs of a context. Fails if they have changed.
     fn record_ids(&mut self, at: usize, context: ContextId, ids: &Ids) -> Result<(), Violation> {
         if let Some(earlier) = self.contexts[context].ids.replace(ids.clone()) {
             let is_unchanged = earlier.trace == ids.trace && earlier.span == ids.span;
@@ -99,10 +99,6 @@ impl Model {
             );
         }
 
-        ensure!(
-            !has_zero_id(&ids.trace, &ids.span),
-            Violation::new(at, "non-zero IDs", "an ID is zero")
-        );
         Ok(())
     }
 
@@ -214,10 +210,4 @@ impl Model {
             .filter(|span| span.slot == slot && span.export == export)
             .count()
     }
-}
-
-/// Returns whether a trace ID or a span ID, both in hexadecimal, is zero.
-pub fn has_zero_id(trace: &str, span: &str) -> bool {
-    let is_zero = |id: &str| id.bytes().all(|digit| digit == b'0');
-    is_zero(trace) || is_zero(span)
 }
