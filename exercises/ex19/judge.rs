@@ -9,7 +9,6 @@ mod counters;
 mod exports;
 mod generators;
 mod header_cases;
-mod header_safety;
 mod headers;
 mod histogram_steps;
 mod histograms;
@@ -20,6 +19,7 @@ mod layers;
 mod parents;
 mod percentiles;
 mod spans;
+mod unusual_headers;
 
 use ex19_protocol::{Response, Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
@@ -38,14 +38,6 @@ fn compare(property: &mut PropertyRunner<Script>, script: Vec<Step>) -> Verdict 
 /// Like [`compare`], for a script that is too long to shrink.
 fn compare_unshrunk(property: &mut PropertyRunner<Script>, script: Vec<Step>) -> Verdict {
     property.every(shrink::never([script]), matches_reference)
-}
-
-/// Returns the property `holds`, whose violations name `rule`.
-fn naming(
-    rule: &'static str,
-    holds: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
-    move |case| holds(case).map_err(|violation| violation.rule(rule))
 }
 
 /// Returns the property that the last response of a script is `expected`.

@@ -2,6 +2,7 @@
 
 use ex19::{Layer, Span, TracingSubscriber};
 use ex19_protocol::LayerCall;
+use runner::sorting::sort_by_key;
 use std::sync::{Arc, Mutex, Once, PoisonError, Weak};
 
 const LAYERS: usize = 2;
@@ -14,8 +15,13 @@ static LOGS: Mutex<Vec<Weak<Log>>> = Mutex::new(Vec::new());
 pub struct Log(Mutex<Vec<LayerCall>>);
 
 impl Log {
+    /// Returns the calls, grouped by span. Spans that are dropped together may close in any order.
     pub(super) fn read(&self) -> Vec<LayerCall> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        let mut calls = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        sort_by_key(&mut calls, |call| match call {
+            LayerCall::New { name } | LayerCall::Close { name, .. } => name.clone(),
+        });
+        calls
     }
 }
 

@@ -12,13 +12,16 @@ const CHILD: Slot = first_slot(1);
 /// The slot of a local root span, which other children of the remote caller may replace.
 const OTHER_PARENT: Slot = first_slot(2);
 
-/// R6: `SpanContext::new`, and `from_span` of a root, keep the IDs, are sampled and have no
-/// `trace_state`.
+/// R6: a new context keeps its IDs, is sampled and has no `trace_state`; a sampled trace stays
+/// sampled.
 pub fn new_contexts_are_sampled(property: &mut PropertyRunner<Script>) -> Verdict {
     let root = main_slot(0);
     let ids = (trace_id(), span_id());
     let scripts = ids.prop_map(move |(trace, span)| vec![new_context(trace, span), open(root), inherited(root)]);
-    property.cases(16).forall(scripts, matches_reference)
+    property
+        .cases(16)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.forall(sampled_trees(), is_sampled))
 }
 
 /// Returns `script` with a query for the context of each new span. At the end, the context of each
@@ -73,27 +76,34 @@ pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<S
     property.cases(80).forall(span_trees(), matches_reference)
 }
 
-/// R6: `from_span` returns the span's own IDs and keeps a sampled trace sampled.
-pub fn from_span_returns_its_ids_and_sampling_decision(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(creation_without_a_current_span(), 1..9).prop_map(with_contexts);
-    property.cases(64).forall(scripts, has_own_ids_and_right_decision)
+/// R6: `from_span` returns the span's own IDs.
+pub fn from_span_returns_the_ids_of_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(64).forall(sampled_trees(), has_own_ids)
 }
 
-/// Checks that each context has the IDs of its span, and is sampled if its trace is.
-fn has_own_ids_and_right_decision(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        let (Response::inherited(OfSpan(Some(actual))), Response::inherited(OfSpan(Some(expected)))) =
-            (actual, expected)
-        else {
-            continue;
-        };
+/// Generates spans of sampled traces, and queries their contexts.
+fn sampled_trees() -> impl Strategy<Value = Vec<Step>> {
+    vec(creation_without_a_current_span(), 1..9).prop_map(with_contexts)
+}
 
-        let has_own_ids = actual.has_own_trace_id && actual.has_own_span_id;
-        let stays_sampled = actual.sampled || !expected.sampled;
+/// Checks that each context has the IDs of its span.
+fn has_own_ids(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::inherited(OfSpan(Some(context))) = response {
+            let violation = Violation::new(at, "the trace_id and the span_id of the span", format!("{context:?}"));
+            ensure!(context.has_own_trace_id && context.has_own_span_id, violation);
+        }
+    }
+    Ok(())
+}
 
-        let violation = |expected: &str| Violation::new(at, expected, format!("{actual:?}"));
-        ensure!(has_own_ids, violation("the trace_id and the span_id of the span"));
-        ensure!(stays_sampled, violation("trace_flags: /* sampled */"));
+/// Checks that each context is sampled.
+fn is_sampled(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::inherited(OfSpan(Some(context))) = response {
+            let violation = Violation::new(at, "trace_flags: /* sampled */", format!("{context:?}"));
+            ensure!(context.sampled, violation);
+        }
     }
     Ok(())
 }

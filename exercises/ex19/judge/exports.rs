@@ -4,8 +4,8 @@ use crate::judge::PAST_1024;
 use crate::judge::generators::{FLAGS, main_slot};
 use crate::judge::histories::export_history;
 use ex19_protocol::Exporter::{self, Failing, Working};
-use ex19_protocol::{Response, Script, Slot, Status, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use ex19_protocol::{Script, Slot, Status, Step, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
 
 const SPAN: Slot = main_slot(0);
@@ -20,14 +20,6 @@ fn history_with(exporters: &'static [Exporter]) -> impl Strategy<Value = Vec<Ste
 pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let drops = [exported_after_drop(0), exported_after_drop(1)];
     let scripts = with_suffix(history_with(&[Working]), &drops);
-    property.cases(32).forall(scripts, matches_reference)
-}
-
-/// R14: each exporter receives each ended span of its provider once, unchanged, even if another one
-/// fails.
-pub fn export_loses_and_repeats_no_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    let drops = [exported_after_drop(0), exported_after_drop(1)];
-    let scripts = with_suffix(history_with(&[Working, Failing, Working]), &drops);
 
     let mut batch_is_lost = vec![provide(0, vec![Working])];
     for _ in 0..PAST_1024 {
@@ -35,17 +27,17 @@ pub fn export_loses_and_repeats_no_span(property: &mut PropertyRunner<Script>) -
     }
     batch_is_lost.push(exported_after_drop(0));
 
-    let verdict = property.cases(64).forall(scripts, exports_all_or_nothing);
-    verdict.and_then(|| property.burst(&batch_is_lost, exports_all_or_nothing))
+    let verdict = property.cases(32).forall(scripts, matches_reference);
+    verdict.and_then(|| property.burst(&batch_is_lost, matches_reference))
 }
 
-/// Compares with the reference, unless no exporter has received a span.
-fn exports_all_or_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let has_exported = case.steps().any(|(_, _, response)| match response {
-        Response::exported_after_drop(lists) => lists.iter().any(|spans| !spans.is_empty()),
-        _ => false,
-    });
-    if has_exported { matches_reference(case) } else { Ok(()) }
+/// R14: each exporter receives each ended span of its provider once, unchanged, even if another one
+/// fails.
+pub fn failing_exporter_does_not_affect_the_others(property: &mut PropertyRunner<Script>) -> Verdict {
+    let drops = [exported_after_drop(0), exported_after_drop(1)];
+    let scripts = with_suffix(history_with(&[Working, Failing, Working]), &drops);
+
+    property.cases(32).forall(scripts, matches_reference)
 }
 
 /// R17: after `force_flush`, each ended span has been exported once, and no running span has.

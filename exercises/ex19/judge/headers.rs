@@ -13,6 +13,20 @@ use proptest::{collection::vec, prelude::*};
 /// The length of the version and the IDs. The course text is lenient about all that follows.
 const BEFORE_FLAGS: usize = LENGTH - "-01".len();
 
+/// R8, R7: the IDs and the sampled flag pass unchanged through `inject` and `extract`.
+pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = contexts().prop_map(|mut context| {
+        // An unfinished `tracestate` must cost only its own checks.
+        context.state.clear();
+        vec![round_trip(context)]
+    });
+
+    property
+        .cases(64)
+        .forall(generated, matches_reference)
+        .and_then(|| compare(property, usual_reads()))
+}
+
 /// R7: `inject` writes version 00, both identifiers and the flags, and `tracestate` if there is
 /// one.
 pub fn inject_writes_the_standard_headers(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -47,7 +61,7 @@ pub fn extract_keeps_tracestate(property: &mut PropertyRunner<Script>) -> Verdic
 }
 
 /// Fails a vacuous pass: at least one valid header must be accepted.
-fn require_acceptance(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+pub fn require_acceptance(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let reads = usual_reads();
     let is_accepted = |response: &Response| matches!(response, Response::extract(Some(_)));
     property.require_progress(

@@ -10,5 +10,10 @@ pub fn each_layer_is_notified_once_per_span(property: &mut PropertyRunner<Script
     for slot in (0..SLOTS).map(main_slot).chain([first_slot(0)]) {
         script.extend([open(slot), end(slot), layer_calls(0), layer_calls(1)]);
     }
+
+    let (parent, child) = (first_slot(1), first_slot(2));
+    script.extend([open(parent), enter(parent), open(child), end(child)]);
+    script.extend([leave(parent), end(parent), layer_calls(0)]);
+
     property.every(shrink::never([script]), matches_reference)
 }

@@ -5,7 +5,7 @@ use crate::judge::histories::{
     any_action, creation_without_a_current_span, history, in_stack_order, nested, with_queries,
 };
 use crate::judge::{compare, compare_unshrunk};
-use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
+use ex19_protocol::{Script, Slot, Step, Thread, steps::*};
 use judge::{Case, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -37,18 +37,10 @@ pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>)
 /// R12: a span's parent is the given one, or else the thread's last entered span whose guard lives.
 pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let action = prop_oneof![4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
-    let scripts = history(action, 8..30).prop_map(|history| {
-        let simplest_child = vec![open(S0), enter(S0), open(PROBE), lineage(PROBE), leave(S0)];
-        [simplest_child, with_lineages(in_stack_order(history))].concat()
-    });
+    let scripts = history(action, 8..30).prop_map(in_stack_order).prop_map(with_lineages);
 
     property.cases(80).forall(scripts, |case: &Case<'_, Script>| {
-        let first_lineage = case.steps().find_map(|(_, _, response)| match response {
-            Response::lineage(lineage) => lineage.0.as_ref(),
-            _ => None,
-        });
-        let enter_has_an_effect = first_lineage.is_some_and(|lineage| lineage.parent.is_some());
-        if enter_has_an_effect && drops_in_stack_order(case) {
+        if drops_in_stack_order(case) {
             matches_reference(case)
         } else {
             Ok(())

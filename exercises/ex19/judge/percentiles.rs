@@ -30,25 +30,12 @@ pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Sc
         1 => percent.prop_map(|percent| percentile_of_a(percent.into())),
     ];
 
-    // A panic on an empty histogram is no false percentile, so such work gets a value first.
     let queries = PERCENTS.map(percentile_of_a);
-    let answers_without_values = property.returns(&queries);
-    let scripts = vec(step, 0..40).prop_map(move |mut steps| {
-        if !answers_without_values {
-            steps.insert(0, record_in_a(10.0));
-        }
-        steps
-    });
+    let scripts = vec(step, 0..40);
     property
         .cases(40)
         .forall(with_suffix(scripts, &queries), is_near_its_rank)
-}
-
-/// R10: `percentile` returns `None` until a value is recorded.
-pub fn percentile_is_none_without_values(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut script = PERCENTS.map(percentile_of_a).to_vec();
-    script.extend([record_in_a(10.0), percentile_of_a(50.0)]);
-    property.every([script], is_near_its_rank)
+        .and_then(|| property.every([queries.to_vec()], is_near_its_rank))
 }
 
 /// Checks each percentile against the values that were recorded before it.

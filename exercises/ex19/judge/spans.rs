@@ -123,24 +123,11 @@ pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Scri
 /// there is none.
 pub fn root_span_is_the_span_without_a_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
-    for spans in 1..=MAX_SPANS {
+    for spans in 0..=MAX_SPANS {
+        scripts.push(vec![root(spans, None)]);
         for orphan in 0..spans {
             scripts.push(vec![root(spans, Some(orphan))]);
         }
     }
-    let verdict = property.every(scripts, matches_reference);
-
-    // A panic on a trace without a root names no false root.
-    verdict.and_then(|| property.every_unless_panic(traces_without_a_root(), matches_reference))
-}
-
-/// R4: `root_span` returns `None` exactly if the trace has no root.
-pub fn root_span_is_none_without_a_root(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = traces_without_a_root();
-    scripts.push(vec![root(1, Some(0))]);
     property.every(scripts, matches_reference)
-}
-
-fn traces_without_a_root() -> Vec<Vec<Step>> {
-    (0..=MAX_SPANS).map(|spans| vec![root(spans, None)]).collect()
 }
