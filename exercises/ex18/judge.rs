@@ -21,9 +21,9 @@ mod rabbit;
 mod rabbit_safety;
 mod races;
 mod redis;
-mod redis_safety;
 mod safety;
 mod scripts;
+mod stream_delivery;
 mod stream_groups;
 mod waiters;
 

@@ -502,4 +502,9 @@ runner::protocol! {
         };
     }
     setup = setup_lines;
+    // These steps return `None` when they succeed.
+    refusal = |script, _| match script.last()? {
+        Step::join { .. } | Step::send_burst { .. } | Step::put_burst { .. } => Some(false),
+        _ => None,
+    };
 }

@@ -30,6 +30,19 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
         .and_then(|| property.every(shrink::never(fixed), matches_reference))
 }
 
+/// R4: `poll` tells an empty key from a missing key.
+pub fn kafka_message_keeps_an_empty_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [None, Some(String::new())].map(|key| {
+        let envelope = Envelope { key, payload: vec![1] };
+        vec![
+            lone_consumer(0, &[TOPIC]),
+            send_payload(TOPIC, envelope),
+            poll_payload(0),
+        ]
+    });
+    property.every(scripts, matches_reference)
+}
+
 /// R4: `poll` returns each message of the consumer's topics once, in offset order.
 pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => sending(3), 2 => Just(poll(0))];

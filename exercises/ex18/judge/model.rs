@@ -65,6 +65,16 @@ pub fn delivers_once(case: &Case<'_>) -> Result<(), Violation> {
     }
 }
 
+/// Like [`delivers_once`] for a script without a race, but ignores the answers of Redis groups.
+pub fn delivers_once_to_xread(case: &Case<'_>) -> Result<(), Violation> {
+    for mut history in history::possible_orders(case) {
+        // The model ignores the calls on a group that it does not know.
+        history.retain(|call| !matches!(call.step, Step::group { .. }));
+        replay(&history)?;
+    }
+    Ok(())
+}
+
 /// Applies `history` to the model of each system, and then requires that no message is left.
 fn replay(history: &[Call]) -> Result<(), Violation> {
     let mut models: [Box<dyn Model>; 4] = [

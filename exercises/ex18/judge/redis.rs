@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex18_protocol::{Response, Script, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::{option, prelude::*};
 
@@ -66,67 +66,25 @@ fn has_current_ids(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: `xread` and `xreadgroup` return each entry with the fields that `xadd` was given.
-pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    // An unwritten `xread` ends the check, so the scripts without `xread` come first.
-    check_group_fields(property).and_then(|| check_xread_fields(property))
-}
-
 /// Generates an `xadd` with a few short fields.
 fn adding_fields() -> impl Strategy<Value = Step> {
     btree_map("[a-z]{1,3}", "[a-zé ]{0,4}", 1..4).prop_map(|fields| add_fields(STREAM, fields))
 }
 
-/// Helper: checks the fields that `xreadgroup` returns.
-fn check_group_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    let read_after = |add| vec![add, create_stream_group(), group_read_fields(STREAM, GROUP)];
-    let unusual_content_is_changed = read_after(add_fields(STREAM, unusual_fields()));
-
-    property
-        .cases(32)
-        .forall(adding_fields().prop_map(read_after), delivers_added_fields)
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), delivers_added_fields))
-}
-
-/// The property that each entry that a group receives has the fields of an earlier `xadd`.
-fn delivers_added_fields(case: &Case<'_>) -> Result<(), Violation> {
-    let mut added = Vec::new();
-    for (at, step, response) in case.steps() {
-        if let Step::add_fields { fields, .. } = step {
-            added.push(fields);
-        }
-        if let Response::group_read_fields(entries) = response {
-            let are_unchanged = entries.iter().all(|fields| added.contains(&fields));
-            ensure!(
-                are_unchanged,
-                Violation::new(at, format!("{added:?}"), format!("{entries:?}"))
-            );
-        }
-    }
-    Ok(())
-}
-
-/// Helper: checks the fields that `xread` returns.
-fn check_xread_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        3 => adding_fields(),
-        1 => Just(read_fields(STREAM)),
-    ];
-
+/// R10: `xread` returns each entry with the fields that `xadd` was given.
+pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
     let add_unusual_entry = add_fields(STREAM, unusual_fields());
     let unusual_content_is_changed = [add_unusual_entry.clone(), add_unusual_entry, read_fields(STREAM)];
 
-    // An `xread` that panics on an unknown stream loses no entry.
-    let verdict = property.tolerating_panics(&[[read_fields(STREAM)]], |property| {
-        property
-            .cases(64)
-            .forall(with_suffix(vec(step, 1..8), &[read_fields(STREAM)]), matches_reference)
-    });
-    verdict.and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
+    let scripts = adding_fields().prop_map(|add| vec![add, read_fields(STREAM)]);
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
 }
 
 /// Returns many fields, with similar names, separators in the values, and one long value.
-fn unusual_fields() -> BTreeMap<String, String> {
+pub fn unusual_fields() -> BTreeMap<String, String> {
     let numbers = (0..PAST_U8).map(|number| number.to_string());
 
     let mut fields = BTreeMap::new();

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use crate::judge::model::delivers_once;
 use crate::judge::progress::require_delivery;
-use crate::judge::redis::count;
+use crate::judge::redis::{count, unusual_fields};
 use crate::judge::scripts::*;
 
 /// Creates a stream with three entries, and a group that starts before them.
@@ -37,7 +37,12 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
     let step = prop_oneof![2 => adding(1), 3 => reading_in_group()];
     let histories = after(stream_with_group(), step, 16);
 
-    let long_read_is_cut_short = [
+    let fields_are_changed = vec![
+        add_fields(STREAM, unusual_fields()),
+        create_stream_group(),
+        group_read_fields(STREAM, GROUP),
+    ];
+    let long_read_is_cut_short = vec![
         add(STREAM, BACKLOG),
         create_stream_group(),
         read_one_entry(),
@@ -45,11 +50,12 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
         add(STREAM, 1),
         read_new_entries(),
     ];
+    let fixed = [fields_are_changed, long_read_is_cut_short];
 
     property
         .cases(96)
         .forall(with_suffix(histories, &[read_new_entries()]), matches_reference)
-        .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
+        .and_then(|| property.every(shrink::never(fixed), matches_reference))
 }
 
 /// Generates scripts that create a group at one of the `starts`, and then add and read entries.

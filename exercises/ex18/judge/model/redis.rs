@@ -7,11 +7,9 @@ use ex18_protocol::{Called, Response, Slot, Step, StreamId, name};
 use super::{Call, Model};
 use crate::judge::Mismatch;
 
-#[derive(Default)]
 struct Group {
     /// The index in the stream of the next entry to deliver.
     next: usize,
-    has_read: bool,
 }
 
 /// The streams and their groups.
@@ -43,10 +41,7 @@ impl Model for Redis {
             }
             (&Step::group { stream, group, start }, Response::group(Called(Some(true)))) => {
                 let next = self.index_after(stream, start);
-                self.groups.entry((stream, group)).or_insert(Group {
-                    next,
-                    ..Group::default()
-                });
+                self.groups.entry((stream, group)).or_insert(Group { next });
             }
             (&Step::group_read { stream, group, .. } | &Step::group_read_all { stream, group }, _) => {
                 if let Some(log) = self.streams.get(&stream)
@@ -118,22 +113,11 @@ impl Group {
 
     /// Records that the group received `entries`. Fails unless they are the next entries of `log`.
     fn deliver(&mut self, log: &[u32], entries: &[u32]) -> Result<(), Mismatch> {
-        let Some(first_entry) = entries.first() else {
-            return Ok(());
-        };
-
-        // A group that starts too early loses and repeats nothing.
-        let mut start = self.next;
-        if !self.has_read {
-            let early_start = log[..self.next].iter().position(|entry| entry == first_entry);
-            start = early_start.unwrap_or(self.next);
-        }
-        if !log[start..].starts_with(entries) {
+        if !log[self.next..].starts_with(entries) {
             return Err(wrong_entries(&log[self.next..], entries));
         }
 
-        self.next = start + entries.len();
-        self.has_read = true;
+        self.next += entries.len();
         Ok(())
     }
 }
