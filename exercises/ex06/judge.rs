@@ -18,7 +18,6 @@ mod guarantees;
 mod histories;
 mod model;
 mod moves;
-mod optional_calls;
 mod polling;
 mod progress;
 mod publishing;

@@ -473,7 +473,8 @@ runner::protocol! {
         /// Publishes to one partition of a new broker, and only then reads the messages.
         fn read_backlog(messages: u32) -> Backlog => {
             let publishing = format!("for _ in 0..{messages} {{ broker.publish(..); }};");
-            format!("broker.join_group(.., AtMostOnce); {publishing} loop {{ broker.poll(..); }} // one partition")
+            let reading = "loop { broker.poll(..); broker.acknowledge(..); }";
+            format!("broker.join_group(.., AtLeastOnce); {publishing} {reading} // one partition")
         };
         /// Lets a consumer of a new broker hold all messages, and then give them back. Returns how
         /// many of them are not delivered again.

@@ -16,17 +16,17 @@ const READER: Client = Client { group: 0, consumer: 0 };
 /// An acknowledgement timeout that no burst outlasts.
 const HOUR_MS: u64 = 3_600_000;
 /// The `max_messages` of the polls that read a backlog.
-const BACKLOG_POLL: usize = 1000;
+const BACKLOG_POLL: usize = 500;
 
 /// Creates the topic with one partition, and subscribes the reader to it.
-fn subscribe_reader(driver: &mut Driver, semantics: Semantics) {
+fn subscribe_reader(driver: &mut Driver) {
     let _ = topics::create(driver, TOPIC, 1);
     let _ = groups::join(
         driver,
         READER,
         Subscription {
             topics: vec![TOPIC],
-            semantics,
+            semantics: Semantics::AtLeastOnce,
         },
     );
 }
@@ -48,8 +48,8 @@ fn publish_many(driver: &mut Driver, count: u32) -> Vec<String> {
 
 /// Publishes `messages` messages to a new broker, and only then reads them.
 pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> Backlog {
-    *driver = Driver::default();
-    subscribe_reader(driver, Semantics::AtMostOnce);
+    driver.restart(|config| config.ack_timeout_ms = HOUR_MS);
+    subscribe_reader(driver);
 
     let accepted = publish_many(driver, messages);
     Backlog {
@@ -58,14 +58,17 @@ pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> Backlog {
     }
 }
 
-/// Polls, and counts the deliveries until one differs from `expected_ids` or a poll returns none.
+/// Polls and acknowledges, and counts the deliveries until one differs from `expected_ids` or a
+/// poll returns none.
 fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> usize {
     let mut count = 0;
     while count < expected_ids.len() {
         let deliveries = call_poll(driver, READER, BACKLOG_POLL).unwrap_or_default();
-        if deliveries.is_empty() {
+        let Some(last) = deliveries.last() else {
             break;
-        }
+        };
+        let place = (last.topic.clone(), last.partition);
+        let _ = acks::call_acknowledge(driver, READER, vec![(place, last.offset)]);
 
         for delivery in deliveries {
             if expected_ids.get(count) != Some(&delivery.message.id) {
@@ -85,7 +88,7 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
         config.max_unacked_messages = limit;
         config.ack_timeout_ms = HOUR_MS;
     });
-    subscribe_reader(driver, Semantics::AtLeastOnce);
+    subscribe_reader(driver);
     publish_many(driver, u32::from(messages));
 
     let held = poll_up_to(driver, limit);

@@ -1,6 +1,6 @@
 //! Group membership, and the discovery of the partitions that each member owns.
 
-use super::{Driver, Subscription, acks, group_refusal, polling, trace_request};
+use super::{Driver, Subscription, group_refusal, polling, trace_request};
 use ex06::DeliverySemantics;
 use ex06_protocol::{Client, Refusal, Semantics, Share, Slot, topic_name};
 use runner::collections::VecSet;
@@ -71,7 +71,7 @@ pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> 
     // Older messages may still come from partitions that a member no longer owns.
     let name = topic_name(topic);
     for client in &subscribers {
-        consume_everything(driver, *client, &name);
+        poll_everything(driver, *client, &name);
     }
 
     publish_to_every_partition(driver, topic);
@@ -80,19 +80,18 @@ pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> 
     for client in subscribers {
         shares.push(Share {
             consumer: client.consumer_id(),
-            partitions: consume_everything(driver, client, &name),
+            partitions: poll_everything(driver, client, &name),
         });
     }
     shares
 }
 
-/// Lets `client` poll and acknowledge until nothing comes. Returns the partitions of `topic` from
+/// Lets `client` poll until nothing comes. Returns the partitions of `topic` from
 /// which it has received messages, sorted.
-fn consume_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32> {
+fn poll_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32> {
     let mut partitions = VecSet::new();
     for _ in 0..MAX_POLLS {
         let records = polling::poll(driver, client, polling::LARGE_POLL).unwrap_or_default();
-        let _ = acks::acknowledge_all(driver, client);
         if records.is_empty() {
             break;
         }

@@ -4,10 +4,12 @@ use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::prelude::*;
 
+use crate::judge::bursts::check_rejection_burst;
 use crate::judge::generators::{after, polling};
 use crate::judge::model::{Rule, obeys};
+use crate::judge::moves::{nth_held, reject_in_two_topics};
 use crate::judge::progress::{require_delivery, require_rejection};
-use crate::judge::scenarios::{empty_topic, subscribe};
+use crate::judge::scenarios::{configured, empty_topic, published, subscribe, two_topics};
 use crate::judge::{ALICE, CASES, GROUP, TOPIC};
 
 /// Generates an acknowledgement of one of the first four messages that Alice holds.
@@ -42,13 +44,25 @@ pub fn nacked_message_is_redelivered_before_later_ones(property: &mut PropertyRu
         3 => Just(publish(TOPIC, None)),
         3 => poll_sizes.prop_map(|max| poll(ALICE, max)),
         2 => Just(nack(ALICE)),
+        1 => nth_held().prop_map(|nth| nack_nth(ALICE, nth)),
         1 => acknowledging(),
     ];
+    let ending = [drain(GROUP)];
+    let scripts = with_suffix(after(empty_topic(), steps, 24), &ending);
 
-    let verdict = property.cases(CASES).forall(
-        with_suffix(after(empty_topic(), steps, 24), &[drain(GROUP)]),
-        obeys(&[Rule::Delivery]),
+    let only_one_partition_is_rejected = two_topics(0, &reject_in_two_topics(ALICE));
+    let rejected_message_still_counts = configured(
+        limit_unacked(1),
+        published(2, &[poll(ALICE, 1), nack(ALICE), drain(GROUP)]),
     );
+    let fixed = [only_one_partition_is_rejected, rejected_message_still_counts];
+
+    let redelivers = obeys(&[Rule::Delivery, Rule::Rejection]);
+    let verdict = property
+        .cases(CASES)
+        .forall(scripts, &redelivers)
+        .and_then(|| property.every(fixed, &redelivers))
+        .and_then(|| check_rejection_burst(property));
     let verdict = require_rejection(property, verdict);
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

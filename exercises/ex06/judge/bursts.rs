@@ -1,5 +1,5 @@
-//! The bursts of the critical checks, which find bounded collections that drop their oldest
-//! entries. Code that is too slow for a burst passes.
+//! Bursts, which find bounded collections that drop their oldest entries. Code that is too slow for
+//! a burst passes.
 
 use ex06_protocol::{GiveBack, Response, Script, steps::*};
 use judge::{BURST, PropertyRunner, Verdict, Violation};
@@ -20,9 +20,12 @@ pub fn check_publishing_bursts(property: &mut PropertyRunner<Script>) -> Verdict
 
 /// Helper: requires that many held messages come back.
 pub fn check_consuming_bursts(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .burst(&[return_backlog(BURST, GiveBack::Leave)], forgets_nothing)
-        .and_then(|| property.burst(&[return_backlog(REJECTIONS, GiveBack::Nack)], forgets_nothing))
+    property.burst(&[return_backlog(BURST, GiveBack::Leave)], forgets_nothing)
+}
+
+/// Helper: requires that many rejected messages come back.
+pub fn check_rejection_burst(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.burst(&[return_backlog(REJECTIONS, GiveBack::Nack)], forgets_nothing)
 }
 
 /// Requires that no burst reports a lost message.

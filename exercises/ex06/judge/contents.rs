@@ -5,10 +5,9 @@ use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::{after, any_contents};
-use crate::judge::moves::join_with_group_semantics;
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{configured, empty_topic, large_contents, subscribe, unusual_contents};
-use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, BOB, BRIEF_MS, Case, GROUP, PAST_A_BATCH, SLEEPING_CASES, TOPIC};
+use crate::judge::{ALICE, ALICE_IN_B, BRIEF_MS, Case, PAST_A_BATCH, SLEEPING_CASES, TOPIC};
 
 /// A payload size that becomes 1 in 16 bits.
 const PAST_U16_BYTES: usize = (1 << 16) + 1;
@@ -26,12 +25,6 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
     let verdict = property
         .every(shrink::never(contents_are_changed), each_poll_delivers_the_contents)
         .and_then(|| {
-            property.every(
-                shrink::never([equal_contents_make_a_duplicate()]),
-                delivers_two_messages,
-            )
-        })
-        .and_then(|| {
             property
                 .cases(SLEEPING_CASES)
                 .forall(histories_with_contents(), delivers_only_published_contents)
@@ -39,20 +32,16 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// Returns a script that publishes `contents` twice. Each of its polls must deliver a message: to
-/// Alice, to her successor, and to a group with `ExactlyOnce`.
+/// Returns a script that publishes `contents` twice. Each of its polls must deliver a message.
 fn read_two_copies(contents: Contents) -> Vec<Step> {
     let mut script = empty_topic();
     script.extend([
-        join_with_group_semantics(ALICE_IN_C, &[TOPIC]),
+        subscribe(ALICE_IN_B, &[TOPIC]),
         publish_contents(TOPIC, contents.clone()),
         publish_contents(TOPIC, contents),
         poll_contents(ALICE, 1),
-        leave(ALICE),
-        subscribe(BOB, &[TOPIC]),
-        poll_contents(BOB, 1),
-        poll_contents(ALICE_IN_C, 1),
-        poll_contents(ALICE_IN_C, 1),
+        poll_contents(ALICE_IN_B, 1),
+        poll_contents(ALICE_IN_B, 1),
     ]);
     script
 }
@@ -79,42 +68,11 @@ fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Returns a script in which a group with `ExactlyOnce` reads two messages with equal contents.
-fn equal_contents_make_a_duplicate() -> Vec<Step> {
-    vec![
-        create(TOPIC, 1),
-        join(ALICE, vec![TOPIC], Semantics::ExactlyOnce),
-        publish_contents(TOPIC, unusual_contents()),
-        publish_contents(TOPIC, unusual_contents()),
-        drain(GROUP),
-    ]
-}
-
-/// Requires that each drain delivers at least two messages, unless the broker has refused one.
-fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        match response {
-            Response::publish_contents(false) => break,
-            Response::drain(drained) => {
-                let has_both = drained.records().count() >= 2;
-                let expected = "m1 and m2, which have different IDs";
-                let violation = Violation::new(at, expected, format!("{drained:?}"));
-                ensure!(
-                    has_both,
-                    violation.rule("R4: two messages with equal contents are both delivered.")
-                );
-            }
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
 /// Generates histories in which two groups read messages with various contents, and receive them
 /// again after timeouts and departures.
 fn histories_with_contents() -> impl Strategy<Value = Vec<Step>> {
     let mut setup = configured(ack_timeout(BRIEF_MS), empty_topic());
-    setup.push(join_with_group_semantics(ALICE_IN_B, &[TOPIC]));
+    setup.push(subscribe(ALICE_IN_B, &[TOPIC]));
 
     let steps = prop_oneof![
         4 => any_contents().prop_map(|contents| publish_contents(TOPIC, contents)),

@@ -1,13 +1,10 @@
 //! Generators of arguments and steps that several checks use.
 
-use ex06_protocol::{Client, Contents, Semantics, Slot, Step, steps::*};
+use ex06_protocol::{Client, Contents, Slot, Step, steps::*};
 use proptest::collection::{btree_map, vec};
 use proptest::{option, prelude::*, sample::select};
 
 use crate::judge::{ALICE, BOB, CAROL, TOPIC, TOPIC_B, TOPIC_C};
-
-/// The delivery guarantees. In the critical checks, each group has the guarantee at its number.
-pub const SEMANTICS: [Semantics; 3] = [Semantics::AtLeastOnce, Semantics::AtMostOnce, Semantics::ExactlyOnce];
 
 /// The consumers of the first group.
 pub const CONSUMERS: [Client; 3] = [ALICE, BOB, CAROL];

@@ -1,14 +1,14 @@
-//! Checks of the delivery guarantees: at most once and at least once.
+//! Checks of the delivery guarantees: at most once, at least once and exactly once.
 
-use ex06_protocol::{Client, Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, with_suffix};
+use ex06_protocol::{Client, Response, Script, Semantics, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{after, any_consumer, poll_size, polling_by, publishing};
 use crate::judge::model::{NOTHING_LOST, Rule, obeys};
 use crate::judge::progress::require_delivery;
-use crate::judge::scenarios::subscribe;
-use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CAROL, CASES, TOPIC};
+use crate::judge::scenarios::{subscribe, unusual_contents};
+use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CAROL, CASES, Case, GROUP, TOPIC};
 
 fn join_at_most_once(client: Client) -> Step {
     join(client, vec![TOPIC], Semantics::AtMostOnce)
@@ -21,16 +21,19 @@ pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verd
 
     let setup = vec![ack_timeout(BRIEF_MS), create(TOPIC, 2), join_at_most_once(ALICE)];
     let steps = prop_oneof![
-        6 => publishing(),
-        2 => any_consumer().prop_map(join_at_most_once),
-        1 => any_consumer().prop_map(leave),
-        1 => Just(wait()),
-        6 => polling_by(any_consumer()),
-    ];
+            6 => publishing(),
+            2 => any_consumer().prop_map(join_at_most_once),
+            1 => any_consumer().prop_map(leave),
+            1 => Just(wait()),
+    1 => any_consumer().prop_map(acknowledge),
+    1 => any_consumer().prop_map(|client| nack_nth(client, 0)),
+            6 => polling_by(any_consumer()),
+        ];
 
-    let verdict = property
-        .cases(HISTORIES)
-        .forall(after(setup, steps, 30), obeys(&[Rule::Delivery]));
+    let verdict = property.cases(HISTORIES).forall(
+        with_suffix(after(setup, steps, 30), &[wait(), drain(GROUP)]),
+        obeys(&[Rule::Delivery]),
+    );
     require_delivery(property, Semantics::AtMostOnce, verdict)
 }
 
@@ -69,4 +72,57 @@ fn departures_after_a_rebalance() -> impl Strategy<Value = Vec<Step>> {
         script.extend([poll(BOB, max), subscribe(ALICE, &[TOPIC]), leave(BOB)]);
         script
     })
+}
+
+/// R7: with `ExactlyOnce`, a group that acknowledges its messages receives each message once.
+pub fn exactly_once_delivers_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    let join_exactly_once = |client| join(client, vec![TOPIC], Semantics::ExactlyOnce);
+    let setup = vec![create(TOPIC, 2), join_exactly_once(ALICE)];
+    let steps = prop_oneof![
+        6 => publishing(),
+        1 => any_consumer().prop_map(join_exactly_once),
+        1 => any_consumer().prop_map(rejoin),
+        2 => poll_size().prop_map(|max| poll(ALICE, max)),
+        4 => poll_size().prop_map(|max| consume(ALICE, max)),
+    ];
+    let ending = [drain(GROUP)];
+    let scripts = with_suffix(after(setup, steps, 30), &ending);
+    let fixed = shrink::never([equal_contents_make_a_duplicate()]);
+
+    let verdict = property
+        .cases(CASES)
+        .forall(scripts, obeys(&[Rule::Delivery]))
+        .and_then(|| property.every(fixed, delivers_two_messages));
+    require_delivery(property, Semantics::ExactlyOnce, verdict)
+}
+
+/// Returns a script in which a group with `ExactlyOnce` reads two messages with equal contents.
+fn equal_contents_make_a_duplicate() -> Vec<Step> {
+    vec![
+        create(TOPIC, 1),
+        join(ALICE, vec![TOPIC], Semantics::ExactlyOnce),
+        publish_contents(TOPIC, unusual_contents()),
+        publish_contents(TOPIC, unusual_contents()),
+        drain(GROUP),
+    ]
+}
+
+/// Requires that each drain delivers at least two messages, unless the broker has refused one.
+fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::publish_contents(false) => break,
+            Response::drain(drained) => {
+                let has_both = drained.records().count() >= 2;
+                let expected = "m1 and m2, which have different IDs";
+                let violation = Violation::new(at, expected, format!("{drained:?}"));
+                ensure!(
+                    has_both,
+                    violation.rule("R4: two messages with equal contents are both delivered.")
+                );
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }

@@ -9,7 +9,7 @@ use judge::Epilogue;
 use proptest::{bool::weighted, prelude::*, sample::select};
 
 use crate::judge::generators::{CONSUMERS, any_consumer, key, publishing_to};
-use crate::judge::moves::{Moves, Part, join_with_group_semantics, ordinary_moves, reading_moves};
+use crate::judge::moves::{Moves, Part, ordinary_moves, reading_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
 use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, TOPIC, TOPIC_B, TOPIC_C};
 
@@ -58,7 +58,7 @@ fn two_new_topics() -> Part {
 fn opening(group_count: Slot) -> Part {
     let mut joins = Vec::new();
     for group in 0..group_count {
-        joins.push(join_with_group_semantics(Client { group, ..ALICE }, &[TOPIC, TOPIC_B]));
+        joins.push(subscribe(Client { group, ..ALICE }, &[TOPIC, TOPIC_B]));
     }
     concatenate(vec![two_new_topics(), always(&joins)])
 }
@@ -75,7 +75,7 @@ fn handover(group_count: Slot) -> Part {
     let mut arrivals = Vec::new();
     for group in 0..group_count {
         departures.extend(CONSUMERS.map(|namesake| leave(Client { group, ..namesake })));
-        arrivals.push(join_with_group_semantics(Client { group, ..BOB }, &[TOPIC, TOPIC_B]));
+        arrivals.push(subscribe(Client { group, ..BOB }, &[TOPIC, TOPIC_B]));
         arrivals.push(drain(group));
     }
 

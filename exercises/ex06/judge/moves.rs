@@ -4,7 +4,8 @@
 use ex06_protocol::{Client, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
 
-use crate::judge::generators::{CONSUMERS, SEMANTICS, polling_by, publishing_to};
+use crate::judge::generators::{CONSUMERS, polling_by, publishing_to};
+use crate::judge::scenarios::subscribe;
 use crate::judge::{ALICE, ALL, TOPIC, TOPIC_B, TOPIC_C};
 
 /// A generator of a part of a script.
@@ -30,12 +31,6 @@ impl Moves {
         let one_move = Union::new_weighted(self.0.clone());
         vec(one_move, 8..32).prop_map(|moves| moves.concat()).boxed()
     }
-}
-
-/// Returns the step that joins a group with that group's guarantee: the entry of [`SEMANTICS`] at
-/// the group's number.
-pub fn join_with_group_semantics(client: Client, topics: &[Slot]) -> Step {
-    join(client, topics.to_vec(), SEMANTICS[usize::from(client.group)])
 }
 
 /// Generates which of its held messages a consumer names.
@@ -69,7 +64,7 @@ pub fn reading_moves(clients: &BoxedStrategy<Client>) -> Moves {
 
 /// Returns a move in which `client` rejects messages of both topics in one call. Its next poll
 /// finds later messages in the same partitions.
-fn reject_in_two_topics(client: Client) -> Vec<Step> {
+pub fn reject_in_two_topics(client: Client) -> Vec<Step> {
     let publish_to_both = [publish(TOPIC, Some(0)), publish(TOPIC_B, Some(0))];
 
     let mut steps = vec![acknowledge(client)];
@@ -93,10 +88,7 @@ pub fn ordinary_moves(group_count: Slot) -> Moves {
     let joining = (clients.clone(), subscriptions);
 
     let mut moves = reading_moves(&clients);
-    moves.add(
-        3,
-        joining.prop_map(|(client, topics)| join_with_group_semantics(client, &topics)),
-    );
+    moves.add(3, joining.prop_map(|(client, topics)| subscribe(client, &topics)));
     moves.add(2, clients.prop_map(leave));
     moves.add(1, Just(cleanup_at_once()));
     moves

@@ -6,7 +6,7 @@ use ex06_protocol::{Client, Response, Script, Semantics, Share, Slot, Step, step
 use judge::{PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::prelude::*;
 
-use crate::judge::generators::{after, after_any, any_consumer, poll_size, publishing};
+use crate::judge::generators::{after, after_any, any_consumer, polling_by, publishing};
 use crate::judge::groups::{MAX_PARTITIONS, everybody_polls, share_one_topic};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::progress::require_delivery;
@@ -82,10 +82,11 @@ fn check_shares(at: usize, shares: &[Share], partition_count: u32) -> Result<(),
 /// repeated.
 pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        3 => publishing(),
-        1 => (GROUP..=GROUP_B).prop_map(rebalance),
-        3 => (any_consumer(), poll_size()).prop_map(|(client, max)| consume(client, max)),
-    ];
+            3 => publishing(),
+            1 => (GROUP..=GROUP_B).prop_map(rebalance),
+            3 => polling_by(any_consumer()),
+    2 => any_consumer().prop_map(acknowledge),
+        ];
     let scripts = after(share_one_topic(MAX_PARTITIONS, 2), steps, 24);
     let rules = &[Rule::Caller, Rule::Delivery, Rule::Completion];
 

@@ -8,7 +8,6 @@ use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts,
 };
-use crate::judge::optional_calls::non_member_filter;
 use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
@@ -19,7 +18,6 @@ use crate::judge::{ALICE, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TOPIC};
 /// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
 /// acknowledged.
 pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let filter = non_member_filter(property);
     let samples = vec![
         Sample {
             cases: CASES,
@@ -30,12 +28,17 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
             histories: histories_with_limit(),
         },
     ];
-    let mut fixed = [handover_mistakes(), limit_mistakes()].concat();
+    let messages_of_a_former_member_still_count = configured(
+        limit_unacked(LOW_LIMIT),
+        published(3, &[poll(ALICE, LOW_LIMIT.into()), rejoin(ALICE), drain(GROUP)]),
+    );
+    let mut fixed = handover_mistakes();
+    fixed.push(messages_of_a_former_member_still_count);
     fixed.push(messages_of_a_reassigned_partition_are_lost());
 
     let verdict = property
         .every(fixed, membership_is_safe)
-        .and_then(|| check_histories(property, samples, filter, membership_is_safe))
+        .and_then(|| check_histories(property, samples, membership_is_safe))
         .and_then(|| check_consuming_bursts(property));
 
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
@@ -64,24 +67,8 @@ fn messages_of_a_reassigned_partition_are_lost() -> Vec<Step> {
     script
 }
 
-/// Returns scripts in which Alice reaches her limit, gives her messages back, and reads on.
-fn limit_mistakes() -> Vec<Vec<Step>> {
-    let rejected_messages_still_count = [nack_nth(ALICE, 1), nack_nth(ALICE, 0)];
-    let messages_of_a_former_member_still_count = [leave(ALICE), subscribe(ALICE, &[TOPIC])];
-
-    let mut scripts = Vec::new();
-    for giving_back in [rejected_messages_still_count, messages_of_a_former_member_still_count] {
-        let mut script = configured(limit_unacked(LOW_LIMIT), published(3, &[poll(ALICE, LOW_LIMIT.into())]));
-        script.extend(giving_back);
-        script.push(drain(GROUP));
-        scripts.push(script);
-    }
-    scripts
-}
-
 /// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let filter = non_member_filter(property);
     let samples = vec![
         Sample {
             cases: 2 * SLEEPING_CASES,
@@ -101,7 +88,7 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
 
     let verdict = property
         .every(fixed, timeouts_are_safe)
-        .and_then(|| check_histories(property, samples, filter, timeouts_are_safe))
+        .and_then(|| check_histories(property, samples, timeouts_are_safe))
         .and_then(|| {
             check_in_time(
                 property,

@@ -4,7 +4,7 @@
 //! A wrong delivery may come from any earlier call. Shrinking leaves only the calls that matter, so
 //! the remaining calls decide the requirement.
 
-use ex06_protocol::{Semantics, Step};
+use ex06_protocol::Step;
 use judge::Violation;
 
 use crate::judge::Case;
@@ -57,15 +57,9 @@ pub fn membership_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     is_safe(case, requirement)
 }
 
-/// Enforces the invariants, and blames a wrong delivery on the guarantee or on a timeout.
+/// Enforces the invariants, and blames a wrong delivery on a timeout.
 pub fn timeouts_are_safe(case: &Case<'_>) -> Result<(), Violation> {
-    let joins_at_most_once =
-        |step: &Step| matches!(step, Step::join { semantics, .. } if *semantics == Semantics::AtMostOnce);
-
-    let requirement = if has_step(case, joins_at_most_once) {
-        "R7: a timeout makes `AtLeastOnce` deliver a message again, but never `AtMostOnce`."
-    } else {
-        "R8: a timeout brings back the unacknowledged messages and no other, before those never delivered."
-    };
+    let requirement =
+        "R8: a timeout brings back the unacknowledged messages and no other, before those never delivered.";
     is_safe(case, requirement)
 }

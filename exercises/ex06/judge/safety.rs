@@ -1,18 +1,17 @@
 //! The critical check of order and loss in a partition, and the function with which critical checks
 //! run their histories.
 
-use ex06_protocol::{Script, Slot, Step, steps::*};
+use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::generators::{SEMANTICS, key, one_of_two_topics};
+use crate::judge::generators::{key, one_of_two_topics};
 use crate::judge::histories::{
     LOW_LIMIT, TIME_GOES_ON, histories, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
 };
 use crate::judge::moves::{Part, ordinary_moves};
-use crate::judge::optional_calls::{ScriptFilter, can_rebalance_any_group, non_member_filter};
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
@@ -31,31 +30,27 @@ pub struct Sample {
     pub histories: Part,
 }
 
-/// Checks `is_safe` on the histories of each sample, after which time goes on. Each history first
-/// passes through `filter`.
+/// Checks `is_safe` on the histories of each sample, after which time goes on.
 pub fn check_histories(
     property: &mut PropertyRunner<Script>,
     samples: Vec<Sample>,
-    filter: ScriptFilter,
     is_safe: fn(&Case<'_>) -> Result<(), Violation>,
 ) -> Verdict {
     property.epilogue(TIME_GOES_ON);
 
     let mut verdict = Verdict::Passed;
     for sample in samples {
-        let histories = sample.histories.prop_map(filter);
-        verdict = verdict.and_then(|| property.cases(sample.cases).forall(histories, is_safe));
+        verdict = verdict.and_then(|| property.cases(sample.cases).forall(sample.histories, is_safe));
     }
     verdict
 }
 
 /// R4, R2, R12: each group receives the messages of a partition once and in order.
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
-    let filter = non_member_filter(property);
     let samples = vec![
         Sample {
             cases: CASES,
-            histories: histories_with_all_calls(property),
+            histories: histories_with_all_calls(),
         },
         Sample {
             cases: SLEEPING_CASES,
@@ -71,11 +66,9 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         },
     ];
     let fixed = [reading_mistakes(), retention_mistakes()].concat();
-    let second_creation_empties_the_topic = published(2, &[create(TOPIC, 1), drain(GROUP)]);
 
-    let mut verdict = check_histories(property, samples, filter, delivery_is_safe)
-        .and_then(|| property.every(fixed.into_iter().map(filter), delivery_is_safe))
-        .and_then(|| property.every_unless_panic([second_creation_empties_the_topic], delivery_is_safe))
+    let verdict = check_histories(property, samples, delivery_is_safe)
+        .and_then(|| property.every(fixed, delivery_is_safe))
         .and_then(|| {
             check_in_time(
                 property,
@@ -86,23 +79,18 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         })
         .and_then(|| check_publishing_bursts(property));
 
-    for semantics in SEMANTICS {
-        verdict = require_delivery(property, semantics, verdict);
-    }
-    verdict
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// Generates histories of one group for each guarantee, with batches and rebalances.
-fn histories_with_all_calls(property: &mut PropertyRunner<Script>) -> Part {
-    let group_count = SEMANTICS.len() as Slot;
+/// Generates histories of two groups, with batches and rebalances.
+fn histories_with_all_calls() -> Part {
+    let group_count = 2;
 
     let mut moves = ordinary_moves(group_count);
 
     let batches = (one_of_two_topics(), vec(key(), 1..5));
     moves.add(3, batches.prop_map(|(topic, keys)| publish_batch(topic, keys)));
-    if can_rebalance_any_group(property) {
-        moves.add(1, (0..group_count).prop_map(rebalance));
-    }
+    moves.add(1, (0..group_count).prop_map(rebalance));
     histories(&[], group_count, &moves)
 }
 
@@ -119,6 +107,7 @@ fn reading_mistakes() -> Vec<Vec<Step>> {
             drain(GROUP_B),
         ],
     );
+    let second_creation_empties_the_topic = published(2, &[create(TOPIC, 1), drain(GROUP)]);
     let acknowledgement_frees_no_room = published(7, &[drain(GROUP)]);
     let poll_over_the_limit_skips_messages =
         published(4, &[poll(ALICE, 3), poll(ALICE, 1), acknowledge(ALICE), drain(GROUP)]);
@@ -134,6 +123,7 @@ fn reading_mistakes() -> Vec<Vec<Step>> {
 
     vec![
         long_log_loses_messages,
+        second_creation_empties_the_topic,
         configured(limit_unacked(LOW_LIMIT), acknowledgement_frees_no_room),
         configured(limit_unacked(LOW_LIMIT), poll_over_the_limit_skips_messages),
         new_topic_or_member_moves_keys.concat(),

@@ -27,7 +27,7 @@ impl Model {
         for (place, last_commit) in &self.groups.entry(group).or_default().last_commits {
             // The driver leaves out offset 0.
             let shown = unchecked.remove(place).unwrap_or(0);
-            let next_offset = last_commit + 1;
+            let next_offset = last_commit.saturating_add(1);
             if shown != *last_commit && shown != next_offset {
                 let (topic, partition) = place;
                 let expected = format!("offset {last_commit} or {next_offset} for ({topic:?}, {partition})");

@@ -17,6 +17,9 @@ pub enum Rule {
     /// The offsets of a partition increase.
     OffsetOrder,
 
+    /// [`Rule::Delivery`] demands the messages of an accepted `nack` again. Without this rule, a
+    /// `nack` may do nothing.
+    Rejection,
     /// At the end of the script, each message of a subscribed topic is held or acknowledged.
     Completion,
     /// A partition is delivered exactly from the group's position, with the right offsets. This
@@ -104,9 +107,14 @@ impl Report {
         }
     }
 
+    /// Returns whether the check enforces `rule`.
+    pub fn enforces(&self, rule: Rule) -> bool {
+        self.rules.contains(&rule)
+    }
+
     /// Records that the current step breaks `rule`, if the check enforces that rule.
     pub fn fail(&mut self, rule: Rule, expected: impl Display, actual: impl Display) {
-        if self.rules.contains(&rule) && self.first_broken.is_none() {
+        if self.enforces(rule) && self.first_broken.is_none() {
             let mut violation = Violation::new(self.at, expected, actual);
             if let Some(sentence) = rule.sentence() {
                 violation = violation.rule(sentence);

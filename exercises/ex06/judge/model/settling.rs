@@ -8,12 +8,14 @@ use std::collections::BTreeMap;
 
 use ex06_protocol::{Response, Slot, Step};
 
-use super::Model;
 use super::group::{Group, Held};
+use super::{Model, Rule};
 
 impl Model {
     /// Applies a step that acknowledges, rejects or commits.
     pub(super) fn apply_settlement(&mut self, step: &Step, response: &Response) {
+        let must_reject = self.report.enforces(Rule::Rejection);
+
         match (step, response) {
             (Step::acknowledge { client }, Response::acknowledge(result)) => {
                 self.check_acceptance(*client, result.as_ref().err());
@@ -31,15 +33,15 @@ impl Model {
             }
             (Step::nack { client }, Response::nack(result)) => {
                 self.group(client.group)
-                    .reject_only_message(client.consumer, result.is_ok());
+                    .reject_only_message(client.consumer, must_reject && result.is_ok());
             }
             (Step::nack_nth { client, nth }, Response::nack_nth(result)) => {
                 self.group(client.group)
-                    .reject_nth(client.consumer, *nth, result.is_ok());
+                    .reject_nth(client.consumer, *nth, must_reject && result.is_ok());
             }
             (Step::nack_in_each_partition { client }, Response::nack_in_each_partition(result)) => {
                 self.group(client.group)
-                    .reject_in_each_partition(client.consumer, result.is_ok());
+                    .reject_in_each_partition(client.consumer, must_reject && result.is_ok());
             }
             // A member may not hold the offsets that these steps name. The same call by a
             // non-member must have no effect.
@@ -156,35 +158,35 @@ impl Group {
     }
 
     /// Rejects the message that `consumer` holds. Does nothing if it holds none or several.
-    fn reject_only_message(&mut self, consumer: Slot, is_accepted: bool) {
+    fn reject_only_message(&mut self, consumer: Slot, must_take_effect: bool) {
         let held = self.held_by(consumer);
         if held.len() == 1 {
-            self.reject(consumer, &held, is_accepted);
+            self.reject(consumer, &held, must_take_effect);
         }
     }
 
     /// Rejects the `nth` message that `consumer` holds, if it holds any.
-    fn reject_nth(&mut self, consumer: Slot, nth: u8, is_accepted: bool) {
+    fn reject_nth(&mut self, consumer: Slot, nth: u8, must_take_effect: bool) {
         if let Some(rejected) = self.nth_held(consumer, nth) {
-            self.reject(consumer, &[rejected], is_accepted);
+            self.reject(consumer, &[rejected], must_take_effect);
         }
     }
 
     /// Rejects the first message that `consumer` holds in each partition.
-    fn reject_in_each_partition(&mut self, consumer: Slot, is_accepted: bool) {
+    fn reject_in_each_partition(&mut self, consumer: Slot, must_take_effect: bool) {
         let mut first_of_each_partition = self.held_by(consumer);
         first_of_each_partition.dedup_by_key(|held| held.place.clone());
 
         if !first_of_each_partition.is_empty() {
-            self.reject(consumer, &first_of_each_partition, is_accepted);
+            self.reject(consumer, &first_of_each_partition, must_take_effect);
         }
     }
 
     /// Applies one call of `nack` that names the messages `rejected`. If the call certainly takes
     /// effect, these messages must come again.
-    fn reject(&mut self, consumer: Slot, rejected: &[Held], is_accepted: bool) {
+    fn reject(&mut self, consumer: Slot, rejected: &[Held], must_take_effect: bool) {
         let holds_all = rejected.iter().all(|message| self.certainly_holds(consumer, message));
-        if is_accepted && holds_all {
+        if must_take_effect && holds_all {
             for message in rejected {
                 self.states_mut(&message.place, message.index + 1)[message.index].give_back();
             }
