@@ -30,16 +30,15 @@ const HOUR: Duration = Duration::from_secs(3600);
 /// The time by which a submission may end a partition early, because it rounds instants.
 const EXPIRY_SLACK: Duration = Duration::from_millis(10);
 
-/// The registry, network, clock and runner of one script.
+/// The registry, network, clock and runner of one script. Each part is created on first use, so
+/// that an unfinished part does not affect the scripts of other parts.
 pub struct Driver {
     runtime: Runtime,
-    registry: Arc<FailpointRegistry>,
-    network: Arc<NetworkSimulator>,
-    /// Created on first use, like the runner.
+    registry: OnceCell<Arc<FailpointRegistry>>,
+    network: OnceCell<Arc<NetworkSimulator>>,
     clock: OnceCell<Box<dyn Any>>,
     /// The time from which `hours_passed` counts.
     first_reading: Option<Duration>,
-    /// Created on first use, so that other scripts work if the submission has no runner.
     runner: OnceCell<Box<dyn Any>>,
     /// The number of calls of all callbacks.
     calls: Arc<AtomicU64>,
@@ -51,12 +50,10 @@ impl Default for Driver {
     fn default() -> Self {
         // Sleeping takes no real time on a paused runtime.
         let runtime = Runtime::new(Flavor::Paused);
-        let registry = Arc::new(FailpointRegistry::new());
-        let network = Arc::new(network::create(DEFAULT_SEED, 0, 0, 0));
         Self {
             runtime,
-            registry,
-            network,
+            registry: OnceCell::new(),
+            network: OnceCell::new(),
             clock: OnceCell::new(),
             first_reading: None,
             runner: OnceCell::new(),
@@ -79,9 +76,9 @@ fn runner_config(seed: u64) -> ChaosConfig {
 impl Driver {
     /// Creates a `ChaosRunner` over the current network, clock and registry, and hides its type.
     fn create_runner(&self, config: ChaosConfig) -> Box<dyn Any> {
-        let network = Arc::clone(&self.network);
+        let network = Arc::clone(self.network());
         let clock = Arc::clone(self.clock());
-        let registry = Arc::clone(&self.registry);
+        let registry = Arc::clone(self.registry());
         Box::new(ChaosRunner::new(config, network, clock, registry))
     }
 
@@ -97,6 +94,15 @@ impl Driver {
             real_time::report_stall();
         }
         is_in_time
+    }
+
+    fn registry(&self) -> &Arc<FailpointRegistry> {
+        self.registry.get_or_init(|| Arc::new(FailpointRegistry::new()))
+    }
+
+    fn network(&self) -> &Arc<NetworkSimulator> {
+        self.network
+            .get_or_init(|| Arc::new(network::create(DEFAULT_SEED, 0, 0, 0)))
     }
 
     /// Returns the script's clock, which is created on first use.
@@ -136,35 +142,36 @@ fn probability(percent: u8) -> f64 {
     f64::from(percent) / 100.0
 }
 
-/// The objects that the two threads of a race share.
-#[derive(Clone, Copy)]
-struct Shared<'d> {
-    registry: &'d FailpointRegistry,
-    network: &'d NetworkSimulator,
+async fn disable_point(registry: &FailpointRegistry) {
+    registry.disable("disk").await;
 }
 
-async fn disable_point(shared: Shared<'_>) {
-    shared.registry.disable("disk").await;
+async fn heal_expired(network: &NetworkSimulator) {
+    network.heal_expired().await;
 }
 
-async fn heal_expired(shared: Shared<'_>) {
-    shared.network.heal_expired().await;
+/// Makes one call of a race on the registry, and returns whether the call gave an error.
+async fn call_registry(registry: &FailpointRegistry, op: Op) -> bool {
+    if op == Op::Disable {
+        disable_point(registry).await;
+        return false;
+    }
+    registry.maybe_fail("disk").await.is_err()
 }
 
-/// Makes one call of a race, and returns whether the call gave an error.
-async fn perform(shared: Shared<'_>, op: Op) -> bool {
+/// Makes one call of a race on the network, and returns whether the call gave an error.
+async fn call_network(network: &NetworkSimulator, op: Op) -> bool {
     match op {
-        Op::Check => return shared.registry.maybe_fail("disk").await.is_err(),
-        Op::Disable => disable_point(shared).await,
+        Op::Check | Op::Disable => {}
         Op::Separate(node) => {
             let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
-            shared.network.partition(partition).await;
+            network.partition(partition).await;
         }
-        Op::HealExpired => heal_expired(shared).await,
+        Op::HealExpired => heal_expired(network).await,
         Op::Send(node) => {
             let from = network::name(0);
             let to = network::name(node);
-            return shared.network.send(&from, &to, 0_u16).await.is_err();
+            return network.send(&from, &to, 0_u16).await.is_err();
         }
     }
     false
@@ -177,15 +184,15 @@ impl Chaos for Driver {
 
     fn set(&mut self, name: String, action: Action) {
         let action = failpoints::convert_action(&self.calls, action);
-        self.runtime.block_on(self.registry.set(&name, action));
+        self.runtime.block_on(self.registry().set(&name, action));
     }
 
     fn disable(&mut self, name: String) {
-        self.runtime.block_on(self.registry.disable(&name));
+        self.runtime.block_on(self.registry().disable(&name));
     }
 
     fn check(&mut self, name: String) -> Outcome {
-        failpoints::outcome(self.runtime.block_on(self.registry.check(&name)))
+        failpoints::outcome(self.runtime.block_on(self.registry().check(&name)))
     }
 
     fn hit_panic(&mut self) -> bool {
@@ -193,7 +200,7 @@ impl Chaos for Driver {
     }
 
     fn maybe_fail(&mut self, name: String) -> Outcome {
-        failpoints::outcome(self.runtime.block_on(self.registry.maybe_fail(&name)))
+        failpoints::outcome(self.runtime.block_on(self.registry().maybe_fail(&name)))
     }
 
     fn time_check(&mut self, name: String, most: u32) -> Option<u64> {
@@ -226,11 +233,11 @@ impl Chaos for Driver {
     }
 
     fn hit_count(&mut self, name: String) -> u64 {
-        self.runtime.block_on(self.registry.hit_count(&name))
+        self.runtime.block_on(self.registry().hit_count(&name))
     }
 
     fn reset_counts(&mut self) {
-        self.runtime.block_on(self.registry.reset_counts());
+        self.runtime.block_on(self.registry().reset_counts());
     }
 
     fn callback_calls(&mut self) -> u64 {
@@ -238,7 +245,7 @@ impl Chaos for Driver {
     }
 
     fn new_network(&mut self, seed: u64, loss: u8, latency: u32, jitter: u32) {
-        self.network = Arc::new(network::create(seed, loss, latency, jitter));
+        self.network = OnceCell::from(Arc::new(network::create(seed, loss, latency, jitter)));
         self.clock = OnceCell::new();
         self.runner = OnceCell::new();
     }
@@ -258,16 +265,16 @@ impl Chaos for Driver {
         };
 
         let partition = network::partition(a, b, kind, life);
-        self.runtime.block_on(self.network.partition(partition));
+        self.runtime.block_on(self.network().partition(partition));
     }
 
     fn heal_all(&mut self) {
         trace::note("heal_all");
-        self.runtime.block_on(self.network.heal_all());
+        self.runtime.block_on(self.network().heal_all());
     }
 
     fn heal_expired(&mut self) {
-        self.runtime.block_on(self.network.heal_expired());
+        self.runtime.block_on(self.network().heal_expired());
     }
 
     fn blocked_links(&mut self) -> Vec<BlockedLink> {
@@ -379,11 +386,14 @@ impl Chaos for Driver {
     }
 
     fn race(&mut self, a: Op, b: Op, schedule: Schedule) -> Raced<bool> {
-        let shared = Shared {
-            registry: &self.registry,
-            network: &self.network,
-        };
-        self.runtime
-            .race(schedule, || perform(shared, a), || perform(shared, b))
+        if matches!(a, Op::Check | Op::Disable) {
+            let registry = self.registry();
+            self.runtime
+                .race(schedule, || call_registry(registry, a), || call_registry(registry, b))
+        } else {
+            let network = self.network();
+            self.runtime
+                .race(schedule, || call_network(network, a), || call_network(network, b))
+        }
     }
 }

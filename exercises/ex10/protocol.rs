@@ -445,4 +445,12 @@ runner::protocol! {
         "let clock = ClockSimulator::new(1.0);",
         "let runner = ChaosRunner::new(ChaosConfig { mode: Simulated, .. }, ..);",
     ]);
+    // A call on an unknown failpoint has nothing to do.
+    refusal = |script, _| {
+        let (Step::disable { name } | Step::maybe_fail { name }) = script.last()? else {
+            return None;
+        };
+        let is_registration = |step: &Step| matches!(step, Step::register { name: known, .. } if known == name);
+        Some(!script.iter().any(is_registration))
+    };
 }

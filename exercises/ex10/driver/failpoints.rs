@@ -97,14 +97,14 @@ pub(super) fn register(
         condition: condition.map(convert_condition),
         count,
     };
-    driver.runtime.block_on(driver.registry.register(failpoint));
+    driver.runtime.block_on(driver.registry().register(failpoint));
 }
 
 /// Hits a failpoint, and returns the virtual milliseconds taken, or `None` after `timeout_ms`.
 pub(super) fn time_check(driver: &Driver, name: &str, timeout_ms: u32) -> Option<u64> {
     driver.runtime.block_on(async {
         let started = tokio::time::Instant::now();
-        let hit = timeout(millis(timeout_ms), driver.registry.maybe_fail(name)).await;
+        let hit = timeout(millis(timeout_ms), driver.registry().maybe_fail(name)).await;
         hit.is_ok().then(|| whole_millis(started.elapsed()))
     })
 }
@@ -112,12 +112,12 @@ pub(super) fn time_check(driver: &Driver, name: &str, timeout_ms: u32) -> Option
 /// Uses the registry while another task sleeps in the failpoint `sleeper`. Returns the outcome of a
 /// hit of `name`, or `None` if the sleeping task blocks the registry.
 pub(super) fn check_beside(driver: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
-    let registry = Arc::clone(&driver.registry);
+    let registry = Arc::clone(driver.registry());
     driver.runtime.block_on(async {
         let sleeping_task = runner::task::spawn(async move { registry.maybe_fail(&sleeper).await.is_ok() });
         tokio::task::yield_now().await;
 
-        let answer = timeout(Duration::from_secs(1), driver.registry.maybe_fail(name)).await;
+        let answer = timeout(Duration::from_secs(1), driver.registry().maybe_fail(name)).await;
 
         sleeping_task.abort();
         answer.ok().map(outcome)
@@ -129,7 +129,7 @@ pub(super) fn count_errors(driver: &Driver, name: &str, times: u16) -> u32 {
     driver.runtime.block_on(async {
         let mut errors = 0;
         for _ in 0..times {
-            errors += u32::from(driver.registry.maybe_fail(name).await.is_err());
+            errors += u32::from(driver.registry().maybe_fail(name).await.is_err());
         }
         errors
     })
@@ -142,7 +142,7 @@ pub(super) fn check_on(driver: &Driver, thread_name: Option<String>, name: Strin
         builder = builder.name(thread_name);
     }
 
-    let registry = Arc::clone(&driver.registry);
+    let registry = Arc::clone(driver.registry());
     let thread = builder.spawn(move || runner::block_on(registry.maybe_fail(&name)));
     match thread.expect("a thread starts").join() {
         Ok(answer) => outcome(answer),
@@ -156,7 +156,7 @@ pub(super) fn check_together(driver: &Driver, name: &str, task_count: u8) -> u32
     let local_set = LocalSet::new();
     let mut tasks = Vec::new();
     for _ in 0..task_count {
-        let registry = Arc::clone(&driver.registry);
+        let registry = Arc::clone(driver.registry());
         let name = name.to_owned();
         tasks.push(local_set.spawn_local(async move { registry.maybe_fail(&name).await.is_err() }));
     }
@@ -178,9 +178,9 @@ pub(super) fn hit_panic(driver: &Driver) -> bool {
         condition: None,
         count: None,
     };
-    driver.runtime.block_on(driver.registry.register(failpoint));
+    driver.runtime.block_on(driver.registry().register(failpoint));
 
-    let hit = || driver.runtime.block_on(driver.registry.maybe_fail("crash"));
+    let hit = || driver.runtime.block_on(driver.registry().maybe_fail("crash"));
     matches!(
         catch_unwind(AssertUnwindSafe(hit)),
         Err(_) | Ok(Err(FailpointError::Panic(_)))

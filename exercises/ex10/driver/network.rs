@@ -72,7 +72,7 @@ pub(super) fn blocked_links(driver: &Driver) -> Vec<BlockedLink> {
         let mut blocked = Vec::new();
         for from in 0..NODES {
             for to in 0..NODES {
-                if from == to || driver.network.can_communicate(&name(from), &name(to)).await {
+                if from == to || driver.network().can_communicate(&name(from), &name(to)).await {
                     continue;
                 }
                 blocked.push(BlockedLink(from, to));
@@ -107,7 +107,7 @@ pub(super) fn add_latency(driver: &Driver, from: Option<Node>, to: Option<Node>,
         latency: latency(delay),
         probability: probability(percent),
     };
-    driver.runtime.block_on(driver.network.add_latency(rule));
+    driver.runtime.block_on(driver.network().add_latency(rule));
 }
 
 pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
@@ -117,7 +117,7 @@ pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node
         drop_rate: probability(dropped),
         corrupt_rate: probability(corrupted),
     };
-    driver.runtime.block_on(driver.network.add_drop_rule(rule));
+    driver.runtime.block_on(driver.network().add_drop_rule(rule));
 }
 
 /// Draws `times` latencies of a link, in whole microseconds.
@@ -128,7 +128,7 @@ pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Ve
     driver.runtime.block_on(async {
         let mut latencies = Vec::new();
         for _ in 0..times {
-            let latency = driver.network.get_latency(&from, &to).await;
+            let latency = driver.network().get_latency(&from, &to).await;
             latencies.push(latency.as_micros() as u64);
         }
         latencies
@@ -143,7 +143,7 @@ pub(super) fn send(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sen
     let mut results = Vec::new();
     driver.runtime.block_on(async {
         for message in 0..times {
-            let result = match driver.network.send(&sender, &receiver, message).await {
+            let result = match driver.network().send(&sender, &receiver, message).await {
                 Ok(arrived) if arrived == message => Sent::Arrived,
                 Ok(_) => Sent::Changed,
                 Err(NetworkError::Partitioned { from, to }) if from == sender && to == receiver => Sent::Partitioned,

@@ -109,9 +109,9 @@ pub(super) fn run_watched(driver: &Driver, symptom: Symptom, plan: Vec<Plan>) ->
     let observations = Arc::default();
     let watcher = Watcher {
         symptom,
-        network: Arc::clone(&driver.network),
+        network: Arc::clone(driver.network()),
         clock: Arc::clone(driver.clock()),
-        registry: Arc::clone(&driver.registry),
+        registry: Arc::clone(driver.registry()),
         observations: Arc::clone(&observations),
     };
 

@@ -9,8 +9,6 @@ pub const POINT: &str = "disk";
 
 /// A callback that never fails.
 pub const QUIET_CALLBACK: Action = Action::Callback(0);
-/// A callback that fails more often than a script hits it.
-pub const FAILING_CALLBACK: Action = Action::Callback(u8::MAX);
 
 /// Creates a network without latency that loses `percent` of all messages.
 pub fn lossy_network(seed: u64, percent: u8) -> Step {

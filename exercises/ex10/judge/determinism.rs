@@ -4,13 +4,13 @@ use ex10_protocol::{
     Delay, Fault, Injection, Lifetime, Plan, Response, Script, Sent, Step, Symptom, Target, WATCH, steps::*,
 };
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
-use proptest::{collection::vec, prelude::*, sample::select};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::calls::lossy_network;
 use crate::judge::comparison::check_each;
 use crate::judge::generators::{RULE_NODES, effective_partition, endpoint};
 use crate::judge::plans::{check_invariant, injections, loss, run_plan};
-use crate::judge::{CERTAIN, Case, HALF, SEED, SEEDS};
+use crate::judge::{CERTAIN, Case, DELAY_MICROS, HALF, SEED, SEEDS};
 
 /// So many draws at one half that two sequences never agree by chance.
 const COIN_FLIPS: u16 = 40;
@@ -95,10 +95,10 @@ fn every_kind_of_draw(seed: u64) -> Vec<Step> {
 fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
     const DRAWS: u16 = 12;
 
-    let loss_rule = (endpoint(), endpoint(), 0..HALF, 0..HALF)
-        .prop_map(|(from, to, dropped, corrupted)| add_drop_rule(from, to, dropped, corrupted));
-    let latency_rule = (endpoint(), endpoint(), select(&RANDOM_DELAYS))
-        .prop_map(|(from, to, delay)| add_latency(from, to, delay, HALF));
+    let loss_rule =
+        (endpoint(), endpoint(), 0..HALF).prop_map(|(from, to, dropped)| add_drop_rule(from, to, dropped, 0));
+    let latency_rule =
+        (endpoint(), endpoint()).prop_map(|(from, to)| add_latency(from, to, Delay::Fixed(DELAY_MICROS), HALF));
     let change = prop_oneof![
         3 => loss_rule,
         3 => latency_rule,
@@ -110,22 +110,19 @@ fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
     (any::<u64>(), 1..RULE_NODES, vec(change, 4..12)).prop_map(|(seed, receiver, changes)| {
         let mut calls = vec![noisy_network(seed)];
         for change in changes {
-            calls.extend([change, send(0, receiver, DRAWS), latencies(0, receiver, DRAWS)]);
+            calls.extend([change, send(0, receiver, DRAWS)]);
         }
         calls
     })
 }
 
-/// R7: the same seed and calls give the same losses, latencies, injections and random targets.
-pub fn same_seed_gives_same_results(property: &mut PropertyRunner<Script>) -> Verdict {
-    let special_seed_is_ignored = SEEDS.map(|seed| twice(every_kind_of_draw(seed)));
+/// R7: the same seed and calls give the same losses.
+pub fn same_seed_gives_same_losses(property: &mut PropertyRunner<Script>) -> Verdict {
+    let special_seed_is_ignored = SEEDS.map(|seed| twice(vec![noisy_network(seed), send(0, 1, MESSAGES)]));
     let generated = draws_between_changes().prop_map(twice);
-    let mut runs = Vec::from(SEEDS.map(seeded_runs).map(twice));
-    runs.push(twice(random_targets()));
 
     let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
-        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first))
-        .and_then(|| check_each(property, &runs, second_network_repeats_the_first));
+        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first));
 
     let loses_a_message = |response: &Response| match response {
         Response::send(results) => results.iter().any(|sent| *sent != Sent::Arrived),
@@ -133,6 +130,30 @@ pub fn same_seed_gives_same_results(property: &mut PropertyRunner<Script>) -> Ve
     };
     let lossy_sends = [noisy_network(SEED), send(0, 1, MESSAGES)];
     let progress = Progress::new(&lossy_sends, "no message is ever lost", loses_a_message);
+    property.require_progress(verdict, progress)
+}
+
+/// R7: the same seed and calls give the same latencies and corrupted messages.
+pub fn same_seed_gives_same_latencies(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = SEEDS.map(every_kind_of_draw).map(twice);
+    let verdict = check_each(property, &scripts, second_network_repeats_the_first);
+
+    let varies = |response: &Response| match response {
+        Response::latencies(drawn) => drawn.iter().min() != drawn.iter().max(),
+        _ => false,
+    };
+    let progress = Progress::new(&every_kind_of_draw(SEED), "the latency never varies", varies);
+    property.require_progress(verdict, progress)
+}
+
+/// R7: the same seed and scenarios give the same injections and random targets.
+pub fn same_seed_gives_same_faults(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut runs = Vec::from(SEEDS.map(seeded_runs).map(twice));
+    runs.push(twice(random_targets()));
+    let verdict = check_each(property, &runs, second_network_repeats_the_first);
+
+    let has_injected = |response: &Response| injected_faults(response).is_some_and(|faults| !faults.is_empty());
+    let progress = Progress::new(&[run_plan(&coin_flips(0))], "no fault is ever injected", has_injected);
     property.require_progress(verdict, progress)
 }
 

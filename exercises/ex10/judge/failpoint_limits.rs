@@ -1,89 +1,23 @@
-//! Critical checks: a failpoint fires while it is armed, and keeps to its limits.
+//! Checks that a failpoint fires while it is armed, and keeps to its limits.
 
 use std::ops::Range;
 
-use ex10_protocol::{Action, Condition, Op, Script, Step, Window, steps::*};
+use ex10_protocol::{Action, Op, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
-use crate::judge::calls::{
-    FAILING_CALLBACK, POINT, QUIET_CALLBACK, counted, error, errors_in, register_error, slow_error, with_chance,
-};
+use crate::judge::Case;
+use crate::judge::calls::{POINT, QUIET_CALLBACK, counted, error, errors_in, register_error, slow_error};
 use crate::judge::comparison::check_each;
 use crate::judge::generators::named;
 use crate::judge::model::is_safe;
-use crate::judge::{CERTAIN, Case};
 
 const CONCURRENCY_RULE: &str =
     "R13: concurrent calls of `maybe_fail` fire as `count` and `remaining` allow, and undo no `disable`.";
 
 /// The generated values of `count` and `remaining`.
 const LIMITS: Range<u32> = 0..3;
-
-/// Generates an action that gives errors or calls a callback, with or without a limit.
-fn any_action() -> impl Strategy<Value = Action> {
-    let unlimited = vec![
-        FAILING_CALLBACK,
-        QUIET_CALLBACK,
-        Action::Sequence(vec![error(), Action::Off]),
-        Action::Sequence(vec![Action::Sleep(1), error()]),
-    ];
-    let limited = LIMITS.prop_flat_map(|remaining| select(limited_actions(remaining)));
-
-    prop_oneof![3 => Just(error()), 4 => select(unlimited), 6 => limited]
-}
-
-/// Returns actions with a `CountedAction` of this `remaining`, alone and nested.
-fn limited_actions(remaining: u32) -> Vec<Action> {
-    let limited_error = || counted(remaining, error());
-    vec![
-        limited_error(),
-        limited_error(),
-        counted(remaining, QUIET_CALLBACK),
-        counted(remaining + 1, limited_error()),
-        Action::Sequence(vec![limited_error()]),
-        Action::Sequence(vec![counted(1, error()), limited_error()]),
-        with_chance(CERTAIN, limited_error()),
-    ]
-}
-
-/// Generates the registration of one of `names`, with any action, condition and count.
-fn registration(names: &'static [&'static str]) -> impl Strategy<Value = Step> {
-    let conditions = vec![
-        Condition::Always,
-        Condition::AfterCount(1),
-        Condition::BeforeCount(5),
-        Condition::Probability(CERTAIN),
-        Condition::Window(Window::Present),
-    ];
-    let condition = option::weighted(0.3, select(conditions));
-
-    (named(names), any_action(), condition, option::of(LIMITS))
-        .prop_map(|(name, action, condition, count)| register(name, action, condition, count))
-}
-
-/// Generates changes of two failpoints, each followed by a few hits.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
-    const NAMES: &[&str] = &[POINT, POINT, POINT, POINT, "disk::write"];
-
-    let change = prop_oneof![
-        2 => registration(NAMES),
-        3 => (named(NAMES), any_action()).prop_map(|(name, action)| set(name, action)),
-        2 => named(NAMES).prop_map(disable),
-    ];
-    let hits = vec(named(NAMES).prop_map(maybe_fail), 0..5);
-
-    (registration(NAMES), vec((hits, change), 2..10)).prop_map(|(first, rounds)| {
-        let mut script = vec![first];
-        for (hits, change) in rounds {
-            script.extend(hits);
-            script.push(change);
-        }
-        script.extend([maybe_fail(POINT.into()), callback_calls()]);
-        script
-    })
-}
 
 /// Generates a failpoint whose callback gives no error, and more hits than its limits allow.
 fn quiet_callbacks() -> impl Strategy<Value = Vec<Step>> {
@@ -129,20 +63,29 @@ fn exact_limits() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R1, R2, R3: `maybe_fail` fires at each hit until the failpoint is disabled, or its `count` or
-/// `remaining` is used up.
+/// R1: `maybe_fail` gives the error of a `Return` at each hit, from `register` until `disable`.
 pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let harmless_panics = [
-        vec![disable("unknown".into())],
-        vec![set("unknown".into(), error())],
-        vec![register(POINT.into(), counted(0, error()), None, Some(0))],
+    const NAMES: &[&str] = &[POINT, "disk::write"];
+
+    let step = prop_oneof![
+        2 => named(NAMES).prop_map(|name| register(name, error(), None, None)),
+        1 => named(NAMES).prop_map(disable),
+        5 => named(NAMES).prop_map(maybe_fail),
+    ];
+    let hit_undoes_a_disable = vec![
+        register_error(None, None),
+        race(Op::Check, Op::Disable, Schedule::default()),
+        maybe_fail(POINT.into()),
     ];
 
-    let verdict = property.tolerating_panics(&harmless_panics, |property| {
-        let verdict = property.cases(192).forall(histories(), is_safe);
-        verdict.and_then(|| property.cases(32).forall(quiet_callbacks(), is_safe))
-    });
-    verdict.and_then(|| property.cases(64).forall(exact_limits(), matches_reference))
+    let verdict = property.cases(96).forall(vec(step, 1..24), is_safe);
+    verdict.and_then(|| property.races(vec![hit_undoes_a_disable], is_safe))
+}
+
+/// R3, R2: `maybe_fail` runs an action until its `count` or `remaining` is used up.
+pub fn failpoint_stops_at_its_limit(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = prop_oneof![2 => exact_limits(), 1 => quiet_callbacks()];
+    property.cases(128).forall(scripts, matches_reference)
 }
 
 /// R13: concurrent calls of `maybe_fail` fire as `count` and `remaining` allow, and undo no

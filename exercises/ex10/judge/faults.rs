@@ -167,14 +167,21 @@ fn check_lasting_faults(property: &mut PropertyRunner<Script>, symptom: Symptom,
 /// R12: in `run`, a network fault affects only its target, from `InjectFault` until its own
 /// `RemoveFault`.
 pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = causes(Symptom::LostMessages)
-        .iter()
-        .copied()
-        .map(removal_heals_too_much);
-
     check_lasting_faults(property, Symptom::LostMessages, 48)
-        .and_then(|| check_lasting_faults(property, Symptom::LongLatency, 12))
-        .and_then(|| property.every(shrink::never(fixed), affects_the_first_pair))
+}
+
+/// R12: in `run`, a `NetworkLatency` delays its target's messages until its own `RemoveFault`.
+pub fn latency_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_lasting_faults(property, Symptom::LongLatency, 12)
+}
+
+/// R12: a fault outlasts its branch of a `Parallel`, and the removal of another fault.
+pub fn fault_outlasts_its_branch(property: &mut PropertyRunner<Script>) -> Verdict {
+    let faults = causes(Symptom::LostMessages).iter().copied();
+    property.every(
+        shrink::never(faults.map(removal_heals_too_much)),
+        affects_the_first_pair,
+    )
 }
 
 /// Returns a script in which a `fault` of a finished branch must outlast the removal of another
@@ -196,9 +203,9 @@ fn removal_heals_too_much(fault: Fault) -> Vec<Step> {
 
 fn affects_the_first_pair(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
-        if let Response::run_watched(Some(observed)) = response {
+        if let Response::run_watched(observed) = response {
             ensure!(
-                observed.iter().any(|pairs| pairs.contains(&AffectedPair(0))),
+                observed.iter().flatten().any(|pairs| pairs.contains(&AffectedPair(0))),
                 case.wrong_response(at)
             );
         }

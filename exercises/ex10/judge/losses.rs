@@ -1,6 +1,7 @@
 //! Checks of the loss and corruption of messages.
 
 use ex10_protocol::{Response, Script, Sent, Step, steps::*};
+use judge::generators::RELATED_IDS;
 use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*};
 
@@ -50,5 +51,9 @@ pub fn loss_rule_applies_only_to_matching_messages(property: &mut PropertyRunner
     let messages = link().prop_map(|(from, to)| send(from, to, 2));
     let generated = vec(prop_oneof![1 => rule, 3 => messages], 1..10);
 
-    property.cases(64).forall(generated, same_arrivals)
+    let names_are_compared_inexactly =
+        RELATED_IDS.map(|(node, similar)| vec![drop_all(Some(node), None), send(similar, 0, 1)]);
+
+    let verdict = property.cases(64).forall(generated, same_arrivals);
+    verdict.and_then(|| property.every(names_are_compared_inexactly, same_arrivals))
 }

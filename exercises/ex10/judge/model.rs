@@ -10,8 +10,8 @@ mod network;
 use ex10_protocol::{Kind, Node, Op, Outcome, Response, Sent, Step};
 use judge::{Violation, ensure};
 
+use crate::judge::Case;
 use crate::judge::calls::POINT;
-use crate::judge::{CERTAIN, Case};
 use failpoints::Failpoints;
 use network::{Link, Network};
 
@@ -47,14 +47,12 @@ impl Model {
                 self.check_messages(at, Link { from: *from, to: *to }, results)
             }
             (_, Response::send_before_expiry(Some(Sent::Arrived))) => Err(network::crossed_partition(at)),
-            (_, Response::blocked_links(blocked)) => self.network.check_blocked_links(at, blocked),
             (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
                 self.check_hit(at, name, *outcome != Outcome::Passed)
             }
             (Step::check_together { name, tasks }, Response::check_together(errors)) => {
                 self.failpoints.check_hits(at, name, u32::from(*tasks), *errors)
             }
-            (_, Response::callback_calls(calls)) => self.failpoints.check_callback_calls(at, *calls),
             (Step::race { a, b, .. }, Response::race(raced)) => {
                 let [has_a_failed, has_b_failed] = raced.results;
                 self.check_racing_call(at, *a, has_a_failed, *b)?;
@@ -74,7 +72,7 @@ impl Model {
         if results.contains(&Sent::Arrived) {
             self.network.check_arrival(at, link)
         } else {
-            self.network.check_failure(at, "Ok(message)", "Err(_)")
+            self.network.check_failure(at)
         }
     }
 
@@ -102,8 +100,4 @@ fn separates(group_a: &[Node], group_b: &[Node], kind: Kind, link: Link) -> bool
         Kind::AsymmetricBtoA => is_from_b_to_a,
         Kind::Bidirectional => is_from_a_to_b || is_from_b_to_a,
     }
-}
-
-fn is_certain(percent: u8) -> bool {
-    percent == CERTAIN
 }

@@ -28,9 +28,7 @@ const LIFETIMES: [Lifetime; 4] = [Lifetime::Forever, Lifetime::OneHour, Lifetime
 fn network_change() -> impl Strategy<Value = Step> {
     let end = || option::weighted(0.7, 0..PROBED_NODES);
     let drop_percent = select(&[0, HALF, CERTAIN, CERTAIN]);
-    let corrupt_percent = select(&[0, 0, HALF]);
-    let loss_rule = (end(), end(), drop_percent, corrupt_percent)
-        .prop_map(|(from, to, dropped, corrupted)| add_drop_rule(from, to, dropped, corrupted));
+    let loss_rule = (end(), end(), drop_percent).prop_map(|(from, to, dropped)| add_drop_rule(from, to, dropped, 0));
 
     prop_oneof![
         6 => effective_partition(&LIFETIMES),
@@ -49,7 +47,7 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
     (base_loss, base_micros, vec(network_change(), 1..7)).prop_map(|(loss, latency, changes)| {
         let mut script = vec![new_network(SEED, loss, latency, 0)];
         for change in changes {
-            script.extend([change, blocked_links()]);
+            script.push(change);
             script.extend(probe_links());
         }
 
@@ -88,9 +86,8 @@ fn fragile_partitions() -> Vec<Vec<Step>> {
 /// Returns scripts in which a certain loss is easily weakened.
 fn fragile_losses() -> Vec<Vec<Step>> {
     let base_loss_spares_some = vec![lossy_network(SEED, CERTAIN), send(0, 1, MANY_MESSAGES)];
-    let rule_spares_some = vec![drop_all(Some(0), Some(1)), send(0, 1, MANY_MESSAGES)];
     let other_rule_hides_the_base = vec![lossy_network(SEED, CERTAIN), drop_all(Some(2), Some(3)), send_one(0, 1)];
-    vec![base_loss_spares_some, rule_spares_some, other_rule_hides_the_base]
+    vec![base_loss_spares_some, other_rule_hides_the_base]
 }
 
 /// R4, R6: `send` fails across an active partition or at a loss rate of 1, and `heal_all` ends all

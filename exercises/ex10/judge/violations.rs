@@ -15,22 +15,30 @@ const RULE: &str = "rule";
 /// R11: `run` succeeds if each of its `CheckInvariant` steps holds, and otherwise reports a
 /// violation.
 pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = (nested_check(RULE), weighted(0.2), weighted(0.2)).prop_map(|(plan, holds, is_untraced)| {
+    check_outcomes(property, among_other_steps(Just(check_invariant(RULE))))
+}
+
+/// Runs the `plans`, which check the invariant [`RULE`], and compares their outcomes.
+fn check_outcomes(property: &mut PropertyRunner<Script>, plans: impl Strategy<Value = Vec<Plan>>) -> Verdict {
+    let generated = (plans, weighted(0.2), weighted(0.2)).prop_map(|(plan, holds, is_untraced)| {
         let mut script = Vec::from_iter(is_untraced.then(turn_tracing_off));
         script.extend([holding(HOLDS), answering(RULE, &[holds]), run(plan)]);
         script
     });
+    property
+        .cases(80)
+        .forall(generated, assuming(registers_both, has_the_same_outcomes))
+}
 
+/// R11: `run` also reports a violation inside a `Loop` or a `Parallel`.
+pub fn nested_violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
     let check_twice = || run_plan(&[Plan::Loop(2, vec![check_invariant(RULE)])]);
     let only_the_first_check_counts = vec![answering(RULE, &[true, false]), check_twice()];
     let violation_is_erased_or_outlives_its_run = vec![answering(RULE, &[false, true]), check_twice(), check_twice()];
     let fixed = [only_the_first_check_counts, violation_is_erased_or_outlives_its_run];
     let late_check_is_skipped = [failing(RULE), run_plan(&[long_loop(), check_invariant(RULE)])];
 
-    let verdict = property
-        .cases(80)
-        .forall(generated, assuming(registers_both, has_the_same_outcomes));
-    verdict
+    check_outcomes(property, nested_check(RULE))
         .and_then(|| check_each(property, &fixed, has_the_same_outcomes))
         .and_then(|| property.burst(&late_check_is_skipped, has_the_same_outcomes))
 }

@@ -1,13 +1,13 @@
-//! The failpoints that a script sets directly, and the limits on how often they fire.
+//! The failpoints that a script registers without a condition, and the limits on how often they fire.
 
 use std::collections::BTreeMap;
 
 use ex10_protocol::{Action, Op, Step};
 use judge::{Violation, ensure};
 
-use crate::judge::calls::{FAILING_CALLBACK, POINT};
+use crate::judge::calls::POINT;
 
-/// The number of errors or calls of an action without a limit.
+/// The number of errors of an action without a limit.
 const UNLIMITED: u32 = u32::MAX;
 
 const OFF_RULE: &str = "R1: `maybe_fail` gives `Ok` for an unknown failpoint, and after `disable`.";
@@ -16,13 +16,10 @@ const FIRING_RULE: &str =
 const ACTION_RULE: &str =
     "R2: `maybe_fail` gives only the errors of the current action, at most `remaining` for a `CountedAction`.";
 const COUNT_RULE: &str = "R3: `maybe_fail` runs a failpoint's action at most `count` times.";
-const CALLBACK_RULE: &str = "R3: each run of a `Callback` uses up `count` and `remaining`, even if it gives no error.";
 
 /// One failpoint. The default is an unknown failpoint.
 #[derive(Default)]
 struct Point {
-    /// Whether the failpoint was registered, with neither a condition nor a count.
-    is_unrestricted: bool,
     /// The number of errors that the failpoint may still give.
     errors_left: u32,
     /// Whether each hit must give an error.
@@ -34,8 +31,6 @@ struct Point {
 #[derive(Default)]
 pub struct Failpoints {
     points: BTreeMap<String, Point>,
-    /// The number of callback calls that all the actions so far allow together.
-    allowed_calls: u32,
 }
 
 impl Failpoints {
@@ -43,17 +38,8 @@ impl Failpoints {
     pub fn apply(&mut self, step: &Step) {
         match step {
             Step::register {
-                name,
-                action,
-                condition,
-                count,
-            } => {
-                let point = self.point(name);
-                point.is_unrestricted = condition.is_none() && count.is_none();
-                self.set(name, action, count.unwrap_or(UNLIMITED));
-            }
-            // `set` may remove the count.
-            Step::set { name, action } => self.set(name, action, UNLIMITED),
+                name, action, count, ..
+            } => self.register(name, action, count.unwrap_or(UNLIMITED)),
             Step::disable { name } => self.disable(name),
             Step::race { b: Op::Disable, .. } => self.disable(POINT),
             _ => {}
@@ -65,27 +51,19 @@ impl Failpoints {
     }
 
     /// Replaces a failpoint's action, which may then run `count` times.
-    fn set(&mut self, name: &str, action: &Action, count: u32) {
+    fn register(&mut self, name: &str, action: &Action, count: u32) {
         let point = self.point(name);
         let action_limit = most_errors(action);
 
         point.errors_left = action_limit.min(count);
         // A hit may run only one action of a sequence.
         let is_sequence = matches!(action, Action::Sequence(_));
-        point.must_fire = action_limit == UNLIMITED && point.is_unrestricted && !is_sequence;
+        point.must_fire = point.errors_left == UNLIMITED && !is_sequence;
         point.limit_rule = Some(if count < action_limit { COUNT_RULE } else { ACTION_RULE });
-
-        let calls = most_callback_calls(action).min(count);
-        self.allowed_calls = self.allowed_calls.saturating_add(calls);
     }
 
-    /// Turns a failpoint off. The failpoint may keep or forget its condition and count.
     fn disable(&mut self, name: &str) {
-        let point = self.point(name);
-        *point = Point {
-            is_unrestricted: point.is_unrestricted,
-            ..Point::default()
-        };
+        self.points.remove(name);
     }
 
     /// Checks and records that a number of `hits` of the failpoint `name` gave a number of
@@ -112,17 +90,6 @@ impl Failpoints {
         );
         Ok(())
     }
-
-    /// Requires that the limits allow this number of `calls` of all callbacks together.
-    pub fn check_callback_calls(&self, at: usize, calls: u64) -> Result<(), Violation> {
-        let allowed = self.allowed_calls;
-        let expected = format!("at most {allowed}");
-        ensure!(
-            calls <= u64::from(allowed),
-            Violation::new(at, expected, calls).rule(CALLBACK_RULE)
-        );
-        Ok(())
-    }
 }
 
 /// Returns the number of errors that `action` can give in all its runs.
@@ -130,21 +97,9 @@ fn most_errors(action: &Action) -> u32 {
     match action {
         Action::Off | Action::Sleep(_) => 0,
         Action::Return(_) => UNLIMITED,
-        Action::Callback(_) if *action == FAILING_CALLBACK => UNLIMITED,
         Action::Callback(failures) => u32::from(*failures),
         Action::CountedAction(remaining, inner) => most_errors(inner).min(*remaining),
         Action::Probability(_, inner) => most_errors(inner),
         Action::Sequence(actions) => actions.iter().map(most_errors).fold(0, u32::saturating_add),
-    }
-}
-
-/// Returns how often `action` can call its callback in all its runs. It has at most one callback.
-fn most_callback_calls(action: &Action) -> u32 {
-    match action {
-        Action::Callback(_) => UNLIMITED,
-        Action::CountedAction(remaining, inner) => most_callback_calls(inner).min(*remaining),
-        Action::Probability(_, inner) => most_callback_calls(inner),
-        Action::Sequence(actions) => actions.iter().map(most_callback_calls).max().unwrap_or(0),
-        Action::Off | Action::Sleep(_) | Action::Return(_) => 0,
     }
 }

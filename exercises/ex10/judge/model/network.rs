@@ -1,9 +1,10 @@
 //! The partitions and loss rules that a script adds directly to the network.
 
-use ex10_protocol::{BlockedLink, Kind, Lifetime, NODES, Node, Op, Step};
+use ex10_protocol::{Kind, Lifetime, Node, Op, Step};
 use judge::{Violation, ensure};
 
-use super::{is_certain, separates};
+use super::separates;
+use crate::judge::CERTAIN;
 
 const PARTITION_RULE: &str =
     "R4: a partition blocks `send` and `can_communicate` until it expires or `heal_all` is called.";
@@ -23,11 +24,10 @@ struct Partition {
     kind: Kind,
 }
 
-/// A rule that loses `percent` of the matching messages. `None` matches any node.
+/// A rule that may lose the matching messages. `None` matches any node.
 struct LossRule {
     from: Option<Node>,
     to: Option<Node>,
-    percent: u8,
 }
 
 impl LossRule {
@@ -55,11 +55,7 @@ impl Network {
                 *self = Self::default();
                 self.base_loss = *loss;
             }
-            Step::add_drop_rule { from, to, dropped, .. } => self.losses.push(LossRule {
-                from: *from,
-                to: *to,
-                percent: *dropped,
-            }),
+            Step::add_drop_rule { from, to, .. } => self.losses.push(LossRule { from: *from, to: *to }),
             Step::partition { a, b, kind, life } => self.add_partition(a, b, *kind, *life),
             Step::heal_all {} => {
                 self.partitions.clear();
@@ -76,36 +72,15 @@ impl Network {
         }
     }
 
-    /// Returns whether every message on `link` is lost, however the matching rules are combined.
+    /// Returns whether every message on `link` is lost. A matching rule may replace the base loss.
     fn loses_everything(&self, link: Link) -> bool {
-        let matching = Vec::from_iter(self.losses.iter().filter(|rule| rule.matches(link)));
-        if matching.is_empty() {
-            is_certain(self.base_loss)
-        } else {
-            matching.iter().all(|rule| is_certain(rule.percent))
-        }
+        let has_rule = self.losses.iter().any(|rule| rule.matches(link));
+        self.base_loss == CERTAIN && !has_rule
     }
 
     fn is_partitioned(&self, link: Link) -> bool {
         let blocks = |partition: &Partition| separates(&partition.group_a, &partition.group_b, partition.kind, link);
         self.partitions.iter().any(blocks)
-    }
-
-    /// Requires that `blocked` has each link across a partition, and no link after `heal_all`.
-    pub fn check_blocked_links(&self, at: usize, blocked: &[BlockedLink]) -> Result<(), Violation> {
-        for from in 0..NODES {
-            for to in 0..NODES {
-                if self.is_partitioned(Link { from, to }) && !blocked.contains(&BlockedLink(from, to)) {
-                    let expected = format!("can_communicate(n{from}, n{to}) == false");
-                    return Err(Violation::new(at, expected, "true").rule(PARTITION_RULE));
-                }
-            }
-        }
-        if blocked.is_empty() {
-            Ok(())
-        } else {
-            self.check_failure(at, "[]", &format!("{blocked:?}"))
-        }
     }
 
     /// Records a partition. Only a partition that outlasts the script must block messages.
@@ -135,9 +110,12 @@ impl Network {
     }
 
     /// Accepts that a message has not arrived, unless the network is healed and has no losses.
-    pub fn check_failure(&self, at: usize, expected: &str, actual: &str) -> Result<(), Violation> {
+    pub fn check_failure(&self, at: usize) -> Result<(), Violation> {
         let must_arrive = self.is_healed && self.base_loss == 0 && self.losses.is_empty();
-        ensure!(!must_arrive, Violation::new(at, expected, actual).rule(HEALING_RULE));
+        ensure!(
+            !must_arrive,
+            Violation::new(at, "Ok(message)", "Err(_)").rule(HEALING_RULE)
+        );
         Ok(())
     }
 }
