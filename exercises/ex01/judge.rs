@@ -16,7 +16,6 @@
 mod concurrency;
 mod determinism;
 mod distribution;
-mod edge_calls;
 mod generators;
 mod hashing;
 mod histories;

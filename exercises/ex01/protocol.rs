@@ -154,6 +154,31 @@ fn setup_lines(script: &[Step]) -> Vec<String> {
     lines
 }
 
+/// Returns whether the node `number` is a member of the ring in `slot` after `script`.
+fn is_member(script: &[Step], slot: Slot, number: NodeNumber) -> bool {
+    for step in script.iter().rev() {
+        let is_new_ring = matches!(step, Step::create { slot: created, .. } if *created == slot);
+        if is_new_ring || *step == steps::remove_node(slot, number) {
+            return false;
+        }
+        if *step == steps::add_node(slot, number) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns whether the last step changes no member, or finds no key.
+fn has_nothing_to_do(script: &[Step], responses: &[Response]) -> Option<bool> {
+    let (last, earlier) = script.split_last()?;
+    match (last, responses.last()?) {
+        (&Step::add_node { slot, number }, _) => Some(is_member(earlier, slot, number)),
+        (&Step::remove_node { slot, number }, _) => Some(!is_member(earlier, slot, number)),
+        (_, Response::owners(owners)) => Some(owners.iter().all(Option::is_none)),
+        _ => None,
+    }
+}
+
 runner::protocol! {
     /// Rings by number. A ring that was not created has the default configuration, and no node
     /// joins it, so shrinking keeps the set-up.
@@ -253,4 +278,5 @@ runner::protocol! {
             "ring{slot}.lookup_hash(p) // (p, primary) for each p next to a point";
     }
     setup = setup_lines;
+    refusal = has_nothing_to_do;
 }

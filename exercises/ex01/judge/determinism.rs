@@ -7,7 +7,6 @@ use judge::generators::related_names;
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::histories::histories;
 use crate::judge::model::queries;
 use crate::judge::progress::require_spread;
@@ -26,12 +25,11 @@ const VIRTUAL_NODES: u16 = 4;
 
 /// R4: `lookup` gives the same primary on rings with the same members, whatever calls came before.
 pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let edge_calls = EdgeCalls::probe(property);
     let lookups = |slot| vec![owners(slot, KEYS)];
-    let scripts = histories().prop_map(move |history| edge_calls.filter(history.script(lookups)));
+    let scripts = histories().prop_map(move |history| history.script(lookups));
 
     let mut fixed = vec![labels_collide()];
-    fixed.extend(edge_calls.filter_all(scenarios::all(TWO_COPIES, &lookups(RING))));
+    fixed.extend(scenarios::all(TWO_COPIES, &lookups(RING)));
 
     fixed.extend(queries_change_the_ring());
     fixed.push(cache_confuses_similar_keys());

@@ -6,7 +6,6 @@ use ex01_protocol::{HEAVY, NodeNumber, Response, SIMILAR, Script, Slot, Step, ke
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::generators::small_rings;
 use crate::judge::histories::histories;
 use crate::judge::progress::require_spread;
@@ -25,12 +24,11 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
 
     let all_kinds: Vec<NodeNumber> = (0..ORDINARY_NODES).chain(SIMILAR).chain([HEAVY]).collect();
     let unusual_node_moves_others = join_one_by_one(VIRTUAL_NODES, TWO_COPIES, &all_kinds);
-    let fixed = EdgeCalls::probe(property).filter(unusual_node_moves_others);
     let full_ring_is_rebuilt = scenarios::growth(TWO_COPIES, &[owners(RING, KEYS)]);
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
     let verdict = require_spread(property, verdict);
-    let verdict = verdict.and_then(|| property.every([fixed], only_affected_keys_move));
+    let verdict = verdict.and_then(|| property.every([unusual_node_moves_others], only_affected_keys_move));
     verdict.and_then(|| property.burst(&full_ring_is_rebuilt, only_affected_keys_move))
 }
 
@@ -45,10 +43,9 @@ fn join_one_by_one(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) ->
 
 /// R6: `remove_node` and `add_node` move only the keys of the node that leaves or joins.
 pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let edge_calls = EdgeCalls::probe(property);
     let lookups = |slot| vec![owners(slot, KEYS)];
-    let scripts = histories().prop_map(move |history| edge_calls.filter(history.script(lookups)));
-    let fixed = edge_calls.filter_all(scenarios::all(TWO_COPIES, &lookups(RING)));
+    let scripts = histories().prop_map(move |history| history.script(lookups));
+    let fixed = scenarios::all(TWO_COPIES, &lookups(RING));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
     let verdict = require_spread(property, verdict);

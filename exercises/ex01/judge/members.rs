@@ -4,16 +4,14 @@ use ex01_protocol::{NodeNumber, Script, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::histories::histories;
 use crate::judge::{FEW_CASES, ONE_COPY, RING, ring, scenarios};
 
 /// R10: `nodes` lists each current member once, as it was added.
 pub fn nodes_lists_the_current_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let edge_calls = EdgeCalls::probe(property);
     let list_members = |slot| vec![nodes(slot)];
-    let scripts = histories().prop_map(move |history| edge_calls.filter(history.script(list_members)));
-    let fixed = edge_calls.filter_all(scenarios::all(ONE_COPY, &list_members(RING)));
+    let scripts = histories().prop_map(move |history| history.script(list_members));
+    let fixed = scenarios::all(ONE_COPY, &list_members(RING));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, matches_reference);
     verdict.and_then(|| property.every(fixed, matches_reference))

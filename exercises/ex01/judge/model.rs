@@ -70,16 +70,16 @@ impl Ring {
 
 /// The rings that a script has created so far.
 #[derive(Debug, Default)]
-pub struct Rings(BTreeMap<Slot, Ring>);
+struct Rings(BTreeMap<Slot, Ring>);
 
 impl Rings {
     /// Returns the ring in `slot`, or an empty default ring if no step has created a ring there.
-    pub fn get(&self, slot: Slot) -> Ring {
+    fn get(&self, slot: Slot) -> Ring {
         self.0.get(&slot).cloned().unwrap_or_else(|| Ring::new(Config::DEFAULT))
     }
 
     /// Applies the membership change of `step`, if any.
-    pub fn apply(&mut self, step: &Step) {
+    fn apply(&mut self, step: &Step) {
         match *step {
             Step::create {
                 slot,

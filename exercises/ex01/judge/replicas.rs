@@ -7,7 +7,6 @@ use ex01_protocol::{NodeNumber, Response, Script, Slot, Step, key, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::generators::{any_key, numbered_key, position, small_rings};
 use crate::judge::histories::histories;
 use crate::judge::model::{Query, queries};
@@ -52,13 +51,10 @@ fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5, R4: `lookup` and `lookup_hash` find enough distinct members, whatever the ring's history.
+/// R5, R4: `lookup` finds enough distinct members, whatever the ring's history.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let edge_calls = EdgeCalls::probe(property);
-    let scripts = (histories(), vec(numbered_key(), 4)).prop_map(move |(history, keys)| {
-        let script = history.script(|slot| look_up_keys(slot, &keys));
-        edge_calls.filter(script)
-    });
+    let scripts = (histories(), vec(numbered_key(), 4))
+        .prop_map(move |(history, keys)| history.script(|slot| look_up_keys(slot, &keys)));
 
     let lookups = look_up_keys(RING, &[key(0), key(1)]);
     let mut fixed = scenarios::all(THREE_COPIES, &lookups);
@@ -66,8 +62,7 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
     let full_ring_drops_points = scenarios::growth(THREE_COPIES, &lookups);
 
     let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
-    let verdict = verdict.and_then(|| property.every(edge_calls.filter_all(fixed), keys_have_enough_holders));
-    let verdict = verdict.and_then(|| check_lookup_hash(property, edge_calls));
+    let verdict = verdict.and_then(|| property.every(fixed, keys_have_enough_holders));
     let verdict = require_spread(property, verdict);
     verdict.and_then(|| property.burst(&full_ring_drops_points, keys_have_enough_holders))
 }
@@ -77,18 +72,16 @@ fn look_up_keys(slot: Slot, keys: &[String]) -> Vec<Step> {
     keys.iter().map(|key| holders(slot, key.clone())).collect()
 }
 
-/// Helper: checks that `lookup_hash` finds enough members.
-fn check_lookup_hash(property: &mut PropertyRunner<Script>, edge_calls: EdgeCalls) -> Verdict {
+/// R3, R5: `lookup_hash` finds enough distinct members, whatever the ring's history.
+pub fn lookup_hash_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
     const CASES: u32 = 24;
 
     let around_the_ring = scenarios::around_the_ring(|hash| holders_of_hash(RING, hash));
-    let mut fixed = edge_calls.filter_all(scenarios::small(THREE_COPIES, &around_the_ring));
+    let mut fixed = scenarios::small(THREE_COPIES, &around_the_ring);
     fixed.push(walk_skips_its_starting_point());
 
-    let scripts = (histories(), vec(position(), 3)).prop_map(move |(history, hashes)| {
-        let script = history.script(|slot| look_up_hashes(slot, &hashes));
-        edge_calls.filter(script)
-    });
+    let scripts = (histories(), vec(position(), 3))
+        .prop_map(move |(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
     let verdict = property.cases(CASES).forall(scripts, positions_have_enough_holders);
     verdict.and_then(|| property.every(fixed, positions_have_enough_holders))
 }

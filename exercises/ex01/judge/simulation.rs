@@ -33,17 +33,8 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 
 /// R7: `simulate_remove` returns the fraction of keys whose primary changes when the node leaves.
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic for a node that is no member gives no untrue result.
-    let mut probe = ring(RING, 1, ONE_COPY, &[0]);
-    probe.push(simulate_remove(RING, ABSENT_NODE, KEYS));
-    let tries_absent_node = property.returns(&probe);
-
-    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS).prop_map(move |(ring, keys)| {
-        let mut script = ring.then([owners(RING, keys)]);
-        if tries_absent_node {
-            script.push(simulate_remove(RING, ABSENT_NODE, keys));
-        }
-
+    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS).prop_map(|(ring, keys)| {
+        let mut script = ring.then([owners(RING, keys), simulate_remove(RING, ABSENT_NODE, keys)]);
         for &number in &ring.nodes[1..] {
             script.push(simulate_remove(RING, number, keys));
             script.extend([remove_node(RING, number), owners(RING, keys)]);
