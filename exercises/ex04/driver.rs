@@ -102,22 +102,22 @@ impl Mesh for Driver {
         self.single.node.get_metadata(&id(peer)).map(sorted_metadata)
     }
 
-    fn gossip_record(&mut self, record: Record) {
+    fn gossip_record(&mut self, record: Record) -> Vec<Action> {
         let updates = vec![MemberUpdate {
             address: record.address.map(address),
             metadata: record.metadata.map(HashMap::from_iter),
             ..to_update(record.update)
         }];
-        self.single.deliver(RECORD_SENDER, GossipMessage::Gossip { updates });
+        self.single.deliver(RECORD_SENDER, GossipMessage::Gossip { updates })
     }
 
-    fn sync_record(&mut self, record: Record) {
+    fn sync_record(&mut self, record: Record) -> Vec<Action> {
         let members = vec![Member {
             address: address(record.address.unwrap_or(record.update.peer)),
             metadata: HashMap::from_iter(record.metadata.unwrap_or_default()),
             ..to_member(record.update)
         }];
-        self.single.deliver(RECORD_SENDER, GossipMessage::Sync { members });
+        self.single.deliver(RECORD_SENDER, GossipMessage::Sync { members })
     }
 
     fn stored(&mut self, peer: Peer) -> Option<Record> {

@@ -364,9 +364,9 @@ runner::protocol! {
         /// Returns a peer's metadata.
         fn metadata(peer: Peer) -> Option<Metadata> => "node.get_metadata(p{peer})";
         /// Delivers a `Gossip` of one full record, from p1.
-        fn gossip_record(record: Record) => "node.handle_message(addr(p1), Gossip [{record:?}]);";
+        fn gossip_record(record: Record) -> Vec<Action> => "node.handle_message(addr(p1), Gossip [{record:?}])";
         /// Delivers a `Sync` of one full record, from p1.
-        fn sync_record(record: Record) => "node.handle_message(addr(p1), Sync [{record:?}]);";
+        fn sync_record(record: Record) -> Vec<Action> => "node.handle_message(addr(p1), Sync [{record:?}])";
         /// Returns the entry of `all_members` for a peer.
         fn stored(peer: Peer) -> Option<Record> => "node.all_members() // the record of p{peer}";
         /// Delivers a request from the address of `source`. Peers answer when time next passes.
@@ -404,6 +404,12 @@ runner::protocol! {
         fn until_met() -> Wait => "// all members tick() until all know each other and their metadata";
     }
     setup = implicit_setup;
+
+    // Time passes even if the member returns no action.
+    refusal = |script, _| match script.last()? {
+        Step::tick {} | Step::wait { .. } | Step::pass { .. } | Step::pass_until_gone { .. } | Step::run { .. } => Some(false),
+        _ => None,
+    };
 }
 
 /// Shows the fields of the `GossipConfig` that differ from the usual ones, which the statement gives.

@@ -152,11 +152,17 @@ pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner
     let scripts = (size_and_member(&[4, 5, 9, 17]), 0..12_u16)
         .prop_map(|((size, member), pause)| trials(size, &[run(pause), spread(member)]).concat());
     let gossip_takes_linear_time = trials(64, &[spread(17)]);
+    let histories = cluster_histories(prop_oneof![3 => (0..=1_u16).prop_map(spread), 1 => Just(accuse(1))]);
 
     property
         .cases(6)
         .forall(scripts, assuming(has_all_trials, news_spreads_in_time))
         .and_then(|| property.retry(gossip_takes_linear_time, news_spreads_in_time))
+        .and_then(|| {
+            property
+                .cases(16)
+                .forall(histories, assuming(has_all_trials, every_wait_ends))
+        })
 }
 
 /// R9: all members end up seeing a stopped member as `Dead`.
@@ -184,37 +190,35 @@ pub fn all_members_learn_of_a_leave(property: &mut PropertyRunner<Script>) -> Ve
         .forall(scripts, assuming(has_all_trials, every_wait_ends))
 }
 
-/// R14: without message loss, all members eventually learn of every arrival and metadata change.
+/// R14: without message loss, all members eventually learn of every arrival and refutation.
 pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let arrivals_are_not_gossiped = trials(9, &[join(0), until_met()]);
     // The source of an update reaches too few of these members by itself.
-    let updates_are_not_passed_on = trials(33, &[spread(17)]);
+    let updates_are_not_passed_on = trials(33, &[join(17), until_met()]);
 
     property
         .cases(16)
-        .forall(cluster_histories(), assuming(has_all_trials, every_wait_ends))
+        .forall(
+            cluster_histories(Just(accuse(1))),
+            assuming(has_all_trials, every_wait_ends),
+        )
         .and_then(|| property.retry(arrivals_are_not_gossiped, every_wait_ends))
         .and_then(|| property.retry(updates_are_not_passed_on, every_wait_ends))
 }
 
 /// Generates the trials of a history in which a fourth member joins a cluster between other events.
-fn cluster_histories() -> impl Strategy<Value = Vec<Step>> {
+/// An event is a `cause` of gossip, and then a pause.
+fn cluster_histories(cause: impl Strategy<Value = Step> + Clone) -> impl Strategy<Value = Vec<Step>> {
     const FOUNDERS: u16 = 3;
-    const NEWCOMER: Peer = FOUNDERS;
 
-    (vec(event(), 0..4), 0..=1_u16, vec(event(), 2..6)).prop_map(|(earlier_events, seed, later_events)| {
+    let event = (cause, 0..16_u16).prop_map(|(cause, pause)| [cause, run(pause)]);
+    (vec(event.clone(), 0..4), 0..=1_u16, vec(event, 2..6)).prop_map(|(earlier_events, seed, later_events)| {
         let mut history = earlier_events.concat();
-        history.extend([join(seed), until_met(), spread(NEWCOMER)]);
+        history.extend([join(seed), until_met()]);
         history.extend(later_events.concat());
         history.push(until_met());
         trials(FOUNDERS, &history).concat()
     })
-}
-
-/// Generates a metadata change or a false suspicion, and then a pause.
-fn event() -> impl Strategy<Value = [Step; 2]> {
-    let cause = prop_oneof![3 => (0..=1_u16).prop_map(spread), 1 => Just(accuse(1))];
-    (cause, 0..16_u16).prop_map(|(cause, pause)| [cause, run(pause)])
 }
 
 /// R7: no member is suspected in a cluster without message loss.

@@ -6,7 +6,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::prelude::*;
 use runner::Protocol;
 
-use crate::judge::histories::{peer_histories, updates_that_add_nobody};
+use crate::judge::histories::peer_histories;
 use crate::judge::messages::{alive, ping_req, report, silence, state_of, update};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P3, P6, P10, WITH_PUNCTUATION, WITH_UNDERSCORES};
@@ -25,13 +25,11 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
         members(),
     ];
     let histories = with_suffix(peer_histories(configs), &peers_stop);
-    let check_histories =
-        |property: &mut PropertyRunner<Script>| property.cases(48).forall(histories, silent_peers_are_gone);
 
     play(property, probes_never_conclude())
         .and_then(|| play(property, suspicions_get_no_deadline()))
         .and_then(|| play(property, members_are_never_probed()))
-        .and_then(|| property.tolerating_panics(&updates_that_add_nobody(), check_histories))
+        .and_then(|| property.cases(48).forall(histories, silent_peers_are_gone))
 }
 
 /// Checks that the last step lists neither p2 nor p3 as `Alive` or `Suspect`.

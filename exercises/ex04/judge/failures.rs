@@ -20,7 +20,7 @@ const ROUNDS: u16 = 100;
 pub fn probe_timeout_triggers_indirect_probes(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for peers in [3, 6] {
-        for indirect_probes in 1..5 {
+        for indirect_probes in 0..5 {
             scenarios.push(asks_the_wrong_relays(peers, indirect_probes));
         }
     }

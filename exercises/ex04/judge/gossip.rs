@@ -98,7 +98,7 @@ fn check_is_gossiped(property: &mut PropertyRunner<Script>, scenario: Scenario, 
         } else {
             format!("the Gossips about p{peer} have only {sent:?}")
         };
-        let last_rounds = script.len() - 2;
+        let last_rounds = case.steps().count().saturating_sub(2);
         ensure!(
             sent.contains(&expected),
             Violation::new(last_rounds, format!("a Gossip with {expected:?}"), actual)

@@ -17,20 +17,17 @@ fn any_state() -> impl Strategy<Value = State> {
     select(vec![Alive, Alive, Suspect, Suspect, Dead, Left])
 }
 
-/// Returns scripts with updates about an unknown member that add no member. A panic on such an
-/// update changes no record.
-pub fn updates_that_add_nobody() -> [Vec<Step>; 2] {
-    let without_address = Record {
-        address: None,
-        ..versioned_record(P2, Alive, 0)
-    };
-    let unknown_and_gone = vec![update(P2, Dead, 0), update(P3, Left, 0)];
-    [vec![gossip_record(without_address)], vec![gossip(P1, unknown_and_gone)]]
+/// Makes a record from a peer, a state and an incarnation.
+pub type MakeRecord = fn(Peer, State, u64) -> Record;
+
+/// Returns a record with the peer's usual address and empty metadata.
+pub fn plain_record(peer: Peer, state: State, incarnation: u64) -> Record {
+    record(update(peer, state, incarnation), peer, &[])
 }
 
 /// Returns a record whose address and metadata differ for each incarnation. The metadata always has
 /// the same key, because `update_metadata` never removes a key.
-fn versioned_record(peer: Peer, state: State, incarnation: u64) -> Record {
+pub fn versioned_record(peer: Peer, state: State, incarnation: u64) -> Record {
     const ADDRESS_STRIDE: Peer = 10;
 
     let address = peer + ADDRESS_STRIDE * incarnation as Peer;
@@ -38,14 +35,14 @@ fn versioned_record(peer: Peer, state: State, incarnation: u64) -> Record {
     record(update(peer, state, incarnation), address, &[("version", &version)])
 }
 
-/// Generates updates with addresses and metadata, in any order of incarnations. The record is read
+/// Generates updates with `make_record`, in any order of incarnations. The record is read
 /// after each update, and no time passes.
-pub fn unordered_updates() -> impl Strategy<Value = Vec<Step>> {
-    vec(message_and_read(), 2..14).prop_map(|events| [vec![sync(alive([P1, P2]))], events.concat()].concat())
+pub fn unordered_updates(make_record: MakeRecord) -> impl Strategy<Value = Vec<Step>> {
+    vec(message_and_read(make_record), 2..14).prop_map(|events| [vec![sync(alive([P1, P2]))], events.concat()].concat())
 }
 
 /// Generates a message from or about p2 or p3, followed by a read of that peer's record.
-fn message_and_read() -> impl Strategy<Value = [Step; 2]> {
+fn message_and_read(make_record: MakeRecord) -> impl Strategy<Value = [Step; 2]> {
     let delivery: [fn(Record) -> Step; 8] = [
         |record| sync_request(record.update.peer),
         |record| gossip_record(bare_record(record.update)),
@@ -58,8 +55,8 @@ fn message_and_read() -> impl Strategy<Value = [Step; 2]> {
     ];
 
     let fields = (P2..=P3, any_state(), 0..5_u64, select(delivery.to_vec()));
-    fields.prop_map(|(peer, state, incarnation, deliver)| {
-        let message = deliver(versioned_record(peer, state, incarnation));
+    fields.prop_map(move |(peer, state, incarnation, deliver)| {
+        let message = deliver(make_record(peer, state, incarnation));
         [message, stored(peer)]
     })
 }

@@ -11,13 +11,7 @@ use crate::judge::scenario::{Scenario, play};
 /// R6: `get_metadata` returns the metadata of the member's latest update, or `None` for an unknown
 /// member.
 pub fn get_metadata_returns_the_latest_metadata(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scenario = Scenario::with_peers(1);
-
-    // A panic on an unknown member contradicts no record. A public test catches the panic.
-    if property.returns(&[metadata(P2)]) {
-        scenario = scenario.returns(metadata(P2), Response::metadata(None));
-    }
-
+    let mut scenario = Scenario::with_peers(1).returns(metadata(P2), Response::metadata(None));
     for (incarnation, role) in [(1, "follower"), (2, "leader")] {
         let latest = record(update(P2, Alive, incarnation), P2, &[("role", role)]);
         let expected = Response::metadata(latest.metadata.clone());

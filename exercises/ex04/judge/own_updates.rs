@@ -1,4 +1,4 @@
-//! The critical check of the updates that a member gossips about itself.
+//! The checks of the updates that a member gossips about itself.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +13,19 @@ use crate::judge::{P1, P2};
 /// The "few ticks" within which a member must gossip its update.
 const GRACE_ROUNDS: u16 = 3;
 
-/// R5: after a suspicion of itself or `update_metadata`, a member gossips `Alive` with a higher
-/// incarnation.
-pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(event(), 1..8).prop_map(|events| [vec![meet_peers()], events].concat());
+/// R5: after a suspicion of itself, a member gossips `Alive` with a higher incarnation.
+pub fn refutation_raises_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_announcements(property, event())
+}
+
+/// R5: after `update_metadata`, a member gossips `Alive` with a higher incarnation than ever before.
+pub fn update_metadata_raises_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
+    let metadata_change = (select(vec!["a", "b"]), 0..9_u8).prop_map(|(key, value)| publish(key, &value.to_string()));
+    check_announcements(property, prop_oneof![2 => event(), 1 => metadata_change])
+}
+
+fn check_announcements(property: &mut PropertyRunner<Script>, event: impl Strategy<Value = Step>) -> Verdict {
+    let scripts = vec(event, 1..8).prop_map(|events| [vec![meet_peers()], events].concat());
     let ending = [pass(GRACE_ROUNDS)];
 
     property
@@ -29,12 +38,10 @@ fn meet_peers() -> Step {
     sync(alive([P1, P2]))
 }
 
-/// Generates accusations, a metadata change, an echo of the member's first record, or a round.
+/// Generates accusations, an echo of the member's first record, or a round.
 fn event() -> impl Strategy<Value = Step> {
-    let metadata_change = (select(vec!["a", "b"]), 0..9_u8).prop_map(|(key, value)| publish(key, &value.to_string()));
     prop_oneof![
         4 => accusing_message(),
-        3 => metadata_change,
         1 => Just(report(SELF, Alive, 0)),
         1 => Just(pass(1)),
     ]
@@ -63,7 +70,7 @@ struct Announcements {
     metadata: BTreeMap<String, String>,
 }
 
-/// Checks that, after [`GRACE_ROUNDS`], the member has announced a high enough incarnation.
+/// Checks that, by the last step, the member has announced a high enough incarnation.
 fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Without peers, which shrinking may remove, there is nobody to tell.
     let has_peers = case.steps().next().is_some_and(|(_, step, _)| *step == meet_peers());
@@ -72,15 +79,13 @@ fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
 
     let mut announcements = Announcements::default();
-    for (at, step, response) in case.steps() {
+    for (_, step, response) in case.steps() {
         announcements.raise_needed_incarnation(step);
         announcements.sent = announcements.sent.max(announced_incarnation(response).unwrap_or(0));
-
-        if *step == pass(GRACE_ROUNDS) {
-            announcements.check_incarnation(at)?;
-        }
     }
-    Ok(())
+
+    let last_step = case.steps().count() - 1;
+    announcements.check_incarnation(last_step)
 }
 
 impl Announcements {

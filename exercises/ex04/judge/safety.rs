@@ -1,11 +1,13 @@
-//! The critical checks of a member's records. They allow the member to be late or cautious, but not
+//! The checks of a member's records. They allow the member to be late or cautious, but not
 //! wrong.
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Answers, INTERVAL, Peer, SELF, Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 
-use crate::judge::histories::{peer_histories, short_timeouts, unordered_updates, updates_that_add_nobody};
+use crate::judge::histories::{
+    MakeRecord, peer_histories, plain_record, short_timeouts, unordered_updates, versioned_record,
+};
 use crate::judge::messages::{alive, all_in, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
 use crate::judge::progress::some_probe;
@@ -30,15 +32,21 @@ const TIMERS_RUN_OUT: Epilogue<Step> = Epilogue {
 /// R4: an older update never replaces a newer one or revives a member, and a winning update is
 /// never lost.
 pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.tolerating_panics(&updates_that_add_nobody(), |property| {
-        let verdict = property.every(pairs_of_updates(), holds_only_safe_records);
-
-        property.epilogue(PEERS_FALL_SILENT).cases(128);
-        verdict.and_then(|| property.forall(unordered_updates(), holds_only_safe_records))
-    });
-    verdict
+    property
+        .every(pairs_of_updates(), holds_only_safe_records)
+        .and_then(|| check_unordered_updates(property, plain_record))
         .and_then(|| property.every(shrink::never(probe_overwrites_a_death()), holds_only_safe_records))
         .and_then(|| property.burst(&many_deaths(), holds_only_safe_records))
+}
+
+/// R6: a record has the address and metadata of the updates that won.
+pub fn winning_update_brings_its_address_and_metadata(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_unordered_updates(property, versioned_record)
+}
+
+fn check_unordered_updates(property: &mut PropertyRunner<Script>, make_record: MakeRecord) -> Verdict {
+    property.epilogue(PEERS_FALL_SILENT).cases(128);
+    property.forall(unordered_updates(make_record), holds_only_safe_records)
 }
 
 /// Returns scripts in which p1 dies or leaves while its probe is pending, before or after the direct
@@ -77,10 +85,7 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
     let verdict = property.require_progress(verdict, some_probe());
 
     property.epilogue(TIMERS_RUN_OUT).cases(128);
-    let check_histories = |property: &mut PropertyRunner<Script>| {
-        property.forall(peer_histories(short_timeouts()), holds_only_safe_records)
-    };
-    verdict.and_then(|| property.tolerating_panics(&updates_that_add_nobody(), check_histories))
+    verdict.and_then(|| property.forall(peer_histories(short_timeouts()), holds_only_safe_records))
 }
 
 /// Returns scripts in which a timeout is too short, or outlives its cause.

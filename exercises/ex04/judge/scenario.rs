@@ -59,8 +59,10 @@ impl Scenario {
 
     /// Returns the first expectation that the responses of `case` violate.
     fn check_responses(&self, case: &Case<'_, Script>) -> Result<(), Violation> {
-        for (at, _, response) in case.steps() {
-            if let Some(Some(check)) = self.checks.get(at) {
+        // The case lacks the steps that were dropped.
+        let mut remaining = self.steps.iter().zip(&self.checks);
+        for (at, step, response) in case.steps() {
+            if let Some((_, Some(check))) = remaining.find(|(planned, _)| *planned == step) {
                 check(at, response)?;
             }
         }

@@ -8,7 +8,6 @@ use runner::Protocol;
 
 use crate::judge::messages::{alive, report};
 use crate::judge::progress::some_effect;
-use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P3, P5, P6};
 
 /// R2: `alive_members` returns the live members of `all_members`.
@@ -23,20 +22,7 @@ pub fn cluster_size_counts_the_live_members(property: &mut PropertyRunner<Script
 
 /// R2: `is_alive` is true for the live members of `all_members`, and for no other peer.
 pub fn is_alive_is_true_for_the_live_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A panic on the unknown p6 contradicts no record. The next check catches the panic.
-    let answers_for_unknown_peers = property.returns(&[is_alive(P6)]);
-    let last_peer = if answers_for_unknown_peers { P6 } else { P5 };
-
-    check_queries(property, (P1..=last_peer).map(is_alive).collect())
-}
-
-/// R2: `is_alive` is false for a peer until that peer becomes a member.
-pub fn is_alive_is_false_for_an_unknown_peer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scenario = Scenario::with_peers(1)
-        .returns(is_alive(P3), Response::is_alive(false))
-        .then([sync(alive(P1..=P3))])
-        .returns(is_alive(P3), Response::is_alive(true));
-    play(property, vec![scenario])
+    check_queries(property, (P1..=P6).map(is_alive).collect())
 }
 
 /// Checks the `queries` after updates about known members.
