@@ -15,8 +15,8 @@ use transport::{Network, lock};
 
 /// The state of a script.
 pub struct Driver {
-    bucket: KBucket,
-    table: RoutingTable,
+    bucket: Option<KBucket>,
+    table: Option<RoutingTable>,
     lone_node: Option<KademliaNode>,
     dht: Option<Dht>,
     /// The runtime of the `Dht`. Its clock is real, because a `Dht` may use sockets.
@@ -28,14 +28,25 @@ pub struct Driver {
 impl Default for Driver {
     fn default() -> Self {
         Self {
-            bucket: KBucket::new(K),
-            table: RoutingTable::new(NodeId([0; 32]), K),
+            bucket: None,
+            table: None,
             lone_node: None,
             dht: None,
             dht_runtime: None,
             network: Arc::default(),
             runtime: Runtime::new(Flavor::Paused),
         }
+    }
+}
+
+/// These objects are created on first use, so that steps on IDs do not need their constructors.
+impl Driver {
+    fn current_bucket(&mut self) -> &mut KBucket {
+        self.bucket.get_or_insert_with(|| KBucket::new(K))
+    }
+
+    fn current_table(&mut self) -> &mut RoutingTable {
+        self.table.get_or_insert_with(|| RoutingTable::new(NodeId([0; 32]), K))
     }
 }
 
@@ -69,39 +80,39 @@ impl Kademlia for Driver {
     }
 
     fn bucket(&mut self, k: u16) {
-        self.bucket = KBucket::new(usize::from(k));
+        self.bucket = Some(KBucket::new(usize::from(k)));
     }
 
     fn bucket_add(&mut self, id: Id) {
-        self.bucket.add(contact(id));
+        self.current_bucket().add(contact(id));
     }
 
     fn bucket_nodes(&mut self) -> Vec<Id> {
-        sorted_ids(self.bucket.nodes())
+        sorted_ids(self.current_bucket().nodes())
     }
 
     fn bucket_full(&mut self) -> bool {
-        self.bucket.is_full()
+        self.current_bucket().is_full()
     }
 
     fn table(&mut self, local: Id, k: u16) {
-        self.table = RoutingTable::new(NodeId(local.0), usize::from(k));
+        self.table = Some(RoutingTable::new(NodeId(local.0), usize::from(k)));
     }
 
     fn table_add(&mut self, id: Id) {
-        self.table.add(contact(id));
+        self.current_table().add(contact(id));
     }
 
     fn table_closest(&mut self, target: Id, count: u16) -> Vec<Id> {
-        ids(&self.table.closest(&NodeId(target.0), usize::from(count)))
+        ids(&self.current_table().closest(&NodeId(target.0), usize::from(count)))
     }
 
     fn table_all(&mut self) -> Vec<Id> {
-        sorted_ids(&self.table.all_nodes())
+        sorted_ids(&self.current_table().all_nodes())
     }
 
     fn table_bucket(&mut self, id: Id) -> usize {
-        self.table.bucket_index(&NodeId(id.0))
+        self.current_table().bucket_index(&NodeId(id.0))
     }
 
     fn network(&mut self, size: u16) {

@@ -326,4 +326,9 @@ runner::protocol! {
         fn dht_peers() -> usize => "dht.known_peers()";
     }
     setup = setup_lines;
+
+    refusal = |_, responses| match responses.last()? {
+        Response::find(found) => Some(found.nodes.is_empty()),
+        _ => None,
+    };
 }

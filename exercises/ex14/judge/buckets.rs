@@ -8,7 +8,8 @@ use std::ops::Range;
 
 /// R3: `KBucket::add` keeps up to `k` contacts, and `is_full` is true exactly with `k` contacts.
 pub fn bucket_holds_at_most_k_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..8_u16, 0..12_u16).prop_map(|(capacity, count)| fill_bucket(capacity, 0..count));
+    let scripts =
+        (prop_oneof![1..8_u16, 19..26_u16], 0..30_u16).prop_map(|(capacity, count)| fill_bucket(capacity, 0..count));
 
     property.cases(96).forall(scripts, has_the_right_size)
 }

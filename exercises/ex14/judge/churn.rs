@@ -1,4 +1,4 @@
-//! The critical check of histories in which nodes die, come back and join.
+//! The checks of histories in which nodes die, come back and join.
 
 use ex14_protocol::{Id, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
@@ -18,15 +18,23 @@ const NEWCOMERS: u16 = 4;
 /// R11, R9: `get` finds values, and `find_node` the closest live nodes, while nodes die, come back
 /// and join.
 pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.cases(8).forall(histories(), nothing_is_lost);
+    require_found_value(property, verdict)
+}
+
+/// R11: on a node without live contacts, `put` fails or keeps the value.
+pub fn put_on_a_lone_node_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = fixed_key();
     let bootstrap_clears_the_values = vec![network(1), put(0, key, vec![1]), join(0, 1), get(0, key)];
     let lone_writers = [bootstrap_clears_the_values, put_succeeds_without_any_copy()];
 
-    let verdict = property
-        .cases(8)
-        .forall(histories(), nothing_is_lost)
-        .and_then(|| property.every_unless_panic(lone_writers, nothing_is_lost));
+    let verdict = property.every(lone_writers, nothing_is_lost);
+    require_found_value(property, verdict)
+}
 
+/// Fails a passing `verdict` unless `get` finds a value in a network without failures.
+fn require_found_value(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let key = fixed_key();
     let put_and_get = [network(4), put(0, key, vec![1]), get(1, key)];
     property.require_progress(
         verdict,

@@ -105,16 +105,6 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
     verdict.and_then(|| property.burst(&full_node_drops_values, keeps_the_last_values))
 }
 
-/// R12: `fetch` returns the data that `store` has accepted.
-pub fn fetch_returns_the_stored_data(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(short_value().prop_map(dht), 1..5);
-    let mut large_input_is_dropped = vec![dht(vec![1; 70_000])];
-    large_input_is_dropped.extend((0..MANY_VALUES).map(|number| dht(number.to_be_bytes().into())));
-
-    let verdict = property.cases(4).forall(scripts, fetches_accepted_data);
-    verdict.and_then(|| property.burst(&large_input_is_dropped, fetches_accepted_data))
-}
-
 fn fetches_accepted_data(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         if let (Step::dht { data }, Response::dht(Some(stored))) = (step, response)
@@ -139,9 +129,13 @@ pub fn new_dht_has_no_peers(property: &mut PropertyRunner<Script>) -> Verdict {
 /// keys.
 pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -> Verdict {
     let items = vec(vec(any::<u8>(), 1..200), 1..5);
+    let mut unusual_input_is_dropped = vec![dht(Vec::new()), dht(vec![1; 70_000])];
+    unusual_input_is_dropped.extend((0..MANY_VALUES).map(|number| dht(number.to_be_bytes().into())));
+
     property
         .cases(4)
         .forall(items.prop_map(store_and_fetch), matches_reference)
+        .and_then(|| property.burst(&unusual_input_is_dropped, fetches_accepted_data))
 }
 
 /// Returns a script that fetches all `items` by their hashes before and after it stores them.
