@@ -199,10 +199,6 @@ impl Clusters for Driver {
         leader.map(|leader| Node(leader.0))
     }
 
-    fn is_leader(&mut self) -> bool {
-        self.current_node().is_leader()
-    }
-
     fn cluster(&mut self, algorithm: Algorithm, ids: Vec<u64>) {
         self.cluster = Some(Cluster::new(algorithm, &ids));
     }

@@ -245,8 +245,6 @@ runner::protocol! {
         fn timeout() -> Vec<Outgoing> => "node.on_timeout()";
         /// Returns the node's leader.
         fn leader() -> Option<Node> => "node.leader()";
-        /// Returns whether the node leads.
-        fn is_leader() -> bool => "node.is_leader()";
 
         /// Creates a cluster of these nodes.
         fn cluster(algorithm: Algorithm, ids: Vec<u64>) => {
@@ -325,4 +323,7 @@ runner::protocol! {
         "let shards = ShardManager::new(16);",
         "let manager = ClusterManager::new(n5, ..);",
     ]);
+
+    // Trusting a node is a main answer of a detector.
+    refusal = |script, _| matches!(script.last()?, Step::suspects { .. }).then_some(false);
 }

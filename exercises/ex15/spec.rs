@@ -84,14 +84,21 @@ fn test_bully_asks_the_higher() {
     assert_eq!(asked, HashSet::from([NodeId(7), NodeId(9)]));
 }
 
-/// R3: `is_leader` is false at first, and true after `start_election` on the highest node.
+/// R3: `is_leader` is false at first and on a follower, and true after `start_election` on the
+/// highest node.
 #[test]
 fn test_is_leader() {
     let mut highest = LeaderElection::new(NodeId(9), LeaderElectionAlgorithm::Bully);
     highest.set_peers(&[NodeId(1), NodeId(5)]);
     highest.start_election();
     assert!(highest.is_leader());
-    assert!(!LeaderElection::new(NodeId(1), LeaderElectionAlgorithm::Bully).is_leader());
+
+    let mut follower = LeaderElection::new(NodeId(1), LeaderElectionAlgorithm::Bully);
+    assert!(!follower.is_leader());
+
+    follower.set_peers(&[NodeId(5), NodeId(9)]);
+    follower.handle_message(NodeId(9), ElectionMessage::Coordinator { leader: NodeId(9) });
+    assert!(!follower.is_leader());
 }
 
 /// Runs an election that node 1 of 5 starts, until no message is left.

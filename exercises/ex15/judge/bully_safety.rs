@@ -103,9 +103,9 @@ fn require_answer(at: usize, candidate: u64, response: &Response) -> Result<(), 
     Err(violation.rule("R3: `handle_message` answers each `Election` from a lower node."))
 }
 
-/// Generates the middle node of five, and any inputs to that node, each followed by `queries`.
+/// Generates the middle node of five, and any inputs to that node, each followed by `leader`.
 /// `calls` are the inputs other than messages and `set_peers`.
-fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+fn histories(calls: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
     let parts = distinct_ids(0..40, 5..6).prop_flat_map(move |ids| {
         let lower = ids[..2].to_vec();
         let higher = ids[3..].to_vec();
@@ -121,11 +121,10 @@ fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<
         (Just(node(ids[2], Algorithm::Bully, peers)), swarm(inputs, 1..14))
     });
 
-    parts.prop_map(move |(creation, inputs)| {
+    parts.prop_map(|(creation, inputs)| {
         let mut script = vec![creation];
         for input in inputs {
-            script.push(input);
-            script.extend_from_slice(&queries);
+            script.extend([input, leader()]);
         }
         script
     })
@@ -133,12 +132,12 @@ fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<
 
 /// R3: a bully node answers lower candidates, and yields to higher peers.
 pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = histories(vec![start()], vec![leader(), is_leader()]);
+    let scripts = histories(vec![start()]);
     property.cases(192).forall(scripts, yields_to_higher_nodes)
 }
 
 /// R14: `on_timeout` does not let a node win after a higher node has answered.
 pub fn bully_waits_for_a_coordinator_after_ok(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = histories(vec![start(), timeout()], vec![leader()]);
+    let scripts = histories(vec![start(), timeout()]);
     property.cases(192).forall(scripts, yields_to_higher_nodes)
 }

@@ -142,7 +142,7 @@ pub fn election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict 
     let verdict = property.cases(160).forall(scripts, |case| {
         elections(case).iter().try_for_each(Election::require_quiet)
     });
-    property.require_progress(verdict, elects_a_leader())
+    property.require_progress(verdict, elects_a_leader(Algorithm::Ring))
 }
 
 /// R14: only the highest running node wins, at the latest after `on_timeout`, and all nodes follow

@@ -20,11 +20,6 @@ pub fn probes_tell_a_live_node_from_a_dead_one(property: &mut PropertyRunner<Scr
     compare_each(property, vec![probe(Status(200), Status(200)), probe_closed_port()])
 }
 
-/// R11: `check` finds an unreachable node neither alive nor ready.
-pub fn unreachable_node_fails_both_probes(property: &mut PropertyRunner<Script>) -> Verdict {
-    compare_each(property, vec![probe_closed_port()])
-}
-
 /// R11: `check` finds a node that is still joining alive, but not ready.
 pub fn joining_node_is_alive_but_not_ready(property: &mut PropertyRunner<Script>) -> Verdict {
     compare_each(property, vec![probe_joining()])

@@ -37,5 +37,5 @@ pub fn claims_to_lead(id: u64, response: &Response) -> bool {
     let sent = sent_messages(response);
     let announces_itself = sent.iter().any(|outgoing| outgoing.message == Message::Coordinator(id));
 
-    announces_itself || *response == Response::leader(Some(Node(id))) || *response == Response::is_leader(true)
+    announces_itself || *response == Response::leader(Some(Node(id)))
 }

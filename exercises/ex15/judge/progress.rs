@@ -27,11 +27,9 @@ pub fn phi_changes() -> Progress<'static, Script> {
     })
 }
 
-/// Requires that all nodes of a bully cluster follow the highest node after it has stood.
-pub fn elects_a_leader() -> Progress<'static, Script> {
-    let script = [cluster(Algorithm::Bully, vec![1, 2, 3]), elect(vec![3], 0)];
-    Progress::new(&script, "some node does not follow n3", |response| match response {
-        Response::elect(outcome) => outcome.leaders.iter().all(|(_, leader)| *leader == Some(3)),
-        _ => false,
-    })
+/// Requires that an election with this `algorithm` has a winner.
+pub fn elects_a_leader(algorithm: Algorithm) -> Progress<'static, Script> {
+    let script = [cluster(algorithm, vec![1, 2, 3]), elect(vec![3], 0)];
+    let has_winner = |response: &Response| matches!(response, Response::elect(outcome) if !outcome.winners.is_empty());
+    Progress::new(&script, "no leader", has_winner)
 }

@@ -43,17 +43,8 @@ pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>)
     let verdict = property.cases(512).forall(scripts, |case| {
         elections(case).iter().try_for_each(leaves_at_most_one_leader)
     });
-    let verdict = verdict.and_then(|| property.every(shrink::never(minorities), has_no_winner));
-    property.require_progress(verdict, elects_a_leader())
-}
-
-fn has_no_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for Election { at, outcome, .. } in elections(case) {
-        if let Some(winner) = outcome.winners.first() {
-            return Err(Violation::new(at, "no leader", format!("n{winner} became leader")));
-        }
-    }
-    Ok(())
+    let verdict = verdict.and_then(|| property.every(shrink::never(minorities), wins_with_a_majority));
+    property.require_progress(verdict, elects_a_leader(Algorithm::RaftBased))
 }
 
 /// Returns a script in which `live` of `size` nodes run, and the highest stands `attempts` times.

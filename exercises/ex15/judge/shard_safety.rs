@@ -1,4 +1,4 @@
-//! The critical check of `ShardManager`: each shard has one of the given nodes as its owner,
+//! The owners in a `ShardManager`: each shard has one of the given nodes as its owner,
 //! however unbalanced the loads are.
 
 use ex15_protocol::{Node, Script, nodes_text};
