@@ -474,4 +474,9 @@ runner::protocol! {
         "let mut global = GlobalSecondaryIndex::new();",
         "let mut scatter = ScatterGather::new();",
     ]);
+
+    refusal = |_, responses| match responses.last()? {
+        Response::split((new_id, _)) => Some(new_id.is_none()),
+        _ => None,
+    };
 }

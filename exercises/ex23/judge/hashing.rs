@@ -15,11 +15,10 @@ const VIRTUAL_NODES: u16 = 8;
 /// The number of keys that are placed on each of two rings.
 const RING_KEYS: u16 = 60;
 
-/// Generates a key: short, empty, long, or a number.
+/// Generates a key: short, long, or a number.
 fn any_key() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![
-        vec(any::<u8>(), 0..12),
-        Just(Vec::new()),
+        vec(any::<u8>(), 1..12),
         Just(vec![7; 300]),
         any::<i64>().prop_map(|key| key.to_be_bytes().to_vec())
     ]
@@ -77,10 +76,7 @@ pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>)
     let partitions = prop_oneof![4 => 1..20_u32, 1 => Just(WRAPS_U8), 1 => Just(HUGE_COUNT)];
     let same_call_twice = (partitions, any_key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
 
-    let empty_key = [hash(2, Vec::new())];
-    let verdict = property.tolerating_panics(&[empty_key], |property| {
-        property.cases(64).forall(same_call_twice, is_deterministic)
-    });
+    let verdict = property.cases(64).forall(same_call_twice, is_deterministic);
     require_spread(property, verdict, &assorted_by_hash())
 }
 

@@ -10,9 +10,9 @@ use proptest::{collection::vec, prelude::*};
 const ONE: u32 = 16;
 const HALF: u32 = ONE / 2;
 
-/// Generates a ratio above 1 and up to 3, which is often a multiple of 1/2.
+/// Generates a ratio from 1/2 up to 3, which is often a multiple of 1/2.
 fn any_ratio() -> impl Strategy<Value = u32> {
-    prop_oneof![(3..7_u32).prop_map(|halves| halves * HALF), ONE + 1..3 * ONE]
+    prop_oneof![(3..7_u32).prop_map(|halves| halves * HALF), HALF..3 * ONE]
 }
 
 /// Generates a script that creates a `detector`, accesses partitions 0 to 4, and asks for the hot

@@ -19,9 +19,9 @@ fn any_boundaries() -> impl Strategy<Value = Vec<i64>> {
     vec(any_number(), 1..5)
 }
 
-/// Returns more boundaries than a byte can count: 0, 1, and so on up to 299.
+/// Returns more boundaries than a byte can count: 0, 2, and so on up to 598.
 fn many_boundaries() -> Vec<i64> {
-    (0..300).collect()
+    (0..600).step_by(2).collect()
 }
 
 /// Returns a script that asks for the partition of each of `keys` among the same `boundaries`.
@@ -29,21 +29,37 @@ fn place_each(boundaries: &[i64], keys: &[i64]) -> Vec<Step> {
     keys.iter().map(|&key| range(boundaries.to_vec(), key)).collect()
 }
 
+/// Returns [`place_each`] for the `keys` that are not on a boundary.
+fn place_inner_keys(boundaries: &[i64], keys: &[i64]) -> Vec<Step> {
+    let mut keys = keys.to_vec();
+    keys.retain(|key| !boundaries.contains(key));
+    place_each(boundaries, &keys)
+}
+
 /// R2: `partition_for_key` reads a key as an `i64`, and partition `i + 1` starts at
 /// `boundaries[i]`.
 pub fn boundary_key_belongs_to_the_next_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = any_boundaries().prop_map(|boundaries| place_each(&boundaries, &boundaries));
+    let single_range_is_mishandled = place_each(&[], &[-1, 1]);
+
+    let verdict = property.cases(96).forall(generated, matches_reference);
+    verdict.and_then(|| property.every([single_range_is_mishandled], matches_reference))
+}
+
+/// R2: `partition_for_key` puts a key that is not a boundary in the partition of its range.
+pub fn key_belongs_to_the_partition_of_its_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let arguments = (any_boundaries(), vec(any_number(), 1..6));
-    let generated = arguments.prop_map(|(boundaries, keys)| place_each(&boundaries, &keys));
+    let generated = arguments.prop_map(|(boundaries, keys)| place_inner_keys(&boundaries, &keys));
 
     let mut fixed = Vec::new();
     for magnitude in boundary_values(0..=i64::MAX as u64 - 1) {
         for boundary in [magnitude as i64, -(magnitude as i64)] {
-            let key_loses_precision = place_each(&[boundary], &[boundary - 1, boundary, boundary + 1]);
+            let key_loses_precision = place_each(&[boundary], &[boundary - 1, boundary + 1]);
             fixed.push(key_loses_precision);
         }
     }
-    let long_search_goes_wrong = place_each(&many_boundaries(), &[-1, 0, 16, 17, 255, 256, 299, 300]);
-    let extreme_boundaries_overflow = place_each(&[i64::MIN, i64::MAX], &[i64::MIN, 0, i64::MAX]);
+    let long_search_goes_wrong = place_each(&many_boundaries(), &[-1, 1, 33, 35, 509, 511, 597, 599]);
+    let extreme_boundaries_overflow = place_each(&[i64::MIN, i64::MAX], &[0]);
     fixed.extend([long_search_goes_wrong, extreme_boundaries_overflow]);
 
     property

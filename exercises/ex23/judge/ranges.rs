@@ -1,7 +1,7 @@
 //! The checks of splitting and merging, and their scripts. `range_rules` has the rules.
 
 use ex23_protocol::{OVERSIZED, Response, Script, Step, Thresholds, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::range_rules::{
@@ -21,67 +21,66 @@ const ENOUGH_SPLITS: u8 = 120;
 
 /// R7: an oversized partition splits, each key stays in exactly one partition, and IDs stay unique.
 pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [
-        id_is_reused_after_merges(),
-        narrow_range_is_mishandled(),
-        vec![partitions_are_limited()],
-    ];
+    let mut fixed = id_is_reused_after_merges();
+    fixed.extend([midpoint_overflows(), partitions_are_limited()]);
+    check(property, covers_every_key_once, fixed, any_key())
+}
 
-    // A panic on a call that cannot do anything loses no key.
-    let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
-    let split_of_single_key = vec![dynamic(USUAL), split_repeatedly(0, ENOUGH_SPLITS)];
-    let probes = [merge_without_neighbour, split_of_single_key];
-    let verdict = check(property, covers_every_key_once, fixed.concat(), &probes);
+/// R7: `maybe_split` leaves each key in exactly one partition, even in a range of very few keys.
+pub fn split_of_a_narrow_range_keeps_every_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    // No merge follows, because the listing's empty ranges make the neighbour ambiguous.
+    let scripts = KEYS.map(|key| vec![dynamic(USUAL), split_repeatedly(key, ENOUGH_SPLITS)]);
 
-    let must_not_panic = shrink::never([midpoint_overflows(), merge_and_split_again(0, SMALL, 1)]);
-    verdict.and_then(|| property.every(must_not_panic, |case| check_changes(case, covers_every_key_once)))
+    let verdict = property.every(scripts, |case| check_changes(case, covers_every_key_once));
+    require_split(property, verdict)
 }
 
 /// R7: `maybe_split` and `maybe_merge` preserve the total size.
 pub fn split_and_merge_preserve_the_total_size(property: &mut PropertyRunner<Script>) -> Verdict {
-    let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
-    let probes = [merge_without_neighbour, midpoint_overflows()];
-    let fixed = [sizes_near_thresholds_are_mishandled(), id_is_reused_after_merges()];
-    check(property, keeps_the_total_size, fixed.concat(), &probes)
+    check_sizes(property, keeps_the_total_size)
 }
 
 /// R7: `maybe_split` cuts a partition into two halves on its node, once its size reaches the
 /// threshold.
 pub fn large_partitions_split_in_half(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = sizes_near_thresholds_are_mishandled();
-    check(property, splits_in_half, fixed, &[midpoint_overflows()])
+    check_sizes(property, splits_in_half)
 }
 
 /// R7: `maybe_merge` joins a partition below the threshold with a neighbor, or returns `false` and
 /// changes nothing.
 pub fn small_partitions_merge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [sizes_near_thresholds_are_mishandled(), id_is_reused_after_merges()];
-    check(
-        property,
-        merges_small_partitions,
-        fixed.concat(),
-        &[midpoint_overflows()],
-    )
+    check_sizes(property, merges_small_partitions)
 }
 
-/// Checks `rule` on the `fixed` scripts and on generated histories. If one of the `probes` panics,
-/// scripts that panic are skipped. Most rules hold trivially for a single partition, so a split
-/// must also succeed.
-fn check(property: &mut PropertyRunner<Script>, rule: Rule, fixed: Vec<Vec<Step>>, probes: &[Vec<Step>]) -> Verdict {
-    let obeys_rule = |case: &Case<'_, Script>| check_changes(case, rule);
-    let verdict = property.tolerating_panics(probes, |property| {
-        let verdict = property.every(fixed, obeys_rule);
-        verdict.and_then(|| property.cases(32).forall(histories(), obeys_rule))
-    });
+/// Checks a `rule` about sizes. Histories split only the range of key 0, whose midpoint cannot
+/// overflow, so that an overflow is not charged again.
+fn check_sizes(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
+    check(property, rule, sizes_near_thresholds_are_mishandled(), Just(0).boxed())
+}
 
+/// Checks `rule` on the `fixed` scripts, and on histories that split the ranges of `split_key`.
+fn check(
+    property: &mut PropertyRunner<Script>,
+    rule: Rule,
+    fixed: Vec<Vec<Step>>,
+    split_key: BoxedStrategy<i64>,
+) -> Verdict {
+    let obeys_rule = |case: &Case<'_, Script>| check_changes(case, rule);
+
+    let verdict = property.every(fixed, obeys_rule);
+    let verdict = verdict.and_then(|| property.cases(32).forall(histories(split_key), obeys_rule));
+    require_split(property, verdict)
+}
+
+/// Fails a passing `verdict` unless a split succeeds. Most rules hold trivially for one partition.
+fn require_split(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let oversized_split = [dynamic(USUAL), resize(0, OVERSIZED), split(0)];
     let has_split = |response: &Response| matches!(response, Response::split((_, ranges)) if ranges.all.len() > 1);
     let progress = Progress::new(&oversized_split, "an oversized partition does not split", has_split);
     property.require_progress(verdict, progress)
 }
 
-/// Returns a script that splits at both ends of the key space. Only `ranges_cover_every_key_once`
-/// fails if this script panics, so that the mistake is charged once.
+/// Returns a script that splits at both ends of the key space.
 fn midpoint_overflows() -> Vec<Step> {
     vec![
         dynamic(USUAL),
@@ -90,25 +89,21 @@ fn midpoint_overflows() -> Vec<Step> {
     ]
 }
 
+fn any_key() -> BoxedStrategy<i64> {
+    prop_oneof![select(&KEYS), any::<i64>()].boxed()
+}
+
 /// Generates splits and merges of partitions with sizes around the usual thresholds.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
-    let key = || prop_oneof![select(&KEYS), any::<i64>()];
+fn histories(split_key: BoxedStrategy<i64>) -> impl Strategy<Value = Vec<Step>> {
     let change = prop_oneof![
-        4 => (key(), 8..25_u64).prop_map(|(key, size)| vec![resize(key, size), split(key)]),
-        1 => (key(), 2..5_u8).prop_map(|(key, times)| vec![split_repeatedly(key, times)]),
-        4 => (key(), 0..6_u64).prop_map(|(key, size)| vec![resize(key, size), merge(key)]),
-        1 => (key(), 0..6_u64).prop_map(|(key, size)| vec![resize(key, size)]),
-        1 => key().prop_map(|key| vec![split(key), merge(key)]),
+        4 => (split_key.clone(), 8..25_u64).prop_map(|(key, size)| vec![resize(key, size), split(key)]),
+        1 => (split_key.clone(), 2..5_u8).prop_map(|(key, times)| vec![split_repeatedly(key, times)]),
+        4 => (any_key(), 0..6_u64).prop_map(|(key, size)| vec![resize(key, size), merge(key)]),
+        1 => (any_key(), 0..6_u64).prop_map(|(key, size)| vec![resize(key, size)]),
+        1 => split_key.prop_map(|key| vec![split(key), merge(key)]),
     ];
 
     vec(change, 2..14).prop_map(|changes| starting_with(dynamic(USUAL), changes.concat()))
-}
-
-/// Returns scripts that split down to a single key. No merge follows, because the listing's design
-/// then has empty ranges, which make the neighbour of a partition ambiguous.
-fn narrow_range_is_mishandled() -> Vec<Vec<Step>> {
-    KEYS.map(|key| vec![dynamic(USUAL), split_repeatedly(key, ENOUGH_SPLITS)])
-        .into()
 }
 
 /// Returns a script that splits around five distant keys, until there are more partitions than a

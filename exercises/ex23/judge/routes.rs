@@ -1,7 +1,7 @@
 //! Routing.
 
-use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference};
+use ex23_protocol::{Script, Step, UPPER_CASE_NODE, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
 use crate::judge::starting_with;
@@ -21,12 +21,12 @@ fn histories(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<St
     (boundaries, steps).prop_map(|(boundaries, steps)| starting_with(router(boundaries), steps))
 }
 
-/// Returns a script that routes `count` partitions to distinct nodes, followed by `queries`.
-fn large_router(count: u32, queries: &[Step]) -> Vec<Step> {
-    let odd_boundaries = (1..i64::from(count)).map(|number| 2 * number - 1).collect();
+/// Returns a script that routes many partitions to distinct nodes, followed by `queries`.
+fn large_router(queries: &[Step]) -> Vec<Step> {
+    let odd_boundaries = (1..i64::from(MANY_PARTITIONS)).map(|number| 2 * number - 1).collect();
 
     let mut script = vec![router(odd_boundaries)];
-    script.extend((0..count).map(|partition| routing(partition, partition)));
+    script.extend((0..MANY_PARTITIONS).map(|partition| routing(partition, partition)));
     script.extend_from_slice(queries);
     script
 }
@@ -38,18 +38,10 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
     let generated = histories(lookup_of_even_key);
 
     let distant_keys = [0, 128, 512, 1 << 32, i64::MAX];
-    let partition_is_a_byte = large_router(MANY_PARTITIONS, &distant_keys.map(lookup));
+    let partition_is_a_byte = large_router(&distant_keys.map(lookup));
 
-    let without_a_route = [router(vec![0]), lookup(1)];
-    let verdict = property.tolerating_panics(&[without_a_route], |property| {
-        let verdict = property.cases(64).forall(generated, matches_reference);
-        verdict.and_then(|| property.every([partition_is_a_byte], matches_reference))
-    });
-
-    let all_routed = large_router(2, &[lookup(0)]);
-    let finds_a_node = |response: &Response| matches!(response, Response::lookup(Some(_)));
-    let progress = Progress::new(&all_routed, "a routed key has no node", finds_a_node);
-    property.require_progress(verdict, progress)
+    let verdict = property.cases(64).forall(generated, matches_reference);
+    verdict.and_then(|| property.every([partition_is_a_byte], matches_reference))
 }
 
 /// R10: `all_nodes` lists each node that has a partition, and no other node.
