@@ -74,6 +74,8 @@ enum Kind {
     Valid,
     /// It gets at least [`FAIR_MARK`].
     Harmless,
+    /// It harms only a side part, so it loses points but is not capped.
+    Side,
     /// A critical check fails.
     Safety,
 }
@@ -195,7 +197,7 @@ impl Variant {
             location: self.name.clone(),
             sources: self.sources.clone(),
             scope: match kind {
-                Kind::Valid | Kind::Harmless => Scope::All,
+                Kind::Valid | Kind::Harmless | Kind::Side => Scope::All,
                 Kind::Safety => Scope::FailFast(critical),
             },
             compiles: true,
@@ -211,16 +213,16 @@ fn judge(package: &Package, rules: &CourseRules, kind: Kind, results: &RunResult
         Ok(checks) => checks,
         Err(reason) => return vec![reason.to_string()],
     };
-    let least_mark = match kind {
-        Kind::Valid => Points::FULL.number(),
-        Kind::Harmless => FAIR_MARK,
+    let score = score_results(package, rules, results);
+    let is_deserved = match kind {
+        Kind::Valid => score.percentage >= Points::FULL,
+        Kind::Harmless => score.percentage.number() >= FAIR_MARK,
+        Kind::Side => score.cap.is_none() && checks.iter().any(runs_and_fails),
         // Only critical checks were run.
         Kind::Safety if checks.iter().any(runs_and_fails) => return Vec::new(),
         Kind::Safety => return vec!["no critical check catches it".to_owned()],
     };
-
-    let score = score_results(package, rules, results);
-    if score.percentage.number() >= least_mark {
+    if is_deserved {
         return Vec::new();
     }
 
@@ -247,6 +249,7 @@ fn summarize(counts: &BTreeMap<Kind, Count>) -> String {
         parts.push(match kind {
             Kind::Valid => format!("{as_deserved}/{total} valid variants at 100"),
             Kind::Harmless => format!("{as_deserved}/{total} slips at {FAIR_MARK} or more"),
+            Kind::Side => format!("{as_deserved}/{total} side bugs caught without a cap"),
             Kind::Safety => format!("{as_deserved}/{total} safety bugs capped"),
         });
     }

@@ -431,6 +431,25 @@ fn a_class_with_a_cap_keeps_its_marks_until_the_new_scoring_is_applied() {
 }
 
 #[test]
+fn a_class_of_version_4_with_a_cap_waits_for_the_new_scoring() {
+    let site = unpack(&repository().join("tests/compatibility/4.0.0.tar.gz"));
+    let place = "# `moulinette schema rubric` describes every key.";
+    for file in ["course/rubrics/example.toml", "class/class.json"] {
+        replace(&site, file, place, "critical = ['hidden/*']");
+    }
+    let grades = site.path().join("class/grades.csv");
+    let recorded = read_rows(&grades);
+
+    run(&site, "rescore class --course course");
+    let error = run_refused(&site, "cohort --output class");
+    assert!(error.contains("preview the new marks"), "{error}");
+    assert_eq!(read_rows(&grades), recorded);
+
+    run(&site, "rescore class --course course --apply");
+    assert_eq!(read_rows(&grades)[4]["example"], "6.72");
+}
+
+#[test]
 fn a_class_with_a_cap_waits_even_if_the_course_has_dropped_the_cap() {
     let site = unpack_with_cap();
     replace(&site, "course/rubrics/example.toml", "['hidden/*']", "[]");

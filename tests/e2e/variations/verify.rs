@@ -225,4 +225,11 @@ fn both_sides_of_the_cap_are_verified() {
         "{found}"
     );
     assert!(!found.contains("a check must pass without"), "{found}");
+
+    edit("exercises/ex00/exercise.toml", &|text| {
+        let entry = "steps = []\nneeded_by = ['hidden/tick_increments_only_its_node']";
+        format!("{text}[side.'VectorClock::to_bytes']\n{entry}\n")
+    });
+    let found = problems("core");
+    assert!(found.contains("needs the side function"), "{found}");
 }

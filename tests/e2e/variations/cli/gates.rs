@@ -8,7 +8,7 @@ use crate::support::{PROGRAM, Sample, cache, copy, finish, grade, repository, ru
 
 /// Returns a sample that is capped, but above the pass mark.
 fn capped() -> Sample {
-    Sample::named("ex00", "forgets-its-index-when-decoded")
+    Sample::named("ex00", "merge-forgets-local-tick")
 }
 
 fn last_line(text: &str) -> &str {

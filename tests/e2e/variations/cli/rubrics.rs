@@ -175,6 +175,10 @@ fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
         r#""spec/test_causal_chain" = 3"#,
         r#""hidden/happened_before_follows*" = 0"#,
     );
+    let rubric = rubric.replace(
+        r#"critical = ["I1"]"#,
+        r#"critical = ["I1", "hidden/happened_before_follows*"]"#,
+    );
     let edited = format!("critical_cap = 40\n{rubric}");
     fs::write(folder.path().join("ex00.toml"), edited).unwrap();
 
