@@ -110,14 +110,14 @@ fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
     (any::<u64>(), 1..RULE_NODES, vec(change, 4..12)).prop_map(|(seed, receiver, changes)| {
         let mut calls = vec![noisy_network(seed)];
         for change in changes {
-            calls.extend([change, send(0, receiver, DRAWS)]);
+            calls.extend([change, send(0, receiver, DRAWS), latencies(0, receiver, DRAWS)]);
         }
         calls
     })
 }
 
-/// R7: the same seed and calls give the same losses.
-pub fn same_seed_gives_same_losses(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R7: the same seed and calls give the same losses and latencies.
+pub fn same_seed_gives_same_network_behaviour(property: &mut PropertyRunner<Script>) -> Verdict {
     let special_seed_is_ignored = SEEDS.map(|seed| twice(vec![noisy_network(seed), send(0, 1, MESSAGES)]));
     let generated = draws_between_changes().prop_map(twice);
 
