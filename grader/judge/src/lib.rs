@@ -45,8 +45,7 @@
 //!   if the property called [`Case::expected`].
 //! - Every step must return: a panic, exit, signal, hang or invalid reply fails the check at that
 //!   step. So does a property that panics on the submission's responses but not on the reference's.
-//! - [`PropertyRunner::burst`] and [`PropertyRunner::tolerating_panics`] keep limits and harmless
-//!   panics from failing a critical check.
+//! - [`PropertyRunner::burst`] checks a very large script, which may reach a limit.
 //! - Shrinking removes steps, so the driver and the property must accept every subsequence of a
 //!   script. Only a script's own strategy simplifies its arguments. A shrunk script on which the
 //!   reference violates the property is discarded.
