@@ -44,7 +44,7 @@
 //! - Most checks use [`matches_reference`]. The reference's responses are shown to the student only
 //!   if the property called [`Case::expected`].
 //! - Every step must return: a panic, exit, signal, hang or invalid reply fails the check at that
-//!   step. So does a property that panics on the submission's responses but not on the reference's.
+//!   step, unless the check can drop that call. A panic of a property makes the check inconclusive.
 //! - [`PropertyRunner::burst`] checks a very large script, which may reach a limit.
 //! - Shrinking removes steps, so the driver and the property must accept every subsequence of a
 //!   script. Only a script's own strategy simplifies its arguments. A shrunk script on which the
