@@ -23,6 +23,9 @@ fn test_skew_is_a_distance() {
     let clock = PhysicalClock::new();
     let tolerance = Duration::from_millis(10);
 
+    // The time at which the clock was created must not pass for the current time.
+    std::thread::sleep(3 * tolerance);
+
     for gap in [Duration::from_millis(1500), Duration::from_secs(86_400)] {
         // Retried, because the system clock may be set back between two readings.
         let is_right = |_| {
@@ -64,6 +67,10 @@ async fn test_ntp_sync() {
         apart < Duration::from_secs(1) + before.elapsed(),
         "the synchronized time must be within a second of the system time"
     );
+
+    let earlier = client.synchronized_time();
+    std::thread::sleep(Duration::from_millis(10));
+    assert_ne!(client.synchronized_time(), earlier);
 }
 
 /// R4: `tick` and `send` add 1 to a Lamport clock, and `receive` takes the maximum plus 1.
