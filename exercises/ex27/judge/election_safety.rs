@@ -28,6 +28,7 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
 
 /// Fails a passing `verdict` if the node cannot help to elect a rival after its own candidacy.
 fn require_a_vote(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    // A node may adopt the term at the first request, and vote only at the second.
     let script = [new_node(3), start_election(), ask_for_vote(2, 2), ask_for_vote(2, 2)];
     let text = "the node refuses the only candidate of a new term";
     let grants = |response: &Response| matches!(response, Response::request_vote(vote) if vote.granted);
