@@ -120,6 +120,14 @@ impl Testing for Driver {
         actions
     }
 
+    fn macro_with_returning_action(&mut self, name: String) -> bool {
+        let registry = &*self.registry();
+        let name = name.as_str();
+
+        fail_point!(registry, name, return true);
+        false
+    }
+
     fn write(&mut self, key: String, value: String) -> bool {
         DatabaseService::write(self.database(), &key, &value).is_ok()
     }

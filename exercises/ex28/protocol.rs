@@ -143,6 +143,9 @@ runner::protocol! {
         /// Counts the runs of a fail point's action.
         fn macro_with_action(name: String) -> u32 =>
             "{{ let mut runs = 0; fail_point!(registry, {name:?}, runs += 1); runs }}";
+        /// Calls a function that returns `false`, unless a fail point's action returns `true`.
+        fn macro_with_returning_action(name: String) -> bool =>
+            "(|| {{ fail_point!(registry, {name:?}, return true); false }})()";
 
         /// Writes a value.
         fn write(key: String, value: String) -> bool => "db.write({key:?}, {value:?}).is_ok()";

@@ -75,5 +75,6 @@ pub fn fail_point_macro_returns_triggered(property: &mut PropertyRunner<Script>)
 
 /// R5: `fail_point!` runs its action once if the point is enabled, and otherwise not at all.
 pub fn fail_point_macro_runs_its_action_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_answers(property, macro_with_action)
+    let verdict = check_answers(property, macro_with_action);
+    verdict.and_then(|| check_answers(property, macro_with_returning_action))
 }
