@@ -9,7 +9,8 @@ const MILLIS_PER_SEC: u64 = 1000;
 /// The default `min_lease_ttl_secs`.
 const DEFAULT_MINIMUM_SECS: u64 = 5;
 
-/// R10: the time left on a lease decreases, and only its `lease_keepalive` restores it.
+/// R10: the time left on a lease decreases, and only its `lease_keepalive` restores it. Renewing an
+/// unknown lease fails.
 pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [
         grant(L0, ONE_HOUR),
@@ -20,12 +21,15 @@ pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) ->
         keep_alive(L1),
         has_aged(L0),
         has_aged(L0),
-        // A renewed lease ages again, and keeps its duration .
+        // A renewed lease ages again, and keeps its duration.
         keep_alive(L0),
         sleep(PAUSE_MS),
         has_aged(L0),
         keep_alive(L0),
         keep_alive(L0),
+        // The critical checks drop a panic of this refusal.
+        unknown_lease(L1),
+        keep_alive(L1),
     ];
     property.every(shrink::never([&script]), matches_reference)
 }

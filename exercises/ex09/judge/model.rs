@@ -1,4 +1,4 @@
-//! The model behind the critical checks: the keys, leases, events and services that the
+//! The model of a registry: the keys, leases, events and services that the
 //! submission's own acknowledgements imply.
 //!
 //! Any write, compaction, watch or read of the past may be refused, with any error, and a watch may
