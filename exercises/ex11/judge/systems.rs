@@ -193,6 +193,11 @@ pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     require_storage(property, verdict, Kind::AP)
 }
 
+/// R4: an AP system with its default quorums accepts writes on both sides.
+pub fn ap_accepts_writes_on_both_sides(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.forall(history(default_system(Kind::AP), any_write), obeys(answers))
+}
+
 fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
     require(!is_refusal(response), "Ok(..), because an AP system stays available")
 }
