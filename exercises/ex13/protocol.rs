@@ -235,13 +235,8 @@ pub struct LogPositions {
 
 impl LogPositions {
     /// Returns the ID of the last entry, even if that entry was purged.
-    pub fn last(&self) -> Option<EntryId> {
+    fn last(&self) -> Option<EntryId> {
         self.ids.last().copied().or(self.purged)
-    }
-
-    /// Returns the ID of the last purged entry.
-    pub fn last_purged(&self) -> Option<EntryId> {
-        self.purged
     }
 
     /// Returns `ops` as the next entries of the log, proposed by `node`. Raises `term` if the IDs

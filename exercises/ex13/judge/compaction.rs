@@ -99,7 +99,7 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
         // Random elections shift the indices. These writes put the deletion into a snapshot anyway.
         script.extend((0..SNAPSHOT_INTERVAL).map(|value| set("last".to_owned(), vec![value])));
 
-        // Without another node, a write needs the node that has returned.
+        // With another node isolated, a write succeeds only if the lagging node has caught up.
         let other_node = lagging_node % 3 + 1;
         script.extend([rejoin(), isolate(other_node), set("last".to_owned(), vec![0])]);
 
