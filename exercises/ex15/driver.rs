@@ -27,6 +27,7 @@ const DEFAULT_PEERS: [u64; 4] = [1, 2, 4, 5];
 const DEFAULT_CLUSTER: [u64; 5] = [1, 2, 3, 4, 5];
 const DEFAULT_SHARDS: u16 = 16;
 const DEFAULT_MANAGER: u64 = 5;
+const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A detector, and the time of its last heartbeat.
 struct Monitor {
@@ -98,7 +99,7 @@ impl Driver {
 
     fn current_manager(&mut self) -> &mut Manager {
         self.manager
-            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_THRESHOLD))
+            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_INTERVAL, DEFAULT_THRESHOLD))
     }
 
     /// Returns the name of the single node in diagrams.
@@ -252,13 +253,14 @@ impl Clusters for Driver {
         owners
     }
 
-    fn manager(&mut self, id: u64) {
-        self.manager = Some(Manager::new(id, DEFAULT_THRESHOLD));
+    fn manager(&mut self, id: u64, seconds: u8) {
+        let interval = Duration::from_secs(seconds.into());
+        self.manager = Some(Manager::new(id, interval, DEFAULT_THRESHOLD));
     }
 
     fn detection_delay(&mut self, tenths: u16) -> Option<u32> {
         let threshold = f64::from(tenths) / 10.0;
-        Manager::new(DEFAULT_MANAGER, threshold).detection_delay()
+        Manager::new(DEFAULT_MANAGER, DEFAULT_INTERVAL, threshold).detection_delay()
     }
 
     fn pass(&mut self, time_ms: u32) {
@@ -268,7 +270,7 @@ impl Clusters for Driver {
     fn beat_regularly(&mut self, nodes: Vec<u64>, times: u8) {
         let manager = self.current_manager();
         for _ in 0..times {
-            manager.now += Duration::from_secs(1);
+            manager.now += manager.interval;
             for &node in &nodes {
                 manager.beat(node);
             }

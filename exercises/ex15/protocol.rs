@@ -278,8 +278,9 @@ runner::protocol! {
         /// Returns the owner of each shard.
         fn owners() -> Vec<Option<Node>> => "all_shards.map(|shard| shards.get_owner(shard))";
 
-        /// Creates a `ClusterManager`.
-        fn manager(id: u64) => "let manager = ClusterManager::new(n{id}, ..); // 1 s, phi_threshold: 8.0, Bully";
+        /// Creates a `ClusterManager` with a `heartbeat_interval` of this many `seconds`.
+        fn manager(id: u64, seconds: u8) =>
+            "let manager = ClusterManager::new(n{id}, ..); // {seconds} s, phi_threshold: 8.0, Bully";
         /// Returns the silence in milliseconds after which a manager with this threshold, in
         /// tenths, suspects an irregular node.
         fn detection_delay(tenths: u16) -> Option<u32> => {
@@ -292,9 +293,9 @@ runner::protocol! {
         };
         /// Advances the manager's clock.
         fn pass(millis: u32) => "now += millis({millis});";
-        /// Delivers a heartbeat of each node every second, this many `times`.
+        /// Delivers a heartbeat of each node after each `heartbeat_interval`, this many `times`.
         fn beat_regularly(ids: Vec<u64>, times: u8) => {
-            format!("manager.on_heartbeat_at(.., now); // from {}, each second for {times} s", nodes_text(ids))
+            format!("manager.on_heartbeat_at(.., now); // from {}, on time for {times} intervals", nodes_text(ids))
         };
         /// Checks the members. Returns the ID and the state of each member, sorted.
         fn check() -> Vec<(Node, State)> => "manager.check_members_at(now); manager.members().map(|m| (m.id, m.state))";

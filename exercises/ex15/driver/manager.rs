@@ -10,15 +10,17 @@ use std::time::{Duration, Instant};
 pub struct Manager {
     runtime: Runtime,
     manager: ClusterManager,
+    /// The manager's `heartbeat_interval`.
+    pub interval: Duration,
     /// The script's current time.
     pub now: Instant,
 }
 
 impl Manager {
-    /// Creates a manager that expects a heartbeat every second.
-    pub(super) fn new(id: u64, phi_threshold: f64) -> Self {
+    /// Creates a manager that expects a heartbeat after each `interval`.
+    pub(super) fn new(id: u64, interval: Duration, phi_threshold: f64) -> Self {
         let config = ClusterConfig {
-            heartbeat_interval: Duration::from_secs(1),
+            heartbeat_interval: interval,
             phi_threshold,
             election_algorithm: LeaderElectionAlgorithm::Bully,
             num_shards: 64,
@@ -28,6 +30,7 @@ impl Manager {
         Self {
             runtime,
             manager,
+            interval,
             now: Instant::now(),
         }
     }

@@ -1,5 +1,5 @@
 //! The members of a `ClusterManager`. Only nodes that have sent heartbeats are judged, and only
-//! just after a heartbeat or after a long silence, where all formulas for phi agree.
+//! soon after a heartbeat or after a long silence, where all formulas for phi agree.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,6 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::{LONG_SILENCE, SILENT_INTERVALS, check_fixed, distinct_ids};
 
-/// The time between two rounds of `beat_regularly`.
-const INTERVAL_MS: u32 = 1000;
 /// A silence that is short even if all members share one detector, as in the course text.
 const SHORT_SILENCE_MS: u32 = 100;
 /// Enough heartbeats for a detector that waits for some samples.
@@ -26,6 +24,8 @@ struct Sender {
 /// The heartbeats that a script has delivered.
 #[derive(Default)]
 struct Heartbeats {
+    /// The time between two rounds of `beat_regularly`.
+    interval_ms: u32,
     senders: BTreeMap<u64, Sender>,
     /// The longest interval between two heartbeats of any one node.
     longest_interval_ms: u32,
@@ -34,10 +34,11 @@ struct Heartbeats {
 impl Heartbeats {
     fn apply(&mut self, step: &Step) {
         match step {
+            Step::manager { seconds, .. } => self.interval_ms = 1000 * u32::from(*seconds),
             Step::pass { millis } => self.pass(*millis),
             Step::beat_regularly { ids, times } => {
                 for _ in 0..*times {
-                    self.pass(INTERVAL_MS);
+                    self.pass(self.interval_ms);
                     ids.iter().for_each(|id| self.beat(*id));
                 }
             }
@@ -58,17 +59,36 @@ impl Heartbeats {
         sender.silence_ms = 0;
     }
 
+    fn is_on_time(&self, sender: &Sender) -> bool {
+        let has_known_rhythm = sender.beats >= BEATS.into();
+        if has_known_rhythm {
+            sender.silence_ms <= trusted_silence_ms(self.senders.len(), self.interval_ms)
+        } else {
+            sender.silence_ms <= SHORT_SILENCE_MS
+        }
+    }
+
     fn is_silent(&self, sender: &Sender) -> bool {
         sender.beats >= BEATS.into() && sender.silence_ms / SILENT_INTERVALS >= self.longest_interval_ms
     }
 }
 
-/// Returns whether a script starts by creating its manager. Shrinking may remove that step.
-fn creates_its_manager(case: &Case<'_, Script>) -> bool {
-    matches!(case.steps().next(), Some((_, Step::manager { .. }, _)))
+/// Returns the longest silence that every manager must trust. A detector that all members share
+/// learns the true interval only from a sole sender.
+fn trusted_silence_ms(sender_count: usize, interval_ms: u32) -> u32 {
+    if sender_count == 1 {
+        interval_ms * 3 / 4
+    } else {
+        SHORT_SILENCE_MS
+    }
 }
 
-/// The property that a check trusts the members that were just heard, and no silent member.
+/// Returns whether a script starts by creating a valid manager. Shrinking may change that step.
+fn creates_its_manager(case: &Case<'_, Script>) -> bool {
+    matches!(case.steps().next(), Some((_, Step::manager { seconds: 1.., .. }, _)))
+}
+
+/// The property that a check trusts the members that are on time, and no silent member.
 fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
     if !creates_its_manager(case) {
         return Ok(());
@@ -92,7 +112,7 @@ fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
                 Violation::new(at, expected, actual)
             };
 
-            if sender.silence_ms <= SHORT_SILENCE_MS && !removed.contains(&id) {
+            if heartbeats.is_on_time(sender) && !removed.contains(&id) {
                 ensure!(is_trusted, violation(State::Trusted));
             }
             if heartbeats.is_silent(sender) {
@@ -106,17 +126,18 @@ fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Generates the ID of the local node, and the IDs of two to four other nodes.
+/// Generates the ID of the local node, and the IDs of one to four other nodes.
 fn local_and_others() -> impl Strategy<Value = (u64, Vec<u64>)> {
-    distinct_ids(0..40, 3..6)
+    distinct_ids(0..40, 2..6)
         .prop_shuffle()
         .prop_map(|ids| (ids[0], ids[1..].to_vec()))
 }
 
 /// Generates a period in which some of `nodes` send heartbeats, followed by one or two checks.
-fn periods(nodes: Vec<u64>) -> impl Strategy<Value = Vec<Step>> {
+fn periods(nodes: Vec<u64>, seconds: u8) -> impl Strategy<Value = Vec<Step>> {
+    let pauses_ms = 0..=trusted_silence_ms(nodes.len(), 1000 * u32::from(seconds));
     let senders = subsequence(nodes.clone(), 1..=nodes.len());
-    (senders, BEATS..120, 0..=SHORT_SILENCE_MS, 1..=2_usize).prop_map(|(senders, times, pause_ms, checks)| {
+    (senders, BEATS..120, pauses_ms, 1..=2_usize).prop_map(|(senders, times, pause_ms, checks)| {
         [
             vec![beat_regularly(senders, times), pass(pause_ms)],
             vec![check(); checks],
@@ -125,27 +146,29 @@ fn periods(nodes: Vec<u64>) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R6: a node is trusted just after `on_heartbeat_at`, and `check_members_at` suspects or removes a
-/// silent member.
+/// R6: `check_members_at` trusts a member that is on time, and suspects or removes a silent member.
 pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let parts = local_and_others().prop_flat_map(|(local, others)| (Just(local), vec(periods(others), 2..5)));
-    let scripts = parts.prop_map(|(local, periods)| {
+    let seconds = prop_oneof![1 => Just(1), 2 => 2..=10_u8];
+    let parts = (local_and_others(), seconds).prop_flat_map(|((local, others), seconds)| {
+        (Just(manager(local, seconds)), vec(periods(others, seconds), 2..5))
+    });
+    let scripts = parts.prop_map(|(creation, periods)| {
         [
-            vec![manager(local)],
+            vec![creation],
             periods.concat(),
             vec![pass(100 * LONG_SILENCE), check()],
         ]
         .concat()
     });
-    let full_table_ignores_senders = [manager(0), beat_regularly((1..300).collect(), 1), check()];
+    let full_table_ignores_senders = [manager(0, 1), beat_regularly((1..300).collect(), 1), check()];
 
-    let verdict = property.cases(64).forall(scripts, trusts_only_live_members);
+    let verdict = property.cases(96).forall(scripts, trusts_only_live_members);
     verdict.and_then(|| property.burst(&full_table_ignores_senders, trusts_only_live_members))
 }
 
 /// R8: `trigger_election` does not make the local node leader over a higher live member.
 pub fn trigger_election_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![manager(2), beat_regularly(vec![1, 7], BEATS), trigger_election()];
+    let script = vec![manager(2, 1), beat_regularly(vec![1, 7], BEATS), trigger_election()];
     check_fixed(property, &[script], |case| match case.steps().next_back() {
         Some((at, _, Response::trigger_election(Some(Node(2))))) => {
             Err(Violation::new(at, "Some(n7) or None", "Some(n2)"))
@@ -204,7 +227,7 @@ fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: a subscriber sees each new member, even if nobody had subscribed when the member came.
 pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = local_and_others().prop_map(|(local, others)| {
-        let mut script = vec![manager(local)];
+        let mut script = vec![manager(local, 1)];
         for count in 1..=others.len() {
             script.extend([beat_regularly(others[..count].to_vec(), BEATS), check(), published()]);
         }
