@@ -2,8 +2,8 @@
 //!
 //! The ordinary checks compare the results of NATS, RabbitMQ and Redis with the reference. Kafka
 //! leaves partitioning and assignment open, so `model` takes the reference's place there, with
-//! exact rules. The critical checks, in `safety` and `races`, use `model` with rules that accept
-//! every harmless difference.
+//! exact rules. The checks of delivery use `model` with rules that accept every harmless
+//! difference.
 //!
 //! Time is virtual. `notes.md` lists the designs that must pass.
 

@@ -1,5 +1,5 @@
-//! The critical checks of Kafka and NATS, and the procedure that all critical checks
-//! share. `model` has their property.
+//! The critical checks of Kafka and NATS, and the procedure that they share with the check of
+//! RabbitMQ. `model` has their property.
 
 use ex18_protocol::Reset::Earliest;
 use ex18_protocol::{Script, Slot, Step, steps::*};

@@ -67,8 +67,8 @@ impl Redis {
         self.streams.get(&stream).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the index of the first entry after `id`. Critical checks use only `$`, the ID of an
-    /// entry, and small numbers, which are before every entry.
+    /// Returns the index of the first entry after `id`. An ID that is neither `$` nor the ID of an
+    /// entry is a small number, which is before every entry.
     fn index_after(&self, stream: Slot, id: StreamId) -> usize {
         let log = self.log(stream);
         match id {
