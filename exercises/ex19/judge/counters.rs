@@ -18,7 +18,7 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
         .epilogue(HANDLES_ARE_DROPPED)
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
-        .and_then(|| compare(property, one_kind_replaces_the_other()))
+        .and_then(|| compare(property, one_kind_replaces_the_other(count_of_a())))
         .and_then(|| compare(property, sum_has_too_few_bits()))
 }
 

@@ -1,7 +1,8 @@
 //! Checks that histograms keep their values.
 
+use crate::judge::compare;
 use crate::judge::histogram_steps::values_of_a;
-use crate::judge::instruments::{HANDLES_ARE_DROPPED, instrument};
+use crate::judge::instruments::{HANDLES_ARE_DROPPED, instrument, one_kind_replaces_the_other};
 use ex19_protocol::{Script, steps::*};
 use judge::{BURST, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -20,5 +21,6 @@ pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verd
         .epilogue(HANDLES_ARE_DROPPED)
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
+        .and_then(|| compare(property, one_kind_replaces_the_other(values_of_a())))
         .and_then(|| property.burst(&values_are_limited, matches_reference))
 }

@@ -28,10 +28,11 @@ pub fn count_of_a() -> Step {
     count(0, "a".into())
 }
 
-/// Returns a script in which a counter and a histogram have the same name.
-pub fn one_kind_replaces_the_other() -> Vec<Step> {
+/// Returns a script in which a counter and a histogram have the same name, and which ends with
+/// `read`.
+pub fn one_kind_replaces_the_other(read: Step) -> Vec<Step> {
     let updates = vec![add_to_a(1), record_in_a(5.0)];
-    let reads = vec![drop_handles(), count_of_a()];
+    let reads = vec![drop_handles(), read];
     [updates.clone(), updates, reads].concat()
 }
 
