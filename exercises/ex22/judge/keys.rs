@@ -1,4 +1,6 @@
 //! Keys and versions (R11, R12). No node restarts, because the statement leaves that case open.
+//!
+//! The critical checks read the public field `state`, so that they need no accessor.
 
 use crate::judge::PAST_A_BATCH;
 use crate::judge::progress::About;
@@ -15,7 +17,7 @@ use std::ops::Range;
 const KEYS: Replicas<Script> = Replicas {
     copy,
     merge,
-    look: |replica| vec![keys(replica), stored_keys(replica)],
+    look: |replica| vec![stored_keys(replica)],
 };
 
 /// Generates a write of one of three keys by one of these `replicas`.
@@ -79,8 +81,7 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R12: `set` writes under a higher version, and `merge` adopts exactly the unknown or higher
 /// states, whole.
 pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut reads: Vec<Step> = REPLICAS.flat_map(KEYS.look).collect();
-    reads.extend([set(0, 0, 0), own_keys(0)]);
+    let reads: Vec<Step> = REPLICAS.flat_map(KEYS.look).collect();
 
     property
         .cases(112)
@@ -97,8 +98,8 @@ fn large_state_is_truncated() -> Vec<Step> {
     });
 
     let mut script = Vec::from_iter((0..=u8::MAX).map(|key| set(0, key, 0)));
-    script.extend([merge(1, 0), keys(1), stored_keys(1)]);
-    script.extend([merge_nodes(2, many_nodes.collect()), other_nodes(2), stored_keys(2)]);
+    script.extend([merge(1, 0), stored_keys(1)]);
+    script.extend([merge_nodes(2, many_nodes.collect()), stored_keys(2)]);
     script
 }
 
@@ -128,7 +129,14 @@ pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Scr
     ];
     let node_without_keys_is_skipped = vec![merge_n1(0, &[]), other_nodes(0)];
 
-    let scripts = [states_are_merged_key_by_key, node_without_keys_is_skipped];
+    let mut another_node_counts_as_own = vec![set(0, 0, 0), set(1, 1, 1), merge(0, 1), merge(1, 0)];
+    another_node_counts_as_own.extend([own_keys(0), own_keys(1), keys(0)]);
+
+    let scripts = [
+        states_are_merged_key_by_key,
+        node_without_keys_is_skipped,
+        another_node_counts_as_own,
+    ];
     property.every(scripts, matches_reference)
 }
 
@@ -153,6 +161,6 @@ pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> V
 fn race_script(first: KeyCall, second: KeyCall) -> Vec<Step> {
     let mut script = vec![set(1, 0, 0), merge(2, 1), set(1, 0, 1), set(2, 0, 0)];
     script.push(race_keys(first, second, Schedule::default()));
-    script.extend([merge(2, 0), keys(0), keys(2), stored_keys(0), stored_keys(2)]);
+    script.extend([merge(2, 0), stored_keys(0), stored_keys(2)]);
     script
 }
