@@ -54,7 +54,7 @@ fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R5, R4: `lookup` finds enough distinct members, whatever the ring's history.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (histories(), vec(numbered_key(), 4))
-        .prop_map(move |(history, keys)| history.script(|slot| look_up_keys(slot, &keys)));
+        .prop_map(|(history, keys)| history.script(|slot| look_up_keys(slot, &keys)));
 
     let lookups = look_up_keys(RING, &[key(0), key(1)]);
     let mut fixed = scenarios::all(THREE_COPIES, &lookups);
@@ -81,7 +81,7 @@ pub fn lookup_hash_finds_enough_distinct_members(property: &mut PropertyRunner<S
     fixed.push(walk_skips_its_starting_point());
 
     let scripts = (histories(), vec(position(), 3))
-        .prop_map(move |(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
+        .prop_map(|(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
     let verdict = property.cases(CASES).forall(scripts, positions_have_enough_holders);
     verdict.and_then(|| property.every(fixed, positions_have_enough_holders))
 }

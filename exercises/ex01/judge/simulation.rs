@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{Response, Script, Step, steps::*};
+use ex01_protocol::{Response, SIMILAR, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::generators::small_rings;
+use crate::judge::generators::{SmallRing, few_points, rings_of, small_rings};
 use crate::judge::model::{Query, Ring, queries};
 use crate::judge::progress::require_spread;
 use crate::judge::{ABSENT_NODE, FEW_CASES, ONE_COPY, RING, ROUNDING_ERROR, ring};
@@ -14,9 +14,15 @@ use crate::judge::{ABSENT_NODE, FEW_CASES, ONE_COPY, RING, ROUNDING_ERROR, ring}
 /// The usual number of keys in a sample.
 const KEYS: u16 = 40;
 
+/// Generates a ring without replicas, of nodes with plain or with similar IDs.
+fn rings() -> impl Strategy<Value = SmallRing> {
+    let similar_ids = rings_of(few_points(), Just(ONE_COPY), SIMILAR.collect());
+    prop_oneof![small_rings(Just(ONE_COPY)), similar_ids]
+}
+
 /// R7: `simulate_add` returns the fraction of keys whose primary changes when the node joins.
 pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS).prop_map(|(full_ring, keys)| {
+    let scripts = (rings(), 1..=KEYS).prop_map(|(full_ring, keys)| {
         let (first_node, joining) = full_ring.nodes.split_at(1);
 
         let mut script = ring(RING, full_ring.virtual_nodes, ONE_COPY, first_node);
@@ -33,7 +39,7 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 
 /// R7: `simulate_remove` returns the fraction of keys whose primary changes when the node leaves.
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS).prop_map(|(ring, keys)| {
+    let scripts = (rings(), 1..=KEYS).prop_map(|(ring, keys)| {
         let mut script = ring.then([owners(RING, keys), simulate_remove(RING, ABSENT_NODE, keys)]);
         for &number in &ring.nodes[1..] {
             script.push(simulate_remove(RING, number, keys));
