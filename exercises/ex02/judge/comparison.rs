@@ -77,8 +77,19 @@ pub fn equal_except_refusals(actual: &Response, expected: &Response) -> bool {
 }
 
 /// Requires that the `actual` requests of step `at` go to the same nodes as the `expected`
-/// requests.
-pub fn require_same_targets(at: usize, actual: &[AppendSent], expected: &[AppendSent]) -> Result<(), Violation> {
+/// requests, and name the same leader.
+pub fn require_same_leader_and_targets(
+    at: usize,
+    actual: &[AppendSent],
+    expected: &[AppendSent],
+) -> Result<(), Violation> {
+    for (actual, expected) in actual.iter().zip(expected) {
+        if actual.request.leader != expected.request.leader {
+            let show = |append: &AppendSent| format!("leader_id: {}", append.request.leader);
+            return Err(Violation::new(at, show(expected), show(actual)));
+        }
+    }
+
     let actual: BTreeSet<u64> = actual.iter().map(|append| append.target).collect();
     let expected: BTreeSet<u64> = expected.iter().map(|append| append.target).collect();
 

@@ -5,7 +5,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, matches_except_refusals, matches_reference, require_same_targets};
+use crate::judge::comparison::{
+    check_fixed, matches_except_refusals, matches_reference, require_same_leader_and_targets,
+};
 use crate::judge::generators::{PAST_HISTORY, any_peer, any_size, any_slot, new_leader, starting_with, with_query};
 use crate::judge::preconditions::{votes_are_possible, wins_the_next_term};
 use crate::judge::scenarios::{elections, observe, observed};
@@ -172,7 +174,7 @@ fn announces_its_victory(case: &Case<'_, Script>) -> Result<(), Violation> {
                 ensure!(response == expected, case.wrong_response(at));
             }
             (Response::appends_sent(actual), Response::appends_sent(expected)) if !expected.is_empty() => {
-                require_same_targets(at, actual, expected)?;
+                require_same_leader_and_targets(at, actual, expected)?;
             }
             _ => {}
         }

@@ -5,7 +5,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, assuming};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, matches_except_refusals, matches_reference, require_same_targets};
+use crate::judge::comparison::{
+    check_fixed, matches_except_refusals, matches_reference, require_same_leader_and_targets,
+};
 use crate::judge::generators::{
     any_proposal, any_size, any_slot, new_candidate, new_follower, new_leader, refused_vote,
 };
@@ -87,7 +89,7 @@ fn heartbeats_have_the_expected_targets(case: &Case<'_, Script>) -> Result<(), V
         if let Response::appends_sent(actual) = response
             && let Response::appends_sent(expected) = &case.expected()[at]
         {
-            require_same_targets(at, actual, expected)?;
+            require_same_leader_and_targets(at, actual, expected)?;
         }
     }
     Ok(())

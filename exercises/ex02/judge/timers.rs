@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use ex02_protocol::{Config, Position, Response, Script, Size, Slot, Step, TERMS, Timers, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
@@ -102,15 +102,21 @@ fn timeouts_are_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R11: election timeouts are not all the same.
 pub fn election_timeouts_vary(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [SHORTEST_MS, 2000].map(elections_of_three_nodes);
+    property.every(shrink::never(scripts), timeouts_differ)
+}
+
+/// Returns a script that reads the timeouts of several elections, which last at least `min_ms`.
+fn elections_of_three_nodes(min_ms: u16) -> Vec<Step> {
     let mut script = Vec::new();
     for id in 1..=3 {
         let slot = id;
-        script.push(start_timed(slot, id, SHORTEST_MS, USUAL_WIDTH_MS));
+        script.push(start_timed(slot, id, min_ms, USUAL_WIDTH_MS));
         for _ in 0..ELECTIONS_PER_NODE {
             script.extend([election_timeout(slot), election_timers(slot)]);
         }
     }
-    property.cases(1).forall(Just(script), timeouts_differ)
+    script
 }
 
 /// The elections of each node in [`election_timeouts_vary`].
