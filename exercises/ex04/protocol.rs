@@ -405,7 +405,7 @@ runner::protocol! {
     }
     setup = implicit_setup;
 
-    // Time passes even if the member returns no action.
+    // A message that causes no action counts as refused. Time passes even without an action.
     refusal = |script, _| match script.last()? {
         Step::tick {} | Step::wait { .. } | Step::pass { .. } | Step::pass_until_gone { .. } | Step::run { .. } => Some(false),
         _ => None,

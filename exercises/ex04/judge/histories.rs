@@ -1,4 +1,4 @@
-//! Generates the histories of the critical checks of a single member.
+//! Generates the histories of a single member.
 //!
 //! Updates are about p2 and p3. They come from p1, which always answers probes.
 
