@@ -59,7 +59,8 @@ impl Model<'_> {
         let index = guard.lease;
         let is_repeated = self.leases[index].is_repeated;
         match guard.token {
-            // An unfinished accessor returns 0, which reveals nothing about the lease.
+            // An unfinished accessor returns 0, which reveals nothing about the lease. Only the first
+            // grant of a service that counts from 0 really has this token.
             None if token == 0 => self.report.require(index == 0, Rule::GuardIdentity, OWN_TOKEN),
             None => {
                 guard.token = Some(token);
