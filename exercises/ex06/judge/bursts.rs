@@ -18,8 +18,8 @@ pub fn check_publishing_bursts(property: &mut PropertyRunner<Script>) -> Verdict
     property.burst(&[read_backlog(BACKLOG)], forgets_nothing)
 }
 
-/// Helper: requires that many held messages come back.
-pub fn check_consuming_bursts(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Helper: requires that many held messages come back after a departure.
+pub fn check_departure_burst(property: &mut PropertyRunner<Script>) -> Verdict {
     property.burst(&[return_backlog(BURST, GiveBack::Leave)], forgets_nothing)
 }
 

@@ -21,14 +21,14 @@ pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verd
 
     let setup = vec![ack_timeout(BRIEF_MS), create(TOPIC, 2), join_at_most_once(ALICE)];
     let steps = prop_oneof![
-            6 => publishing(),
-            2 => any_consumer().prop_map(join_at_most_once),
-            1 => any_consumer().prop_map(leave),
-            1 => Just(wait()),
-    1 => any_consumer().prop_map(acknowledge),
-    1 => any_consumer().prop_map(|client| nack_nth(client, 0)),
-            6 => polling_by(any_consumer()),
-        ];
+        6 => publishing(),
+        2 => any_consumer().prop_map(join_at_most_once),
+        1 => any_consumer().prop_map(leave),
+        1 => Just(wait()),
+        1 => any_consumer().prop_map(acknowledge),
+        1 => any_consumer().prop_map(|client| nack_nth(client, 0)),
+        6 => polling_by(any_consumer()),
+    ];
 
     let verdict = property.cases(HISTORIES).forall(
         with_suffix(after(setup, steps, 30), &[wait(), drain(GROUP)]),

@@ -82,11 +82,11 @@ fn check_shares(at: usize, shares: &[Share], partition_count: u32) -> Result<(),
 /// repeated.
 pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-            3 => publishing(),
-            1 => (GROUP..=GROUP_B).prop_map(rebalance),
-            3 => polling_by(any_consumer()),
-    2 => any_consumer().prop_map(acknowledge),
-        ];
+        3 => publishing(),
+        1 => (GROUP..=GROUP_B).prop_map(rebalance),
+        3 => polling_by(any_consumer()),
+        2 => any_consumer().prop_map(acknowledge),
+    ];
     let scripts = after(share_one_topic(MAX_PARTITIONS, 2), steps, 24);
     let rules = &[Rule::Caller, Rule::Delivery, Rule::Completion];
 

@@ -1,9 +1,9 @@
-//! The critical checks of redelivery: after departures, rejections and timeouts.
+//! The critical checks of redelivery: after departures and timeouts.
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 
-use crate::judge::bursts::check_consuming_bursts;
+use crate::judge::bursts::check_departure_burst;
 use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts,
@@ -39,7 +39,7 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     let verdict = property
         .every(fixed, membership_is_safe)
         .and_then(|| check_histories(property, samples, membership_is_safe))
-        .and_then(|| check_consuming_bursts(property));
+        .and_then(|| check_departure_burst(property));
 
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
     require_acknowledge_and_leave(property, verdict)

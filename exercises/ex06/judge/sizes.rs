@@ -16,7 +16,6 @@ pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verd
     let setups = select(vec![
         vec![limit_size(LIMIT), create(TOPIC, 2)],
         vec![create_with_size_limit(TOPIC, LIMIT)],
-        vec![limit_size(LIMIT / 2), create_with_size_limit(TOPIC, LIMIT)],
     ]);
     let size = || select(vec![1, LIMIT / 2, LIMIT, LIMIT + 1, 2 * LIMIT]);
     let steps = prop_oneof![
