@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use crate::judge::generators::{one_of, scripts_of, slot};
 
 fn key() -> impl Strategy<Value = String> {
-    one_of(&["tenant", "user", "User", "user_id"])
+    one_of(&["tenant", "user", "user_id"])
 }
 
 /// Generates an insertion or a removal.

@@ -1,5 +1,5 @@
-//! Generates histories of several traces that overlap, whose spans end in
-//! any order, with flushes in between.
+//! Generates histories of several traces that overlap, whose spans end in any order, with flushes
+//! in between.
 //!
 //! The span with the number `n` is in the span slot `n`, and its context in the context slot `n`.
 
