@@ -130,7 +130,7 @@ fn client(address: SocketAddr) -> Client {
 /// Waits for `event`, or returns `None` if polling gives up.
 async fn wait_for<T>(event: impl Future<Output = T>) -> Option<T> {
     let mut event = std::pin::pin!(event);
-    for _ in 0..polling::max_polls() {
+    for _ in polling::polls() {
         if let Ok(output) = tokio::time::timeout(polling::INTERVAL, &mut event).await {
             return Some(output);
         }

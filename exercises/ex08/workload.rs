@@ -55,7 +55,7 @@ async fn start_server() -> TaskServiceClient<Channel> {
     let server = GrpcServerBuilder::new(config).build().await.expect("`build` failed");
     runner::task::spawn(server.serve());
 
-    for _ in 0..polling::max_polls() {
+    for _ in polling::polls() {
         if let Ok(client) = TaskServiceClient::connect(format!("http://{address}")).await {
             return client;
         }

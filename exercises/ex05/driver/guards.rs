@@ -62,6 +62,7 @@ pub(super) fn tick_while_valid(driver: &mut Driver, lock: &String, duration: Dur
         if is_last_tick {
             return true;
         }
+        runner::polling::keep_alive();
         sleep(TICK_PERIOD);
     }
 }

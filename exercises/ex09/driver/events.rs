@@ -3,7 +3,7 @@
 use ex09::{PutOptions, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
 use ex09_protocol::{Delivery, End, Event, KeyRange, ResponseRevisions, Slot, Wanted, mark, number_of_mark};
 use runner::aio::{Boxed, Runtime};
-use runner::polling::{INTERVAL, give_up, max_polls};
+use runner::polling::{INTERVAL, give_up, keep_alive, max_polls};
 use tokio::time::timeout;
 
 use super::{Driver, Watch, watches};
@@ -44,6 +44,7 @@ impl Marker<'_> {
         let mut next: Boxed<'_, Option<WatchResponse>> = Box::pin(handle.next());
 
         for _ in 0..=max_polls() {
+            keep_alive();
             if let Ok(response) = self.runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
                 return response.ok_or(End::Ended);
             }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use ex09::HealthCheckDef;
 use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, poll_until};
-use runner::polling::INTERVAL;
+use runner::polling::{INTERVAL, keep_alive};
 use runner::real_time;
 
 use super::{Driver, keys, leases, prefixes, services};
@@ -138,6 +138,7 @@ pub(super) fn await_expiry(driver: &mut Driver) -> Expiry {
         if !has_attached_key(driver, &leases) {
             break;
         }
+        keep_alive();
         driver.runtime.advance(INTERVAL);
     }
     expiry

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ex09::{GetOptions, PutOptions, RegistryConfig, RegistryError, ServiceRegistry};
 use ex09_protocol::{Aged, Compacted, InRuntime, KeyRange, Moment, run_writers};
 use runner::aio::BoxedSend;
-use runner::polling::{INTERVAL, give_up, max_polls};
+use runner::polling::{INTERVAL, give_up, keep_alive, max_polls};
 
 use super::{Driver, keys};
 
@@ -156,6 +156,7 @@ pub(super) fn age(short: &mut Driver) -> Aged {
     };
 
     for poll in 0..LATE_POLL + max_polls() {
+        keep_alive();
         if poll == LATE_POLL {
             short_revision = revision_of_put(short, AGING_KEY, 0).unwrap_or(short_revision);
         }

@@ -6,7 +6,7 @@ use ex09_protocol::{
     ErrorKind, Instance, Probe, Service, Slot, Status, StatusFilter, location, sort_instances, sort_metadata,
     sort_names,
 };
-use runner::polling::{INTERVAL, give_up, max_polls};
+use runner::polling::{INTERVAL, give_up, polls};
 use std::time::Duration;
 
 /// Calls `discover`. An error counts as an empty list.
@@ -197,7 +197,7 @@ pub(super) fn becomes(driver: &mut Driver, slot: Slot, wanted: &[Status]) -> boo
     }
 
     // Poll longer than usual, because a registry may require several failed probes.
-    for _ in 0..2 * max_polls() {
+    for _ in polls().chain(polls()) {
         for status in wanted {
             if is_found(driver, slot, to_service_status(*status)) {
                 return true;

@@ -2,7 +2,7 @@
 
 use ex09::{RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
 use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted};
-use runner::polling::{INTERVAL, give_up, max_polls};
+use runner::polling::{INTERVAL, give_up, polls};
 
 use super::{Driver, Watch, keys};
 
@@ -116,7 +116,7 @@ pub(super) fn watch_with_prev_kv(driver: &mut Driver, slot: Slot, prefix: &str) 
 /// Watches `key`, and tries again while it has too many watchers. Writes the key between attempts,
 /// because an ended watch may count until the next event.
 pub(super) fn watch_in_time(driver: &mut Driver, slot: Slot, key: &str) -> Started {
-    for _ in 0..max_polls() {
+    for _ in polls() {
         let answer = watch(driver, slot, KeyRange::key(key), None);
         if answer != Err(ErrorKind::TooManyWatchers) {
             return answer;

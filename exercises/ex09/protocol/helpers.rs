@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use runner::aio::{Boxed, BoxedSend, Operation, Runtime};
-use runner::polling::{INTERVAL, give_up, max_polls};
+use runner::polling::{INTERVAL, give_up, keep_alive, max_polls, polls};
 
 use crate::{End, Entry, Instance};
 
@@ -56,7 +56,7 @@ pub fn run_writers(threads: &Runtime, writers: Vec<BoxedSend<Vec<u64>>>) -> Vec<
 
 /// Polls `condition` while the runtime's tasks run. Returns `false` if polling gives up.
 pub fn poll_until(runtime: &Runtime, condition: &mut dyn FnMut() -> bool) -> bool {
-    for _ in 0..max_polls() {
+    for _ in polls() {
         if condition() {
             return true;
         }
@@ -72,6 +72,7 @@ pub fn read_in_task(reading: Boxed<'static, End>) -> Boxed<'static, End> {
     Box::pin(async {
         let mut task = tokio::task::spawn_local(reading);
         for _ in 0..=max_polls() {
+            keep_alive();
             match tokio::time::timeout(INTERVAL, &mut task).await {
                 Ok(Ok(end)) => return end,
                 Ok(Err(panicked)) => std::panic::resume_unwind(panicked.into_panic()),

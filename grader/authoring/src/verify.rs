@@ -27,6 +27,7 @@ pub mod files;
 mod function_bodies;
 pub mod generated;
 pub(crate) mod lazy;
+mod margins;
 mod metamutant;
 pub mod mutants;
 mod never_failed;
@@ -210,8 +211,14 @@ pub async fn exercise(
         problems.extend(proof.problems);
     }
 
-    // 4. Report the cases that did not get their expected results.
+    // 4. Report the cases that did not get their expected results, or came too close to a timeout.
     problems.extend(describe_wrong_outcomes(&plan.cases, &outcomes));
+
+    let reference = selection.is_everything().then_some(REFERENCE);
+    for index in plan.samples.clone().chain(reference) {
+        let case = &plan.cases[index];
+        problems.extend(margins::examine(grader, package, case, &outcomes[index]).await?);
+    }
 
     // 5. Grade lazy solutions, unless the reference that they are derived from is wrong.
     let mut lazy = lazy::Summary::default();

@@ -41,44 +41,55 @@ impl Runners<'_> {
         }
 
         // A separate directory keeps each compiler from the other's output, which may be secret.
+        self.in_new_dir(|separate| {
+            let build_runners = || separate.build_for(has_hidden_checks, has_budgets);
+            scheduler::try_join(build_runners, build_tests)
+        })
+    }
+
+    /// Calls `build` with a copy of `self` that has a new directory, and the same compiled library.
+    fn in_new_dir<T>(
+        &self,
+        build: impl FnOnce(&Runners<'_>) -> Result<T, BuildError>,
+    ) -> Result<T, BuildError> {
         let workdir = Arc::new(self.context.build_dir()?);
         let builder = Builder {
             directory: workdir.path(),
             ..*self.builder
         };
-        let separate = Runners {
+
+        build(&Runners {
             context: self.context,
             builder: &builder,
             workdir: &workdir,
             crates: &copy_library(self.crates, &builder)?,
-        };
-
-        let build_runners = || separate.build_for(has_hidden_checks, has_budgets);
-        scheduler::try_join(build_runners, build_tests)
+        })
     }
 
-    /// Builds one program for both the hidden checks and the budgets, as far as they are selected.
-    /// If that fails, the hidden checks get a runner without the workloads, and the caller must
-    /// build the bench separately.
+    /// Builds the runner and the bench, as far as they are selected, and if possible as one program.
+    /// The result has no bench if the workloads do not compile.
     fn build_for(
         &self,
         has_hidden_checks: bool,
         has_budgets: bool,
     ) -> Result<BuiltRunners, BuildError> {
-        let mut bench = None;
-        if has_budgets {
-            let parts = if has_hidden_checks {
-                Parts::Both
-            } else {
-                Parts::Workloads
-            };
-            bench = self.try_bench(parts)?;
-        }
+        // The allocator's counters are atomic, so a race would preempt threads at every allocation.
+        let counts_allocations = scaffold::counts_allocations(&self.context.package);
+        let disturbs_races = self.context.kit.has_races && counts_allocations;
+        let is_shared = has_hidden_checks && !disturbs_races;
+
+        let bench = if !has_budgets {
+            None
+        } else if is_shared {
+            self.try_bench(Parts::Both)?
+        } else {
+            self.in_new_dir(|separate| separate.try_bench(Parts::Workloads))?
+        };
 
         let runner = match &bench {
             _ if !has_hidden_checks => None,
-            Some(shared) => Some(Arc::clone(shared)),
-            None => Some(self.build(Parts::Driver)?),
+            Some(shared) if is_shared => Some(Arc::clone(shared)),
+            _ => Some(self.build(Parts::Driver)?),
         };
         Ok(BuiltRunners { runner, bench })
     }
@@ -93,14 +104,8 @@ impl Runners<'_> {
     }
 
     /// Tries to build a runner with the workloads, and with the driver too if `parts` says so.
-    /// Returns `None` if the workloads need a separate build. That is so if the code of the checks
-    /// does not compile, or if the exercise both has races and counts allocations.
+    /// Returns `None` if the code of the checks does not compile.
     fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
-        // The allocator's counters are atomic, so a race would preempt threads at every allocation.
-        if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
-            return Ok(None);
-        }
-
         match self.build(parts) {
             Ok(bench) => Ok(Some(bench)),
             // An error that only the workloads cause must cost only the budgets.

@@ -12,10 +12,12 @@ const KEY_DIGITS: usize = 16;
 const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tests.lock"];
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
-/// settings, except on `lint` and `side`, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 11] = [
+/// settings, except on the first four, which the catalog adds to the cache key of the results.
+const PROSE_KEYS: [&str; 13] = [
     "lint",
     "side",
+    "core_steps",
+    "timeouts",
     "completion",
     "title",
     "summary",

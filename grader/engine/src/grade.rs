@@ -89,8 +89,9 @@ impl Grader {
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
-            let run_stages =
-                |sources, queue| self.run_exercise(package, sources, &Scope::All, queue);
+            let run_stages = |sources, options, queue| {
+                self.run_exercise(package, sources, &Scope::All, options, queue)
+            };
             exercises.push(self.load_or_run(package, outcome, request, run_stages));
         }
         let graded = try_join_all(exercises).await?;
@@ -106,10 +107,13 @@ impl Grader {
         package: &Package,
         sources: Sources,
         scope: &Scope,
+        options: RunOptions,
         queue: Queue,
     ) -> Result<RunResults, RunError> {
         let stage = BuildStage::with_queue(self, package, queue);
-        let mut results = self.run_stages(&stage, package, sources, scope).await?;
+        let mut results = self
+            .run_stages(&stage, package, sources, scope, &options)
+            .await?;
         temporary_paths::remove(&mut results, &self.env.scratch);
         Ok(results)
     }
@@ -120,6 +124,7 @@ impl Grader {
         package: &Package,
         sources: Sources,
         scope: &Scope,
+        options: &RunOptions,
     ) -> Result<RunResults, RunError> {
         // 2. Policy: refuse sources that must not be built.
         let admitted = match stage.admit(sources).await {
@@ -137,7 +142,7 @@ impl Grader {
         };
 
         // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
-        let checks = build.run_checks(scope, &self.options);
+        let checks = build.run_checks(scope, options);
         let lints = lints::run(&build.context, admitted.clone(), &build.programs, scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
 
@@ -148,8 +153,8 @@ impl Grader {
             checks.extend(lints);
 
             // Like shrinking, the search for the line of a panic only serves the report.
-            if self.options.shrink {
-                panic_lines::add(stage, admitted, checks, &self.options).await?;
+            if options.shrink {
+                panic_lines::add(stage, admitted, checks, options).await?;
             }
         }
         Ok(results)
@@ -163,7 +168,9 @@ impl Grader {
         scope: &Scope,
     ) -> Result<RunResults, RunError> {
         let queue = self.env.scheduler.queue();
-        self.run_exercise(package, sources, scope, queue).await
+        let options = self.options.clone();
+        self.run_exercise(package, sources, scope, options, queue)
+            .await
     }
 
     /// Scores `results` that were obtained outside the grading pipeline. The scorecard lists only

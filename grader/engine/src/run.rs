@@ -18,6 +18,7 @@ mod check_run;
 pub mod checks;
 mod control;
 mod error;
+mod hangs;
 mod hidden;
 mod job;
 mod judging;
@@ -38,6 +39,7 @@ pub mod trace;
 use batches::FAIL_FAST_BATCH;
 use checks::record;
 pub use error::{JudgeError, RunError};
+pub use hangs::FirstHang;
 use job::{CheckJob, run_in_slot};
 
 /// Settings that affect the results of checks.
@@ -51,6 +53,10 @@ pub struct RunOptions {
     pub env: Vec<(OsString, OsString)>,
     /// The receiver of the stamps that instrumented code leaves.
     pub trace: Option<trace::Trace>,
+    /// The receiver of the checks that time out.
+    pub first_hang: FirstHang,
+    /// CPU time that is added to each of the exercise's `[timeouts]`, in milliseconds.
+    pub extra_cpu_ms: u64,
 }
 
 /// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks first,

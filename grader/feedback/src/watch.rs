@@ -231,10 +231,17 @@ impl<'a> Watch<'a> {
 
             (self.show)(Update::Started(&id, package.checks.len()));
             let current_sources = progress.current.exercises.get(&id).cloned();
+            let show_failure = |results| {
+                let results = BTreeMap::from([(id.clone(), results)]);
+                let scorecard = self
+                    .grader
+                    .preview(self.catalog, &progress.current, &results);
+                (self.show)(Update::BeforeBudgets(&id, &scorecard));
+            };
             let outcome = tokio::select! {
                 biased;
                 action = self.wait_for_action(latest) => return Ok(Some(action)),
-                outcome = exercise.run(current_sources) => outcome,
+                outcome = exercise.run(current_sources, &show_failure) => outcome,
             };
             progress.due.pop_front();
 

@@ -146,7 +146,11 @@ fn answer_request<L: Protocol>(
 
             for name in &names {
                 let task = Task::Search { seed, shrinks };
-                judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
+                let mut reference = InProcess::new(reference);
+                let status = judge.run_check(name, task, &mut submission, &mut reference)?;
+                if status == Status::TimedOut {
+                    break;
+                }
             }
             judge.emit_results(&mut submission)?;
         }
@@ -333,6 +337,9 @@ impl<'a, L: Protocol> Judge<'a, L> {
     /// that reproduces it. Such counterexamples are first run again, and a test is dropped unless
     /// its failure recurs reliably.
     fn emit_results(&mut self, submission: &mut Remote<L>) -> Result<(), JudgeError> {
+        // The scripts belong to several checks, so the timeouts of the last check must not apply.
+        submission.lift_check_timeouts();
+
         let events = self.pending.confirm(submission);
         if let Some(error) = submission.take_host_fault() {
             return Err(error.into());
@@ -347,7 +354,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
     /// Runs the hidden check `name` on `submission`, and queues its result in `self.pending`, from
     /// where it is later sent to the grader. `task` says whether to search for a failing script or
     /// to replay a stored script. A detailed replay also queues the list of its calls, before the
-    /// result.
+    /// result. Returns the check's verdict.
     ///
     /// # Errors
     ///
@@ -358,14 +365,14 @@ impl<'a, L: Protocol> Judge<'a, L> {
         task: Task,
         submission: &mut Remote<L>,
         reference: &mut dyn Subject<L>,
-    ) -> Result<(), JudgeError> {
+    ) -> Result<Status, JudgeError> {
         let check = self.find(name)?;
+        let needs = self.needs.get(name).cloned().unwrap_or_default();
 
-        submission.reset();
+        submission.reset(needs.timeouts);
         let started = Instant::now();
 
         let mut runner = task.into_runner(name, &mut *submission, reference);
-        let needs = self.needs.get(name).cloned().unwrap_or_default();
         let raw_verdict = runner.run_with_needs(check.run, needs);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
@@ -407,11 +414,12 @@ impl<'a, L: Protocol> Judge<'a, L> {
             restarts,
             crash: result.crash,
             unreproduced,
+            peak: submission.peak(),
             cpu_ms,
             wall_ms,
         };
         self.pending.push(event, confirmation);
-        Ok(())
+        Ok(result.status)
     }
 }
 

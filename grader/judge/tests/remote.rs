@@ -13,18 +13,8 @@ use client::{TIMEOUTS, ask, assert_passes_within_default_limits, launcher, reque
 
 /// Returns the status, message and counterexample lines of one check.
 fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
-    let events = ask(&request(launcher(before), &[name, "sums"]));
-    let Ok([first, second, Event::Done]) = <[Event; 3]>::try_from(events) else {
-        panic!("two checks were asked for")
-    };
-    let Event::Check {
-        verdict: Status::Passed,
-        runs: 256,
-        ..
-    } = second
-    else {
-        panic!("what follows is not harmed: {second:?}")
-    };
+    let mut events = ask(&request(launcher(before), &[name, "sums"]));
+    let first = events.remove(0);
 
     let Event::Check {
         verdict,
@@ -35,6 +25,14 @@ fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
     else {
         panic!("{first:?}")
     };
+
+    // A judge stops after a timeout. No other fault harms the next check.
+    match events[0] {
+        Event::Done => assert_eq!(verdict, Status::TimedOut),
+        Event::Check { verdict, runs, .. } => assert_eq!((verdict, runs), (Status::Passed, 256)),
+        _ => panic!("{events:?}"),
+    }
+
     let lines = match counterexample {
         Some(counterexample) => counterexample.lines.iter().map(show_line).collect(),
         None => Vec::new(),
@@ -442,14 +440,12 @@ fn a_hang_is_classified_and_names_the_call() {
 }
 
 #[test]
-fn a_check_inherits_neither_limits_nor_statics() {
-    for names in [["loops", "dawdles_briefly"], ["sets_a_static"; 2]] {
-        let events = ask(&request(launcher(""), &names));
-        let Event::Check { verdict, .. } = &events[1] else {
-            panic!("{events:?}")
-        };
-        assert_eq!(*verdict, Status::Passed, "{names:?}");
-    }
+fn a_check_inherits_no_statics() {
+    let events = ask(&request(launcher(""), &["sets_a_static"; 2]));
+    let Event::Check { verdict, .. } = &events[1] else {
+        panic!("{events:?}")
+    };
+    assert_eq!(*verdict, Status::Passed);
 }
 
 #[test]

@@ -16,6 +16,7 @@ use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
 use super::lint::Lint;
 use super::starter::Starter;
+use super::timeouts::TimeoutTable;
 
 /// One exercise of the course.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -96,6 +97,9 @@ pub struct Exercise {
     /// Resource limits per process.
     #[serde(default)]
     pub limits: ProcessLimits,
+    /// The timeouts of tests and scripts, where these are shorter than the `limits`.
+    #[serde(default, skip_serializing_if = "TimeoutTable::is_empty")]
+    pub timeouts: TimeoutTable,
     /// Selects the tests of the reference that are graded.
     #[serde(default)]
     pub tests: TestSettings,
@@ -350,6 +354,9 @@ impl Exercise {
     }
 }
 
+/// The limit on a check's waiting time, as a multiple of its limit on CPU time.
+pub const WAIT_FACTOR: u32 = 5;
+
 /// Resource limits for each process of an exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
@@ -410,7 +417,7 @@ impl ProcessLimits {
 
         Limits {
             cpu,
-            wall: cpu * 5,
+            wall: cpu * WAIT_FACTOR,
             memory: self.memory_mib << 20,
             stacks,
             output: self.output_kib << 10,

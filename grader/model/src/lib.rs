@@ -47,6 +47,7 @@ pub mod scope;
 pub mod shim;
 pub mod starter;
 pub mod text;
+pub mod timeouts;
 pub mod verdict;
 pub mod verdict_rules;
 

@@ -9,6 +9,7 @@ use super::lint::LintFinding;
 use super::message::Message;
 use super::reason::{Location, Reason};
 use super::repetition::Repetition;
+use super::timeouts::PeakTime;
 use super::verdict::{Finding, Resource, Verdict};
 
 /// The results for one exercise, by the stage that grading reached.
@@ -147,6 +148,10 @@ pub struct CheckRecord {
     /// The earlier runs, if the check was repeated. A scorecard keeps them in its timing block.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
+    /// The most time that the test, or one script of the check, has used. Only `verify` needs this.
+    #[serde(default, skip_serializing_if = "PeakTime::is_zero")]
+    #[schemars(skip)]
+    pub peak: PeakTime,
     /// The wall time of the check, in milliseconds. A scorecard keeps it in its timing block.
     pub wall_ms: f64,
     /// The CPU time of the submission's process, in milliseconds. A scorecard keeps it in its
@@ -175,6 +180,7 @@ impl CheckRecord {
             findings: Vec::new(),
             resource: None,
             was_refused_a_thread: false,
+            peak: Default::default(),
             measurement: None,
             blocked: None,
             repetitions: Vec::new(),

@@ -91,6 +91,17 @@ pub(crate) fn write_screen(
     exercise: &ExerciseScore,
     footer: &Page,
 ) {
+    write_above_footer(page, card, exercise, footer);
+    page.append(footer);
+}
+
+/// Like [`write_screen`], but only leaves room for `footer`.
+pub(crate) fn write_above_footer(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    footer: &Page,
+) {
     let above_footer = REPORT_ROWS.saturating_sub(footer.height());
     let below_notices = above_footer.saturating_sub(page.height());
     let rows = below_notices.max(MIN_FIX_ROWS).min(above_footer);
@@ -99,7 +110,6 @@ pub(crate) fn write_screen(
     if page.height() < above_footer {
         page.blank();
     }
-    page.append(footer);
 }
 
 /// Writes the report that starts with a table of the `submitted` exercises.

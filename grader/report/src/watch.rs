@@ -45,6 +45,8 @@ pub struct Log {
     hint: Vec<String>,
     /// Whether the student has asked for the hint while the grading was in progress.
     is_hint_awaited: bool,
+    /// Whether the first thing to fix is on the screen already, so that only the mark is missing.
+    has_shown_failure: bool,
 }
 
 impl Log {
@@ -119,6 +121,18 @@ impl Log {
             Update::StoppedEarly(count) => {
                 page.text(0, WARNING, &tr!("watch-stopped", count = count))
             }
+            Update::BeforeBudgets(id, card) => {
+                let card = card.for_display(locale::current());
+                if let Some(exercise) = card.exercise(id)
+                    && view::has_details(exercise)
+                {
+                    let footer = self.draft_footer(&page, &card, exercise, options);
+                    crate::crates::write_lacking(&mut page, [exercise]);
+                    terminal::write_above_footer(&mut page, &card, exercise, &footer);
+
+                    self.has_shown_failure = true;
+                }
+            }
             Update::Finished(id, card) => {
                 let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id) {
@@ -148,7 +162,11 @@ impl Log {
         let text = page.finish();
         // A finished page always ends with a line break, even if nothing was written.
         let is_empty = text == "\n";
-        let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
+        let starts_paragraph = match update {
+            Update::Started(..) | Update::BeforeBudgets(..) => true,
+            Update::Finished(..) => !self.has_shown_failure,
+            _ => false,
+        };
         if is_empty {
             String::new()
         } else if starts_paragraph {
@@ -176,6 +194,7 @@ impl Log {
         self.checked.push(change);
 
         let (style, label) = match change {
+            _ if self.has_shown_failure => return,
             Change::Fixed => (PASSED, tr!("watch-fixed")),
             Change::Broke => (FAILED.bold(), tr!("watch-broke")),
             Change::Failing if has_failure => return,
@@ -206,8 +225,27 @@ impl Log {
         exercise: &ExerciseScore,
         options: &Options,
     ) {
-        crate::crates::write_lacking(page, [exercise]);
+        let footer = self.draft_footer(page, card, exercise, options);
+        if self.has_shown_failure {
+            return page.append(&footer);
+        }
 
+        crate::crates::write_lacking(page, [exercise]);
+        if view::has_details(exercise) {
+            terminal::write_screen(page, card, exercise, &footer);
+        } else {
+            page.append(&footer);
+        }
+    }
+
+    /// Returns the last lines of the summary, which end with the mark.
+    fn draft_footer(
+        &self,
+        page: &Page,
+        card: &Scorecard,
+        exercise: &ExerciseScore,
+        options: &Options,
+    ) -> Page {
         let mut sentences = Vec::new();
         for (change, message) in [
             (Change::Fixed, "watch-all-fixed"),
@@ -226,12 +264,7 @@ impl Log {
         let mut footer = page.draft();
         footer.text(0, DIM, &sentences.join(" "));
         write_mark(&mut footer, card, exercise);
-
-        if view::has_details(exercise) {
-            terminal::write_screen(page, card, exercise, &footer);
-        } else {
-            page.append(&footer);
-        }
+        footer
     }
 }
 

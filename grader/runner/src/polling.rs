@@ -5,7 +5,7 @@
 //! use runner::polling;
 //!
 //! fn came_true(mut poll: impl FnMut() -> bool) -> bool {
-//!     for _ in 0..polling::max_polls() {
+//!     for _ in polling::polls() {
 //!         if poll() {
 //!             return true;
 //!         }
@@ -19,7 +19,10 @@
 //!
 //! Only an incorrect submission exhausts the polls. The judge is notified, and limits shrinking
 //! because every failing run is slow.
+//!
+//! Each poll starts the script's timeouts again, so a driver that polls is not taken for a hang.
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -30,6 +33,22 @@ pub const INTERVAL: Duration = Duration::from_millis(20);
 static GAVE_UP_IN_PROCESS: AtomicBool = AtomicBool::new(false);
 /// Whether polling has given up in the current script.
 static GAVE_UP_IN_SCRIPT: AtomicBool = AtomicBool::new(false);
+
+/// The function that sends a keep-alive to the judge. Unset unless a judge has sent the script.
+pub(crate) static SEND_KEEP_ALIVE: OnceLock<fn()> = OnceLock::new();
+
+/// Returns the numbers of the polls for one event, and calls [`keep_alive`] before each poll.
+pub fn polls() -> impl Iterator<Item = u32> {
+    (0..max_polls()).inspect(|_| keep_alive())
+}
+
+/// Tells the judge that the submission's calls have returned so far, which starts the script's
+/// timeouts again. Call this in each round of a bounded loop that lets real time pass.
+pub fn keep_alive() {
+    if let Some(send) = SEND_KEEP_ALIVE.get() {
+        send();
+    }
+}
 
 /// Returns the number of times to poll for background work. The number lasts about 4 s at first,
 /// and 1 s after an earlier script gave up polling. It is 1 after the current script gave up.

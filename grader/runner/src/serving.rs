@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Write};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
@@ -9,16 +10,22 @@ use serde::Serialize;
 use crate::scripts::{Driver, Protocol, perform};
 use crate::trace::Event;
 use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
-use crate::{channel, real_time, trace};
+use crate::{channel, polling, real_time, trace};
 
 /// The time for which replies are buffered, to save context switches.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(1);
 /// Buffer size above which replies are flushed.
 const FLUSH_BYTES: usize = 32 << 10;
 
+/// The shortest time between a keep-alive and the previous message.
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(10);
+
 /// The most traced events in one message to the judge. This keeps each message below the judge's
 /// size limit.
 const EVENTS_PER_FRAME: usize = 256;
+
+/// The stream to the judge. A static lets a driver send a keep-alive in the middle of a step.
+static REPLIES: OnceLock<Mutex<Replies>> = OnceLock::new();
 
 /// Executes the judge's batches of scripts and sends the answers, until the judge closes the
 /// channel. `make` creates a new driver for each script.
@@ -26,19 +33,23 @@ pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
     let Some(mut channel) = channel::accept()? else {
         return Ok(());
     };
-    let mut replies = Replies {
+    let replies = Replies {
         stream: channel.replies,
         nonce: channel.nonce,
+        script: 0,
         buffer: Vec::new(),
         flushed: Instant::now(),
     };
+    REPLIES.get_or_init(|| Mutex::new(replies));
+    polling::SEND_KEEP_ALIVE.get_or_init(|| send_keep_alive);
 
     while let Some(batch) = wire::receive::<Batch<L::Step>>(&mut channel.requests, MAX_FRAME_BYTES)?
     {
         // The time for which replies are buffered counts from the start of the batch.
-        replies.flushed = Instant::now();
+        lock_replies().flushed = Instant::now();
         for (script, number) in batch.scripts.into_iter().zip(batch.first..) {
-            let gave_up = answer_script::<L>(make, script, number, batch.stepwise, &mut replies)?;
+            lock_replies().script = number;
+            let gave_up = answer_script::<L>(make, script, batch.stepwise)?;
 
             // The driver has waited in vain for background work of the submission, so the rest of
             // the batch is skipped.
@@ -46,30 +57,41 @@ pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
                 break;
             }
         }
-        replies.flush()?;
+        lock_replies().flush()?;
     }
     Ok(())
 }
 
+fn lock_replies() -> MutexGuard<'static, Replies> {
+    let replies = REPLIES.get().expect("`serve` has opened the channel");
+    replies.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Sends a reply without answers. A traced script sends no keep-alives, and has the full limits.
+fn send_keep_alive() {
+    let mut replies = lock_replies();
+    if !trace::is_on() && replies.flushed.elapsed() >= KEEP_ALIVE_INTERVAL {
+        // If the channel is broken, the next answer fails too.
+        let _ = replies.send_step::<()>(Vec::new());
+    }
+}
+
 /// Runs `script` on a new driver from `make`, and sends its answers to the judge: after each step
-/// if `stepwise`, and otherwise all at the end. `number` is the script's sequence number, which
-/// each reply carries.
+/// if `stepwise`, and otherwise all at the end.
 ///
 /// Returns whether the script gave up waiting for background work of the submission, after polling
 /// for it the maximum number of times.
 fn answer_script<L: Protocol>(
     make: Driver<L>,
     script: Vec<L::Step>,
-    number: u64,
     stepwise: bool,
-    replies: &mut Replies,
 ) -> io::Result<bool> {
     let mut unsent = Vec::new();
     // The callback cannot stop the script, so an error is kept until the end.
     let mut first_error = None;
     let gave_up = perform::<L>(make, script, |answer| {
         unsent.push(answer);
-        if stepwise && let Err(error) = replies.send_step(number, std::mem::take(&mut unsent)) {
+        if stepwise && let Err(error) = lock_replies().send_step(std::mem::take(&mut unsent)) {
             first_error.get_or_insert(error);
         }
     });
@@ -77,10 +99,12 @@ fn answer_script<L: Protocol>(
         return Err(error);
     }
 
+    let replies = &mut *lock_replies();
+
     // Every reply repeats the nonce, a random number from the judge that identifies this process.
     replies.add(&Reply {
         nonce: replies.nonce,
-        script: number,
+        script: replies.script,
         answers: unsent,
         done: true,
         gave_up,
@@ -98,6 +122,8 @@ fn answer_script<L: Protocol>(
 struct Replies {
     stream: File,
     nonce: u64,
+    /// The sequence number of the running script.
+    script: u64,
     buffer: Vec<u8>,
     /// The time of the last flush, or of the start of the batch if that is later.
     flushed: Instant,
@@ -109,11 +135,11 @@ impl Replies {
     }
 
     /// Sends the answer of one step at once, since the next step may end the process.
-    fn send_step<A: Serialize>(&mut self, script: u64, answers: Vec<A>) -> io::Result<()> {
+    fn send_step<A: Serialize>(&mut self, answers: Vec<A>) -> io::Result<()> {
         self.add_trace()?;
         self.add(&Reply {
             nonce: self.nonce,
-            script,
+            script: self.script,
             answers,
             done: false,
             gave_up: false,

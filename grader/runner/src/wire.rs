@@ -38,7 +38,8 @@ pub struct Batch<S> {
     pub scripts: Vec<Vec<S>>,
 }
 
-/// The answers to one script, or to one step if the batch is `stepwise`.
+/// The answers to one script, or to one step if the batch is `stepwise`. A reply that has no
+/// answers and is not `done` is a [keep-alive](crate::polling::keep_alive).
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Reply<A> {
     /// The token from [`Hello`].

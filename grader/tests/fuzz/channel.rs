@@ -34,6 +34,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
     let checking = Checking {
         program: &program,
         own_files: &Default::default(),
+        first_hang: &Default::default(),
         needs: &Default::default(),
         kit: &ExerciseKit::default(),
         sandbox: &sandbox,

@@ -226,7 +226,7 @@ mod tests {
         };
         let before = record_with("", "");
 
-        assert_eq!(record_with("points = 4\n", "points = 5\n"), before);
+        assert_eq!(record_with("points = 2\n", "points = 5\n"), before);
 
         let other_limit = record_with("-growth\" = 2", "-growth\" = 3");
         assert_eq!(other_limit.changes_since(&before), ["the rubric's rules"]);

@@ -23,7 +23,7 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
 }
 
 /// Extends the cache key `key` of an exercise with all that decides which calls its `checks` leave
-/// out or drop. Returns `key` unchanged if the checks need all their calls.
+/// out or drop, and how soon a call must return. Returns `key` unchanged if nothing is declared.
 pub(super) fn needs_key(key: String, exercise: &Exercise, checks: &[CheckInfo]) -> String {
     let mut omitting = Vec::new();
     let mut of_invariants = Vec::new();
@@ -35,12 +35,13 @@ pub(super) fn needs_key(key: String, exercise: &Exercise, checks: &[CheckInfo]) 
             of_invariants.push(&check.id);
         }
     }
-    if omitting.is_empty() && of_invariants.is_empty() {
+    if omitting.is_empty() && of_invariants.is_empty() && exercise.timeouts.is_empty() {
         return key;
     }
 
     let functions = Vec::from_iter(exercise.listed_functions());
-    let declared = serde_json::to_vec(&(functions, omitting, of_invariants)).unwrap_or_default();
+    let needs = (functions, omitting, of_invariants, &exercise.timeouts);
+    let declared = serde_json::to_vec(&needs).unwrap_or_default();
 
     let mut hasher = blake3::Hasher::new();
     hash_file(&mut hasher, &key, &declared);

@@ -7,7 +7,7 @@ use super::lints;
 use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
-use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement};
+use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement, WAIT_FACTOR};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 /// Parses and validates an exercise's settings from `text`, the contents of the `exercise.toml` at
@@ -117,6 +117,20 @@ fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
         limits.compile_cpu_ms,
         1000..=600_000,
     );
+
+    // A timeout above the exercise's limit would have no effect.
+    let max_wait_ms = limits.cpu_ms.saturating_mul(WAIT_FACTOR.into());
+    for (check, timeouts) in &exercise.timeouts.0 {
+        for (key, value, range) in [
+            ("cpu_ms", timeouts.cpu_ms, 10..=limits.cpu_ms),
+            ("wait_ms", timeouts.wait_ms, 10..=max_wait_ms),
+            ("sleep_ms", timeouts.sleep_ms, 0..=max_wait_ms),
+        ] {
+            if let Some(value) = value {
+                source.require_range(&format!("timeouts.{check}.{key}"), value, range);
+            }
+        }
+    }
 }
 
 /// Validates the table `[cargo]`: its options for `--cfg`, and its environment variables.

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::summary::Graded;
 use super::{Grader, Request};
-use crate::run::RunError;
 use crate::run::result_cache::Key;
+use crate::run::{FirstHang, RunError, RunOptions};
 use moulinette_course::catalog::Package;
 use moulinette_course::config::crates::extra_folder;
 use moulinette_host::isolation;
@@ -36,10 +36,12 @@ impl Grader {
 
         // A handout cannot compare a submission's signatures with the reference's.
         let is_handout = self.env.course.handout().is_some();
-        let options = &self.options;
+        let RunOptions {
+            seed, shrink, env, ..
+        } = &self.options;
         let mut rules = package.rubric.verdict_rules().clone();
         rules.retain(|id| scope.contains(id));
-        let settings = format!("{scope:?} {rules:?} {options:?} {host} {is_handout}");
+        let settings = format!("{scope:?} {rules:?} {seed} {shrink} {env:?} {host} {is_handout}");
 
         // A partial upload is built with the starter's code, which the package's key leaves out.
         let mut sources = Cow::Borrowed(sources);
@@ -75,7 +77,7 @@ impl Grader {
         package: &'a Package,
         outcome: Option<&LoadOutcome>,
         request: &Request,
-        stages: impl FnOnce(Sources, Queue) -> F,
+        stages: impl FnOnce(Sources, RunOptions, Queue) -> F,
     ) -> Result<Graded<'a>, RunError> {
         // The exercise's jobs go through this queue, which measures their time for `Graded::timed`.
         let queue = self.env.scheduler.queue();
@@ -101,7 +103,7 @@ impl Grader {
             None => {
                 // Concurrent requests with the same key share one run. The results count as
                 // `cached` for the requests that only waited for that run.
-                let run = || stages(sources.clone(), queue.clone());
+                let run = |options| stages(sources.clone(), options, queue.clone());
                 self.run_once(package, key, request, run).await?
             }
         };
@@ -143,7 +145,7 @@ impl Grader {
         package: &Package,
         key: Key,
         request: &Request,
-        run: impl FnOnce() -> F,
+        run: impl FnOnce(RunOptions) -> F,
     ) -> Result<Obtained, RunError> {
         // All calls with this key get the same once-cell. Without a cache, each call has its own
         // cell.
@@ -152,14 +154,20 @@ impl Grader {
             None => Arc::default(),
         };
 
+        let first_hang = FirstHang::default();
+        let options = RunOptions {
+            first_hang: first_hang.clone(),
+            ..self.options.clone()
+        };
+
         let mut has_run_here = false;
         let shared_results = shared.get_or_try_init(|| async {
             has_run_here = true;
             self.check_reference(package).await?;
-            run().await
+            run(options).await
         });
         let results = request
-            .until_stopped(async { shared_results.await.cloned() })
+            .until_stopped(&first_hang, async { shared_results.await.cloned() })
             .await?;
 
         // The results count as cached if another call computed them. If the cell is still empty,

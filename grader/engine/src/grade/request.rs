@@ -7,8 +7,8 @@ use std::time::Instant;
 use jiff::Timestamp;
 use tokio_util::sync::CancellationToken;
 
+use crate::run::FirstHang;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Submission;
@@ -38,8 +38,10 @@ pub struct Request {
 
 impl Request {
     /// Awaits `work`, or drops it and returns [`RunResults::Unfinished`] if grading must stop.
+    /// `first_hang` receives the timeouts of `work`.
     pub(super) async fn until_stopped<E>(
         &self,
+        first_hang: &FirstHang,
         work: impl Future<Output = Result<RunResults, E>>,
     ) -> Result<RunResults, E> {
         let deadline = async {
@@ -52,7 +54,7 @@ impl Request {
         let reason = tokio::select! {
             biased;
             () = self.cancel.cancelled() => Message::from(INTERRUPTED),
-            () = deadline => msg!("reason-deadline"),
+            () = deadline => first_hang.explain_deadline(),
             results = work => return results,
         };
         Ok(RunResults::Unfinished { reason })

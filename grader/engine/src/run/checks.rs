@@ -9,6 +9,8 @@ use judge_shared::wire::Needs;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use super::check_run::Conditions;
+use super::{FirstHang, RunOptions};
+use moulinette_compile::context::Context;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::rustc::Program;
 use moulinette_host::isolation;
@@ -24,6 +26,8 @@ pub struct Checking<'a> {
     pub own_files: &'a BTreeSet<String>,
     /// The calls that each hidden check needs.
     pub needs: &'a Needs,
+    /// The receiver of the checks that time out.
+    pub first_hang: &'a FirstHang,
     /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
     /// The sandbox for untrusted processes.
@@ -91,7 +95,24 @@ pub(super) fn runner_limits(script: Limits) -> Limits {
     }
 }
 
-/// Converts sandbox limits to the timeouts of one script.
+/// Returns the timeouts of the test `id`, or of each script of the hidden check `id`.
+pub(super) fn timeouts_of(id: &CheckId, context: &Context, options: &RunOptions) -> Timeouts {
+    let exercise = &context.package.exercise;
+    let limits = exercise.limits.limits();
+
+    // Where waiting for a CPU counts as CPU time, load could use up a short timeout.
+    if !isolation::has_exact_cpu_clock(context.sandbox()) {
+        return timeouts(&limits);
+    }
+
+    let mut declared = exercise.timeouts.of(id);
+    if let Some(cpu_ms) = &mut declared.cpu_ms {
+        *cpu_ms += options.extra_cpu_ms;
+    }
+    declared.within(&limits)
+}
+
+/// Converts sandbox limits to the full limits of one script.
 pub(super) fn timeouts(limits: &Limits) -> Timeouts {
     Timeouts {
         cpu_ms: limits.cpu.as_millis() as u64,
@@ -113,6 +134,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         findings: Vec::new(),
         resource: None,
         was_refused_a_thread: false,
+        peak: Default::default(),
         blocked: None,
         measurement: None,
         repetitions: Vec::new(),

@@ -12,18 +12,28 @@ use super::repeat;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::repetition::{Repetition, RepetitionCause};
 use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::Verdict;
 
 impl Checking<'_> {
-    /// Runs the hidden checks `names` in one judge process, and returns their results in order.
+    /// Runs the hidden checks `names`, and returns their results in order. One judge process runs
+    /// the checks up to the next timeout.
     ///
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
     pub fn run_hidden(&self, names: &[&str]) -> Result<Vec<CheckRun>, JudgeError> {
-        if names.is_empty() {
-            return Ok(Vec::new());
+        let mut check_runs = Vec::new();
+        while check_runs.len() < names.len() {
+            for check_run in self.run_until_timeout(&names[check_runs.len()..])? {
+                self.first_hang.note(&check_run.record);
+                check_runs.push(check_run);
+            }
         }
+        Ok(check_runs)
+    }
 
+    /// Runs at least the first of the hidden checks `names`, and stops after a check that times out.
+    fn run_until_timeout(&self, names: &[&str]) -> Result<Vec<CheckRun>, JudgeError> {
         // The launcher reserves the runner's user ID, so the launcher must outlive the judge.
         let launcher = self.script_launcher()?;
         let request = self.check_request(&launcher, names)?;
@@ -74,7 +84,7 @@ impl Checking<'_> {
     }
 
     /// Converts the events that a judge has printed to the results of the hidden checks `names`.
-    /// Fails unless the judge has reported exactly these checks, in order.
+    /// Fails unless the judge has reported these checks in order, up to the end or to a timeout.
     pub(super) fn to_check_runs(
         &self,
         names: &[&str],
@@ -90,8 +100,14 @@ impl Checking<'_> {
             ));
         }
 
+        let last_verdict = check_runs.last().map(|run| run.record.verdict);
+        let expected_count = match last_verdict {
+            Some(Verdict::TimedOut) => check_runs.len(),
+            _ => names.len(),
+        };
+
         let reported = check_runs.iter().map(|run| run.record.id.clone());
-        if !reported.eq(ids(names)) {
+        if !reported.eq(ids(names).take(expected_count)) {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
         Ok(check_runs)
@@ -114,6 +130,7 @@ fn to_check_run(
         counterexample,
         crash,
         unreproduced,
+        peak,
         cpu_ms,
         wall_ms,
         ..
@@ -129,6 +146,7 @@ fn to_check_run(
     let mut record = CheckRecord {
         reason: with_steps.map(|example| reasons::of_judge(&example.reason, own_files)),
         resource,
+        peak,
         counterexample: counterexample.map(judging::counterexample),
         wall_ms,
         cpu_ms,

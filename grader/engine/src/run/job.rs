@@ -4,7 +4,7 @@
 use judge_shared::wire::{Needs, Operation};
 
 use super::check_run::CheckRun;
-use super::checks::Checking;
+use super::checks::{Checking, timeouts_of};
 use super::public::Testing;
 use super::{RunError, RunOptions, repeat};
 use moulinette_compile::context::Context;
@@ -73,7 +73,7 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Runs the hidden checks `ids` in one judge.
+    /// Runs the hidden checks `ids` in order.
     pub(super) fn hidden(&self, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
@@ -90,6 +90,7 @@ impl CheckJob<'_> {
         for check in package.checks.iter().filter(|it| ids.contains(&it.id)) {
             let needs = by_check.entry(check.id.name().to_owned()).or_default();
             needs.tests_invariant = !check.invariants.is_empty();
+            needs.timeouts = Some(timeouts_of(&check.id, self.context, self.options));
             if !package.exercise.omits_unwritten_in(check) {
                 continue;
             }
@@ -130,6 +131,7 @@ impl CheckJob<'_> {
                 program: &runner.program,
                 own_files: &programs.own_files,
                 needs: &self.list_needs(ids),
+                first_hang: &options.first_hang,
                 kit: &context.kit,
                 sandbox: context.sandbox(),
                 scratch: &workdir.scratch("run")?,

@@ -10,16 +10,16 @@
 use std::ffi::OsString;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
 use judge_shared::disk::{DiskLimit, Meter};
 use judge_shared::monitor::{Monitor, POLL_INTERVAL};
-use judge_shared::{Hang, Timeouts};
+use judge_shared::{Hang, PeakTime, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
 use super::check_run::{CheckRun, Conditions};
-use super::checks::{record, timeouts};
+use super::checks::{record, timeouts, timeouts_of};
 use super::reasons::OwnFiles;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -103,6 +103,7 @@ impl Testing<'_> {
         };
 
         let (_, check_run) = self.run_once(test, program)?;
+        self.options.first_hang.note(&check_run.record);
         Ok(check_run)
     }
 
@@ -233,6 +234,8 @@ impl Testing<'_> {
             self.explain_refused_thread(&mut record, execution);
         }
 
+        record.peak = execution.peak;
+
         let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
         let mut check_run =
             CheckRun::new(record, execution.crash(), &execution.outcome, conditions);
@@ -309,7 +312,7 @@ impl Testing<'_> {
         job.env
             .push(("INSTA_WORKSPACE_ROOT".into(), program.root.clone().into()));
         job.env.extend_from_slice(&self.options.env);
-        self.start(job)
+        self.start(&test.id, job)
     }
 
     /// Returns the folder that `test` runs in: a writable copy of the Cargo package, as under
@@ -390,11 +393,11 @@ impl Testing<'_> {
 
     /// Runs the `job` of a libtest program. The harness in the program
     /// gets a random token, which it must send back with the test's result.
-    fn start(&self, mut job: Job) -> Result<Execution, RunError> {
+    fn start(&self, id: &CheckId, mut job: Job) -> Result<Execution, RunError> {
         // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
         job.channel = Some(harness::request(token));
-        self.supervise(job, token)
+        self.supervise(id, job, token)
     }
 
     /// Runs the `job` of a test or a case under a watchdog that applies the time limits and the
@@ -402,18 +405,19 @@ impl Testing<'_> {
     ///
     /// `token` is the number that the harness must send back with a test's result, to prove that
     /// the result is authentic. It is unused for a case, whose job has no channel to a harness.
-    fn supervise(&self, mut job: Job, token: u64) -> Result<Execution, RunError> {
-        // The watchdog shares with this function the hang that it detects, and the meter that
+    fn supervise(&self, id: &CheckId, mut job: Job, token: u64) -> Result<Execution, RunError> {
+        // The watchdog shares with this function the time and the hang that it sees, and the meter that
         // measures the size of the job's files.
-        let detected_hang = Arc::new(OnceLock::new());
+        let observed = Arc::new(Mutex::new(Observed::default()));
         let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {
             folder: job.dir.clone(),
             bytes: job.limits.disk,
         })));
 
         job.watchdog = Some(watchdog(
+            timeouts_of(id, self.context, self.options),
             timeouts(&job.limits),
-            Arc::clone(&detected_hang),
+            Arc::clone(&observed),
             Arc::clone(&meter),
         ));
 
@@ -430,7 +434,9 @@ impl Testing<'_> {
         let mut meter = meter.lock().unwrap_or_else(PoisonError::into_inner);
         let execution = match meter.check() {
             Ok(()) => {
-                let mut execution = Execution::new(outcome, token, detected_hang.get().copied());
+                let observed = observed.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut execution = Execution::new(outcome, token, observed.hang);
+                execution.peak = observed.used;
                 execution.record_author_of_panic(self.tests.admitted.sources());
                 if advice::is_full(&job.dir) {
                     execution.disk = DiskUse::HostFull;
@@ -443,21 +449,36 @@ impl Testing<'_> {
     }
 }
 
-/// Returns a watchdog that ends a process if it deadlocks, exceeds the time `limits`, or reaches
-/// the disk limit of `meter`.
+/// The state of a process at the last poll of its watchdog.
+#[derive(Default)]
+struct Observed {
+    hang: Option<Hang>,
+    used: PeakTime,
+}
+
+/// Returns a watchdog that ends a process if it deadlocks, exceeds its `timeouts`, or reaches the
+/// disk limit of `meter`. A timer that expires within the `full` limits rules out a deadlock.
 ///
-/// A deadlock or a timeout is stored in `detected`, and `meter` remembers a full disk.
-fn watchdog(limits: Timeouts, detected: Arc<OnceLock<Hang>>, meter: Arc<Mutex<Meter>>) -> Watchdog {
+/// A deadlock or a timeout is stored in `observed`, and `meter` remembers a full disk.
+fn watchdog(
+    timeouts: Timeouts,
+    full: Timeouts,
+    observed: Arc<Mutex<Observed>>,
+    meter: Arc<Mutex<Meter>>,
+) -> Watchdog {
     let spawned = Instant::now();
     // The process ID is known only at the first poll.
     let mut wait = None;
     Watchdog::new(POLL_INTERVAL, move |pid| {
-        let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, limits));
-        match wait.poll() {
-            Some(hang) => detected.set(hang).is_ok(),
-            None => meter
-                .lock()
-                .is_ok_and(|mut meter| meter.poll(&wait.pids()).is_err()),
+        let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(timeouts, full));
+
+        let mut observed = observed.lock().unwrap_or_else(PoisonError::into_inner);
+        if observed.hang.is_none() {
+            observed.hang = wait.poll();
+            observed.used.raise_to(wait.used());
         }
+
+        let mut meter = meter.lock().unwrap_or_else(PoisonError::into_inner);
+        observed.hang.is_some() || meter.poll(&wait.pids()).is_err()
     })
 }

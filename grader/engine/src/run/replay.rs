@@ -19,6 +19,9 @@ use moulinette_model::ids::{CheckId, CheckKind};
 pub use moulinette_model::run_results::{CheckRecord, Replayed, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 
+/// The CPU time that a replay gets for printing backtraces, in milliseconds.
+const BACKTRACE_CPU_MS: u64 = 2000;
+
 /// Runs stored counterexamples in one judge, and returns a result for each, in order. Each item of
 /// `cases` is the ID of a hidden check and the script on which that check failed.
 ///
@@ -73,6 +76,7 @@ pub async fn with_output(
     for name in [DEBUG_VARIABLE, "RUST_BACKTRACE"] {
         options.env.push((name.into(), "1".into()));
     }
+    options.extra_cpu_ms = BACKTRACE_CPU_MS;
 
     let work = move |job: &CheckJob<'_>| match script {
         Some(script) => replay_script(job, id, script),

@@ -57,9 +57,12 @@ impl<'a> Watched<'a> {
 
     /// Runs all checks on the exercise's files as they were `loaded` after a save. `None` means
     /// that the submission lacks the exercise. Dropping the future cancels the run.
+    ///
+    /// If a test or a hidden check fails, `show_failure` gets the results before the budgets are built.
     pub(super) async fn run(
         &mut self,
         loaded: Option<LoadOutcome>,
+        show_failure: &dyn Fn(RunResults),
     ) -> Result<RunResults, RunError> {
         let started = Instant::now();
         self.current_results.get_mut().clear();
@@ -71,7 +74,7 @@ impl<'a> Watched<'a> {
         };
         self.grader.check_reference(self.package).await?;
 
-        self.build_and_check(sources, started).await
+        self.build_and_check(sources, started, show_failure).await
     }
 
     /// Builds `sources` incrementally and runs all checks, the budgets last.
@@ -82,6 +85,7 @@ impl<'a> Watched<'a> {
         &self,
         sources: Sources,
         started: Instant,
+        show_failure: &dyn Fn(RunResults),
     ) -> Result<RunResults, RunError> {
         let admitted = match self.stage.admit(sources).await {
             Ok(admitted) => admitted,
@@ -102,12 +106,29 @@ impl<'a> Watched<'a> {
         if self.has_too_many_timeouts() {
             self.skip_remaining_checks();
         } else {
+            let has_failure = self.current_results.borrow().iter().any(fails);
             self.run_lints(&build, admitted.clone()).await?;
+
+            if has_failure && !self.package.exercise.budgets.is_empty() {
+                show_failure(self.assume_budgets_pass(&build));
+            }
             self.run_budgets(admitted).await?;
         }
 
-        let mut checks = self.current_results.take();
+        Ok(self.to_results(&build, self.current_results.take()))
+    }
 
+    /// Returns the results so far, with a pass for each budget.
+    fn assume_budgets_pass(&self, build: &Build) -> RunResults {
+        let mut checks = self.current_results.borrow().clone();
+        for budget in &self.package.exercise.budgets {
+            checks.push(run::checks::record(budget.check_id(), Verdict::Passed, ""));
+        }
+        self.to_results(build, checks)
+    }
+
+    /// Returns the results of `build`, given the record of each check.
+    fn to_results(&self, build: &Build, mut checks: Vec<CheckRecord>) -> RunResults {
         // Partial compilation may have disabled test code that no test runs. If all public checks
         // passed in spite of that, fail one check, because `cargo test` would not compile.
         run::public::charge_uncompiled(self.package, &build.programs, &mut checks);
@@ -120,11 +141,11 @@ impl<'a> Watched<'a> {
         // The results arrived in any order. Restore the order in which the exercise lists them.
         let listed = &self.package.checks;
         checks.sort_by_cached_key(|record| listed.iter().position(|check| check.id == record.id));
-        Ok(RunResults::Graded {
+        RunResults::Graded {
             checks,
-            findings: build.programs.findings,
+            findings: build.programs.findings.clone(),
             unwritten: build.programs.unwritten.to_vec(),
-        })
+        }
     }
 
     fn has_too_many_timeouts(&self) -> bool {

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use nix::time::{ClockId, clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-use crate::timeouts::{Hang, Timeouts};
+use crate::timeouts::{Hang, PeakTime, Timeouts, millis};
 use children::Children;
 use deadlock::Detector;
 
@@ -55,8 +55,8 @@ impl Monitor {
     }
 
     /// Starts monitoring the process for one wait, whose time limits are `timeouts`. These may be
-    /// reduced from the `full` limits after a hang. A timer that expires within the `full` limits
-    /// always rules out a deadlock.
+    /// shorter than the `full` limits. A timer that expires within the `full` limits always rules
+    /// out a deadlock.
     pub fn wait(self, timeouts: Timeouts, full: Timeouts) -> Wait {
         Wait {
             monitor: self,
@@ -111,6 +111,17 @@ impl Wait {
     /// Returns the time that the process has spent running or sleeping during this wait.
     pub fn waited(&self) -> Duration {
         self.waited
+    }
+
+    /// Returns the time that has counted against the timeouts, up to the last poll.
+    pub fn used(&self) -> PeakTime {
+        let cpu = self
+            .cpu
+            .saturating_sub(self.initial_cpu.unwrap_or_default());
+        PeakTime {
+            cpu_ms: millis(cpu),
+            asleep_ms: millis(self.waited.saturating_sub(cpu)),
+        }
     }
 
     /// Returns the ID of the monitored process, followed by the IDs of the children that it had at

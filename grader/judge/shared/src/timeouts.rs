@@ -40,6 +40,28 @@ impl Default for Timeouts {
     }
 }
 
+/// The most time that a check has used under one timeout: in a test, or in one of its scripts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PeakTime {
+    /// CPU time of all threads, in milliseconds.
+    pub cpu_ms: u64,
+    /// The time during which all threads slept, in milliseconds.
+    pub asleep_ms: u64,
+}
+
+impl PeakTime {
+    /// Returns whether both times were too short to measure.
+    pub fn is_zero(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Raises each time to at least that of `other`.
+    pub fn raise_to(&mut self, other: Self) {
+        self.cpu_ms = self.cpu_ms.max(other.cpu_ms);
+        self.asleep_ms = self.asleep_ms.max(other.asleep_ms);
+    }
+}
+
 /// The way in which a call failed to return.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hang {
@@ -120,7 +142,7 @@ impl Hangs {
     }
 }
 
-fn millis(time: Duration) -> u64 {
+pub(crate) fn millis(time: Duration) -> u64 {
     time.as_millis() as u64
 }
 

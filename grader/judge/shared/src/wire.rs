@@ -10,13 +10,14 @@ use crate::launcher::Launcher;
 use crate::reason::Reason;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::termination::Termination;
-use crate::timeouts::Timeouts;
+use crate::timeouts::{PeakTime, Timeouts};
 
 /// The request that a judge reads from standard input.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Request {
-    /// Run hidden checks.
+    /// Run hidden checks. The judge stops after a check that times out, so that the grader learns
+    /// of a hang at once.
     Check {
         /// The command that starts the submission's runner.
         launcher: Launcher,
@@ -28,7 +29,7 @@ pub enum Request {
         seed: u64,
         /// Whether to shrink failing scripts. This affects speed but not verdicts.
         shrinks: bool,
-        /// The limits of one script.
+        /// The full limits of one script. A check's `needs` may have shorter timeouts.
         timeouts: Timeouts,
     },
     /// Run stored scripts. Each is answered by an [`Event::Check`].
@@ -42,7 +43,7 @@ pub enum Request {
         cases: Vec<(String, StoredScript)>,
         /// The calls that each check needs.
         needs: Needs,
-        /// The limits of one script.
+        /// The full limits of one script. A check's `needs` may have shorter timeouts.
         timeouts: Timeouts,
         /// Whether the replay is detailed. The judge then sends [`Event::Calls`], and derives a
         /// Rust test from a failing script. It also runs a passing script several times, because a
@@ -77,13 +78,15 @@ pub enum Request {
 /// The needs of each check, by the check's name. A check without an entry needs all its calls.
 pub type Needs = BTreeMap<String, CheckNeeds>;
 
-/// Says which calls of one check must return.
+/// Says which calls of one check must return, and how soon.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct CheckNeeds {
     /// The functions whose steps the exercise lists. The check needs all other steps.
     pub operations: Vec<Operation>,
     /// Whether the check tests an invariant. A call that the reference refuses may then panic.
     pub tests_invariant: bool,
+    /// The timeouts of each script other than a burst. `None` stands for the full limits.
+    pub timeouts: Option<Timeouts>,
 }
 
 /// A function of the exercise, as one check sees it.
@@ -170,6 +173,9 @@ pub enum Event {
         /// The crashes and hangs that did not recur when their script was repeated.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unreproduced: Vec<Termination>,
+        /// The most time that a script other than a burst has used.
+        #[serde(default)]
+        peak: PeakTime,
         /// CPU time of the submission, in milliseconds.
         cpu_ms: f64,
         /// Elapsed time in milliseconds.

@@ -19,7 +19,7 @@ use crate::launcher::{FolderUse, Launcher};
 use crate::monitor::{Monitor, Wait};
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
-use crate::timeouts::Timeouts;
+use crate::timeouts::{PeakTime, Timeouts};
 
 /// Exit status of the dynamic loader when it cannot load a program.
 const NOT_LOADED: i32 = 127;
@@ -43,6 +43,8 @@ pub(crate) struct Process {
     started: bool,
     /// The total time spent waiting for replies; see [`Self::waited`].
     waited: Duration,
+    /// The time that the runner used for its last message.
+    last_wait: PeakTime,
     /// Measures the runner's files. `None` if the runner has no disk limit.
     folder: Option<FolderUse>,
 }
@@ -89,6 +91,7 @@ impl Process {
             nonce,
             started: false,
             waited: Duration::ZERO,
+            last_wait: PeakTime::default(),
             folder,
         };
         process.pipes.set_nonblocking().map_err(StartError::Pipes)?;
@@ -115,6 +118,11 @@ impl Process {
     /// Returns the total time spent waiting for replies, excluding time in the run queue.
     pub(crate) fn waited(&self) -> Duration {
         self.waited
+    }
+
+    /// Returns the time that the runner used during the last call of [`Self::receive`].
+    pub(crate) fn last_wait(&self) -> PeakTime {
+        self.last_wait
     }
 
     /// Returns the total size in bytes of the messages received.
@@ -146,6 +154,7 @@ impl Process {
         let mut wait = self.monitor.wait(timeouts, self.full_timeouts);
         let message = self.receive_within(&mut wait);
         self.waited += wait.waited();
+        self.last_wait = wait.used();
         message
     }
 

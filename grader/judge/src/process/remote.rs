@@ -12,7 +12,7 @@ use super::error::StartError;
 use crate::in_process::InProcess;
 use crate::launcher::Launcher;
 use crate::subject::{Subject, Termination, Traced, Transcript};
-use crate::timeouts::{Hangs, Timeouts};
+use crate::timeouts::{Hangs, PeakTime, Timeouts};
 
 mod exchange;
 mod repetition;
@@ -20,7 +20,7 @@ mod stalls;
 
 use exchange::Replies;
 
-/// The time limit of a whole check, as a multiple of the limit of one script.
+/// The time limit of a whole check, as a multiple of the full limit of one script.
 const CHECK_LIMIT_FACTOR: u32 = 5;
 /// The number of threads that finished scripts may leave running in one runner. The thread limit
 /// applies per script, so the runner is restarted before such leaked threads add up.
@@ -32,8 +32,12 @@ const FIRST_BATCH: usize = 2;
 /// A subject that runs scripts in a runner process. The process is started when it is needed.
 pub struct Remote<L: Protocol> {
     launcher: Launcher,
-    /// The time limits of one script, before any reduction for a submission that hangs.
+    /// The full limits of one script, which apply to a burst, and set the limits of a whole check.
     timeouts: Timeouts,
+    /// The timeouts of the current check's other scripts, if the check has its own.
+    check_timeouts: Option<Timeouts>,
+    /// The most time that one of those scripts has used.
+    peak: PeakTime,
     hangs: Hangs,
     process: Option<Process>,
     /// The time used by processes that have ended.
@@ -87,6 +91,8 @@ impl<L: Protocol> Remote<L> {
         Self {
             launcher,
             timeouts,
+            check_timeouts: None,
+            peak: PeakTime::default(),
             hangs: Hangs::default(),
             process: None,
             ended_usage: Usage::default(),
@@ -108,12 +114,18 @@ impl<L: Protocol> Remote<L> {
     }
 
     /// Ends the runner, and forgets all earlier scripts. The next check then meets no statics,
-    /// threads, leaked memory or files of another check.
-    pub(crate) fn reset(&mut self) {
+    /// threads, leaked memory or files of another check. `check_timeouts` belong to the next check.
+    pub(crate) fn reset(&mut self, check_timeouts: Option<Timeouts>) {
         *self = Self {
+            check_timeouts,
             output: self.output.as_ref().map(|_| Vec::new()),
             ..Self::new(self.launcher.clone(), self.timeouts, self.reference.take())
         };
+    }
+
+    /// Gives the following scripts the full limits.
+    pub(crate) fn lift_check_timeouts(&mut self) {
+        self.check_timeouts = None;
     }
 
     /// Keeps the runners' standard error for [`Subject::take_output`].
@@ -124,6 +136,19 @@ impl<L: Protocol> Remote<L> {
     /// Returns the CPU time used by all runners.
     pub fn cpu(&self) -> Duration {
         self.usage().cpu
+    }
+
+    /// Returns the most time that a script other than a burst has used.
+    pub(crate) fn peak(&self) -> PeakTime {
+        self.peak
+    }
+
+    /// Returns the timeouts of the next script, before any reduction for shrinking.
+    fn script_timeouts(&self) -> Timeouts {
+        match self.check_timeouts {
+            Some(timeouts) if !self.is_in_burst => timeouts,
+            _ => self.timeouts,
+        }
     }
 
     /// Returns the number of runners started.
@@ -219,7 +244,7 @@ impl<L: Protocol> Remote<L> {
             Replies::PerScript
         };
 
-        let exchange = self.exchange(batch, replies, self.timeouts);
+        let exchange = self.exchange(batch, replies, self.script_timeouts());
         let mut transcripts = exchange.completed;
         let Some(failure) = exchange.failure else {
             // Scripts may have left threads running. If so, shrink later batches or restart the

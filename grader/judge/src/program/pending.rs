@@ -114,6 +114,7 @@ mod tests {
             restarts: 0,
             crash: None,
             unreproduced: Vec::new(),
+            peak: Default::default(),
             cpu_ms: 0.0,
             wall_ms: 0.0,
         };

@@ -28,6 +28,9 @@ pub enum Update<'a> {
     },
     /// Several checks have timed out, so this number of checks is not run.
     StoppedEarly(usize),
+    /// A check of this exercise has failed, and only the budgets are still to run. The scorecard
+    /// takes the budgets as passed, so its mark must not be shown.
+    BeforeBudgets(&'a ExerciseId, &'a Scorecard),
     /// The grading of this exercise is complete. The scorecard also has the exercises that were
     /// graded earlier.
     Finished(&'a ExerciseId, &'a Scorecard),

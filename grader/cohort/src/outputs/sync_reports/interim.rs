@@ -75,6 +75,7 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
             // A submission can encode what it sees in the time that it takes.
             record.wall_ms = 0.0;
             record.cpu_ms = 0.0;
+            record.peak = Default::default();
             record.repetitions.clear();
         }
     }
@@ -122,6 +123,7 @@ fn keep_verdict(record: &CheckRecord) -> CheckRecord {
         counterexample: None,
         findings: Vec::new(),
         was_refused_a_thread: false,
+        peak: Default::default(),
         measurement: None,
         blocked: None,
         repetitions: Vec::new(),

@@ -8,6 +8,7 @@ use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, FunctionSteps};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+use moulinette_model::timeouts;
 
 /// Returns all checks of an exercise, in this order: the `public` checks, the hidden checks, the
 /// budgets and the lints.
@@ -101,7 +102,8 @@ pub(super) fn read_hidden_checks(
     Ok(checks)
 }
 
-/// Fails if an element of a side function's `needed_by` stands for none of the `checks`.
+/// Fails if an element of a side function's `needed_by`, or a key of `[timeouts]`, stands for none
+/// of the `checks`.
 fn require_known_needs(
     course: &Course,
     exercise: &Exercise,
@@ -121,6 +123,17 @@ fn require_known_needs(
                     "write the ID of a check, or a requirement that a hidden check names first";
                 problems.push(Diagnostic::about(&file, message, remedy));
             }
+        }
+    }
+
+    for key in exercise.timeouts.0.keys() {
+        let check = checks.iter().find(|check| check.id.to_string() == *key);
+        let kind = check.map(|check| check.id.kind());
+        let has_timeouts = kind.is_some_and(|it| it.is_test() || it == CheckKind::Hidden);
+        if !has_timeouts && key != timeouts::DEFAULT_KEY {
+            let message = format!("`[timeouts]` lists `{key}`, which is no test or hidden check");
+            let remedy = "write `default`, or the whole ID of a check, such as `spec/NAME`";
+            problems.push(Diagnostic::about(&file, message, remedy));
         }
     }
 

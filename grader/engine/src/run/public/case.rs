@@ -160,7 +160,7 @@ impl Testing<'_> {
 
         // The program of a case has no harness that could send a token back.
         let unused_token = 0;
-        self.supervise(job, unused_token)
+        self.supervise(id, job, unused_token)
     }
 
     /// Creates the working directory of `case`, with a copy of the Cargo package without secret

@@ -50,6 +50,8 @@ pub struct Execution {
     /// The harness's report on the test, or `None` if the report is missing or forged.
     reply: Option<Reply>,
     pub(super) hang: Option<Hang>,
+    /// The time that has counted against the timeouts.
+    pub(super) peak: judge_shared::PeakTime,
     pub(super) disk: DiskUse,
     /// Whether the student wrote the message of the test's panic.
     has_own_message: bool,
@@ -80,6 +82,7 @@ impl Execution {
             outcome,
             reply,
             hang,
+            peak: Default::default(),
             disk: DiskUse::Within,
             has_own_message: false,
         }
@@ -97,6 +100,7 @@ impl Execution {
             outcome,
             reply: None,
             hang: None,
+            peak: Default::default(),
             disk: DiskUse::Exceeded(excess),
             has_own_message: false,
         }

@@ -148,6 +148,7 @@ fn laws_compare_only_the_reads_that_have_run() {
         ..REPLICAS
     };
     let needs = CheckNeeds {
+        timeouts: None,
         operations: vec![Operation {
             name: "put".to_owned(),
             steps: vec!["put".to_owned()],

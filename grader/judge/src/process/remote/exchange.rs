@@ -10,6 +10,8 @@ use crate::timeouts::{Cost, Hang, Timeouts};
 
 /// The limit on the total size of a runner's replies to one batch of scripts, in bytes.
 const MAX_BATCH_BYTES: u64 = 4 << 20;
+/// The most keep-alives in one script, which is enough for minutes of polling.
+const MAX_KEEP_ALIVES: usize = 10_000;
 
 /// How often a runner replies.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -133,7 +135,7 @@ impl<L: Protocol> Remote<L> {
     /// Reads replies until `script` is done, or the process ends or breaks the protocol.
     fn read_transcript(&mut self, script: &Awaited<'_, L::Step>) -> Transcript<L::Response> {
         let mut answers = Vec::new();
-        loop {
+        for _ in 0..=script.steps.len() + MAX_KEEP_ALIVES {
             let reply = match self.read_valid_reply(script, &answers) {
                 Ok(reply) => reply,
                 Err(termination) => return Transcript::terminated(answers, termination),
@@ -155,6 +157,7 @@ impl<L: Protocol> Remote<L> {
                 Transcript::terminated(answers, Termination::InvalidReply)
             };
         }
+        Transcript::terminated(answers, Termination::InvalidReply)
     }
 
     /// Waits for the runner's next reply to `script`, and returns the reply if it is valid.
@@ -174,6 +177,10 @@ impl<L: Protocol> Remote<L> {
         let Some(process) = &mut self.process else {
             return Err(Termination::InvalidReply);
         };
+        if !self.is_in_burst {
+            self.peak.raise_to(process.last_wait());
+        }
+
         let reply = match received {
             Ok(reply) => reply,
             // Find out how the runner ended, or whether the host failed to start it.
@@ -188,20 +195,13 @@ impl<L: Protocol> Remote<L> {
 
         // The submission controls the runner, so nothing in a reply can be trusted. A valid reply:
         //
-        // - has an answer, or ends the script
         // - carries this runner's nonce (a random token) and this script's number
         // - stays within the script's number of steps and the batch's size limit
         // - has no answer after a step that failed to return
-        let makes_progress = reply.done || !reply.answers.is_empty();
         let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
         let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
         let fits_batch = process.received_bytes() - script.bytes_before_batch < MAX_BATCH_BYTES;
-        if makes_progress
-            && is_awaited
-            && fits_script
-            && fits_batch
-            && is_in_order(answers, &reply.answers)
-        {
+        if is_awaited && fits_script && fits_batch && is_in_order(answers, &reply.answers) {
             Ok(reply)
         } else {
             Err(Termination::InvalidReply)

@@ -44,7 +44,7 @@ impl<L: Protocol> Remote<L> {
         termination: Termination,
     ) -> Vec<Transcript<L::Response>> {
         // After a timeout of the whole script, a quarter of the limit is enough to find the step.
-        let mut limits = self.timeouts;
+        let mut limits = self.script_timeouts();
         match termination {
             Termination::Hung(Hang::Busy) => limits.cpu_ms /= 4,
             Termination::Hung(Hang::Idle) => limits.idle_ms /= 4,
@@ -73,6 +73,7 @@ impl<L: Protocol> Remote<L> {
     /// of earlier scripts. `before` is the time that the runners had used before the repetition.
     fn is_explained(&self, termination: Termination, before: Usage) -> bool {
         let half = |limit_ms| Duration::from_millis(limit_ms) / 2;
+        let timeouts = self.script_timeouts();
         let now = self.usage();
 
         match termination {
@@ -82,10 +83,8 @@ impl<L: Protocol> Remote<L> {
             Termination::OutOfMemory => getrusage(UsageWho::RUSAGE_CHILDREN)
                 .is_ok_and(|usage| usage.max_rss() >= MIN_LEAKED_KIB),
             // The script is slow each time, though none of its steps hangs.
-            Termination::Hung(Hang::Busy) => now.cpu > before.cpu + half(self.timeouts.cpu_ms),
-            Termination::Hung(Hang::Idle) => {
-                now.waited > before.waited + half(self.timeouts.idle_ms)
-            }
+            Termination::Hung(Hang::Busy) => now.cpu > before.cpu + half(timeouts.cpu_ms),
+            Termination::Hung(Hang::Idle) => now.waited > before.waited + half(timeouts.idle_ms),
             _ => false,
         }
     }

@@ -130,6 +130,7 @@ fn judge(
     check: impl FnOnce(&mut Runner<'_>) -> Verdict,
 ) -> Verdict {
     let needs = CheckNeeds {
+        timeouts: None,
         operations: vec![Operation {
             name: "Store::count".to_owned(),
             steps: vec!["count".to_owned()],

@@ -105,6 +105,7 @@ impl Unfinished {
         let mut reference = counter::<1>();
         let mut runner = PropertyRunner::new(&mut self, &mut reference, 0, "counter");
         let needs = CheckNeeds {
+            timeouts: None,
             operations: vec![function],
             tests_invariant: false,
         };
