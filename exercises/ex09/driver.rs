@@ -27,7 +27,7 @@ use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHand
 use ex09_protocol::{
     Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, LeaseName,
     Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Registry, Relation, Reply, ResponseRevisions, RevisionName,
-    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
+    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, pass_time, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -370,7 +370,7 @@ impl Registry for Driver {
     }
 
     fn sleep(&mut self, millis: u16) {
-        self.runtime.advance(Duration::from_millis(millis.into()));
+        pass_time(&self.runtime, Duration::from_millis(millis.into()));
     }
 
     fn grant_short(&mut self, slot: Slot, millis: u16) -> bool {

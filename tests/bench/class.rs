@@ -28,15 +28,15 @@ struct Mutant {
     replace: String,
 }
 
-/// Writes one folder per student. Returns each, with whether it contains an inserted hang.
+/// Writes one folder per student, and returns the folders.
 pub fn generate(
     course: &Course,
     exercises: &[String],
     root: &Path,
     students: usize,
-) -> Result<Vec<(PathBuf, bool)>> {
-    let mut class: Vec<_> = (0..students)
-        .map(|number| (root.join(format!("example-{number:04}")), false))
+) -> Result<Vec<PathBuf>> {
+    let class: Vec<_> = (0..students)
+        .map(|number| root.join(format!("example-{number:04}")))
         .collect();
     let sites: Vec<_> = SITES
         .iter()
@@ -50,7 +50,7 @@ pub fn generate(
     };
     for (column, id) in exercises.iter().enumerate() {
         let mut own_hangs = (0..hangs).filter(|hang| sites[hang % sites.len()].0 == id);
-        for (number, (folder, has_hang)) in class.iter_mut().enumerate() {
+        for (number, folder) in class.iter().enumerate() {
             // 37 is coprime to 100, so every 100 students take each percentile once.
             let percentile = (number * 37 + column * 20) % 100;
             let mut files = if percentile < 15 {
@@ -60,7 +60,6 @@ pub fn generate(
                 && number >= students * column / exercises.len()
                 && let Some(hang) = own_hangs.next()
             {
-                *has_hang = true;
                 hanging(course, *sites[hang % sites.len()], hang)?
             } else if number % 2 == 0 {
                 sample(course, id, number / 2)?
@@ -128,7 +127,7 @@ fn edit_reference(
     Ok(files)
 }
 
-fn write(folder: &Path, files: &Files) -> Result<()> {
+pub fn write(folder: &Path, files: &Files) -> Result<()> {
     for (path, text) in files {
         stage::write(&folder.join(path), text.as_bytes())?;
     }

@@ -45,15 +45,12 @@ struct Run<'a> {
 pub struct Cohort {
     #[command(flatten)]
     programs: Compared,
-    /// The size of the class, before the students whose code hangs are left out
+    /// The size of the class
     #[arg(long, default_value_t = 100)]
     students: usize,
     /// The exercises that every student submits
     #[arg(long = "exercise", default_values = ["ex00", "ex01", "ex02", "ex03", "ex09"])]
     exercises: Vec<String>,
-    /// Keep the students whose code hangs
-    #[arg(long)]
-    with_hangs: bool,
     /// Have the measured program grade the extensions too, as version 2.0 always does
     #[arg(long)]
     extensions: bool,
@@ -130,8 +127,7 @@ impl Cohort {
     /// Generates the class below `work`, and moves each student into the folder of a group.
     fn generate_groups(&self, course: &Course, work: &Path) -> Result<Vec<Group>> {
         let generated = work.join("generated");
-        let mut students = class::generate(course, &self.exercises, &generated, self.students)?;
-        students.retain(|(_, hangs)| self.with_hangs || !hangs);
+        let students = class::generate(course, &self.exercises, &generated, self.students)?;
         if students.is_empty() {
             return Err("the class is empty; give more `--students`".into());
         }
@@ -142,7 +138,7 @@ impl Cohort {
             fs::create_dir_all(&input)?;
 
             let mut students = Vec::new();
-            for (folder, _) in members {
+            for folder in members {
                 let student = input.join(folder.file_name().unwrap_or_default());
                 fs::rename(folder, &student)?;
                 students.push(student);
@@ -225,7 +221,7 @@ impl Cohort {
     }
 }
 
-fn read_course(checkout: &Path) -> Result<Course> {
+pub fn read_course(checkout: &Path) -> Result<Course> {
     let course = Course::read(checkout, moulinette::embedded().runtimes)?;
     Ok(course.with_samples(checkout)?)
 }

@@ -20,6 +20,7 @@ mod cohort;
 mod comparison;
 mod experiments;
 mod faults;
+mod hanging;
 mod program;
 mod stage;
 mod stall;
@@ -44,6 +45,8 @@ enum Command {
     Stall(stall::Stall),
     /// Compare `cohort` on a generated class with a loop of `cargo test` and with other builds
     Cohort(cohort::Cohort),
+    /// Compare the grading of work that hangs or lacks functions with other builds
+    Hanging(hanging::Hanging),
     /// Compare what one new upload costs `sync` in a large class with grading it alone
     Sync(sync::Sync),
     /// Check that independent solutions and their edits get the marks that they deserve
@@ -66,6 +69,7 @@ fn main() -> ExitCode {
         Command::Faults(campaign) => campaign.run(),
         Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),
+        Command::Hanging(hanging) => hanging.run(),
         Command::Sync(sync) => sync.run(),
         Command::Variants(variants) => variants.run(),
         Command::AddedFaults(faults) => faults.run(),

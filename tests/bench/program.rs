@@ -62,9 +62,8 @@ pub struct Compared {
 }
 
 impl Compared {
-    /// Builds each program's kits, with optimised judges. Returns the measured program, followed by
-    /// the others.
-    pub fn prepare(&self, exercises: &[String]) -> Result<Vec<Program>> {
+    /// Returns the measured program, followed by the others.
+    pub fn list(&self) -> Result<Vec<Program>> {
         let mut programs = vec![self.measured.prepare()?];
         for pair in self.against.chunks(2) {
             let other = Program::new(&pair[0], &pair[1])?;
@@ -74,6 +73,12 @@ impl Compared {
             }
             programs.push(other);
         }
+        Ok(programs)
+    }
+
+    /// Like [`Self::list`], and builds each program's kits, with optimised judges.
+    pub fn prepare(&self, exercises: &[String]) -> Result<Vec<Program>> {
+        let programs = self.list()?;
         for program in &programs {
             eprintln!("building the kits of {}", program.path.display());
 

@@ -3,8 +3,8 @@
 use std::time::{Duration, Instant};
 
 use ex09::HealthCheckDef;
-use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, poll_until};
-use runner::polling::{INTERVAL, keep_alive};
+use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, pass_time, poll_until};
+use runner::polling::INTERVAL;
 use runner::real_time;
 
 use super::{Driver, keys, leases, prefixes, services};
@@ -98,7 +98,7 @@ fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> 
     let has_stalled = leases.iter().any(ShortLease::may_have_expired);
 
     if let Some(time_left) = leases.iter().map(ShortLease::time_left).max() {
-        driver.runtime.advance(time_left + margin);
+        pass_time(&driver.runtime, time_left + margin);
     }
 
     for lease in leases {
@@ -138,8 +138,7 @@ pub(super) fn await_expiry(driver: &mut Driver) -> Expiry {
         if !has_attached_key(driver, &leases) {
             break;
         }
-        keep_alive();
-        driver.runtime.advance(INTERVAL);
+        pass_time(&driver.runtime, INTERVAL);
     }
     expiry
 }

@@ -1,6 +1,7 @@
 //! Driver helpers that do not use the submission. They are not generic, so they are compiled once.
 
 use std::collections::HashMap;
+use std::time::{Duration, Instant};
 
 use runner::aio::{Boxed, BoxedSend, Operation, Runtime};
 use runner::polling::{INTERVAL, give_up, keep_alive, max_polls, polls};
@@ -52,6 +53,15 @@ pub fn run_writers(threads: &Runtime, writers: Vec<BoxedSend<Vec<u64>>>) -> Vec<
     }
     revisions.sort_unstable();
     revisions
+}
+
+/// Lets real `time` pass while the runtime's tasks run. The time counts against no timeout.
+pub fn pass_time(runtime: &Runtime, time: Duration) {
+    let end = Instant::now() + time;
+    while let Some(time_left) = end.checked_duration_since(Instant::now()) {
+        keep_alive();
+        runtime.advance(time_left.min(INTERVAL));
+    }
 }
 
 /// Polls `condition` while the runtime's tasks run. Returns `false` if polling gives up.

@@ -101,8 +101,13 @@ fn rewrite(path: &Path, edit: impl Fn(&str) -> String) {
 fn settings(text: &str, budgets: bool) -> String {
     // The invariants name checks that this course leaves out.
     let (head, _) = text.split_once("[[invariant]]").expect("it has invariants");
+
+    // Memory could not be filled within the exercise's own timeouts.
+    let (before, rest) = head.split_once("[timeouts]").expect("it has timeouts");
+    let (_, after) = rest.split_once("\n\n").expect("the table ends");
+
     let measured = if budgets { BUDGET_TABLES } else { "" };
-    format!("{head}{measured}\n{LIMITS}")
+    format!("{before}{after}{measured}\n{LIMITS}")
 }
 
 fn specs(text: &str) -> String {

@@ -44,6 +44,7 @@ mod restructuring;
 mod secrets;
 mod settings;
 mod skipped;
+mod timeouts;
 mod toolchains;
 mod units;
 mod walk;

@@ -213,6 +213,11 @@ fn both_sides_of_the_cap_are_verified() {
     let found = problems("core");
     assert!(found.contains("`VectorClock::get` is unwritten"), "{found}");
 
+    // The invariant's check also believes a `get` that always answers 0.
+    let arguments = ["verify", "ex00", "--case", "lazy", "--course"].map(AsRef::as_ref);
+    let lazy = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+    assert!(lazy.contains("side-cap/VectorClock::get"), "{lazy}");
+
     edit("exercises/ex00/exercise.toml", &|text| {
         text.replace(
             "core = [",

@@ -59,6 +59,8 @@ pub enum Fault {
     Stall,
     /// Sleeps as a driver does before a deadline.
     Pause,
+    /// Polls for 400 ms, as a driver does for background work.
+    Poll,
     /// Sets a static, and panics if the static is set already.
     SetStatic,
 }
@@ -104,6 +106,11 @@ pub fn inject(how: Fault) {
         }
         Fault::Stall => runner::real_time::report_stall(),
         Fault::Pause => runner::real_time::sleep(Duration::from_millis(1)),
+        Fault::Poll => {
+            for _ in runner::polling::polls().take(20) {
+                std::thread::sleep(runner::polling::INTERVAL);
+            }
+        }
         Fault::SetStatic => {
             static CELL: std::sync::OnceLock<()> = std::sync::OnceLock::new();
             CELL.set(()).expect("the process is new");

@@ -243,10 +243,21 @@ const CHECKS: &[Check<Script>] = &[
         },
     },
     Check {
-        name: "dawdles_briefly",
+        name: "works_long",
         run: |property| {
-            let script = vec![steps::spoil(Fault::Dawdle); 2];
+            let script = vec![steps::spoil(Fault::Dawdle); 8];
             property.every([script], matches_reference)
+        },
+    },
+    Check {
+        name: "polls",
+        run: |property| property.every([vec![steps::spoil(Fault::Poll)]], matches_reference),
+    },
+    Check {
+        name: "dawdles_in_a_burst",
+        run: |property| {
+            let script = [steps::spoil(Fault::Dawdle), steps::spoil(Fault::Panic)];
+            property.burst(&script, matches_reference)
         },
     },
     Check {

@@ -248,3 +248,23 @@ fn each_unwritten_function_has_its_line_and_reached_functions_come_first() {
         ],
     );
 }
+
+#[test]
+fn watch_shows_the_failure_before_the_budgets_and_the_mark_after_them() {
+    let mut card = one_exercise();
+    add_failure(&mut card, &reasons("x")[0], 1, "x");
+    let id = &card.exercises[0].id;
+
+    let mut log = Log::new(true);
+    let before = log.render(Update::BeforeBudgets(id, &card), &Options::default());
+    let after = log.render(Update::Finished(id, &card), &Options::default());
+
+    assert!(
+        before.contains("failing(x)") && !before.contains("/ 100"),
+        "{before}"
+    );
+    assert!(
+        after.contains("/ 100") && !after.contains("failing(x)"),
+        "{after}"
+    );
+}

@@ -180,6 +180,15 @@ fn every_report_explains_a_cap() {
         assert!(words.contains(expected), "{text}");
         assert!(!words.contains("did not pass: hidden"), "{text}");
     }
+
+    // The same cap is put differently if the check only lacks code.
+    for check in card.exercises.iter_mut().flat_map(|it| &mut it.checks) {
+        if !check.verdict.is_pass() {
+            check.verdict = Verdict::Unwritten;
+        }
+    }
+    let text = render(&card, Format::Gradescope);
+    assert!(text.contains("a core operation is unfinished"), "{text}");
 }
 
 #[test]
