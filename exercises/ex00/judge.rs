@@ -70,7 +70,7 @@ fn tick_increments_only_its_node(property: &mut PropertyRunner<Script>) -> Verdi
         .cases(CASES)
         .forall(ticks_with(any_get()), matches_reference)
         .and_then(|| property.every(confuses_names, matches_reference))
-        .and_then(|| property.every(vec![counts_in_16_bits], matches_reference))
+        .and_then(|| property.burst(&counts_in_16_bits, matches_reference))
 }
 
 /// R2: `merge` keeps the larger counter of each node, then adds 1 to the local node's counter.
@@ -129,7 +129,7 @@ fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> V
     property
         .cases(CASES)
         .forall(scripts, matches_reference)
-        .and_then(|| property.every(vec![limits_its_nodes], matches_reference))
+        .and_then(|| property.burst(&limits_its_nodes, matches_reference))
 }
 
 /// R7: `VectorClock::default()` is an empty clock.

@@ -12,14 +12,14 @@ use ex21_protocol::{
 };
 use leaderless::Leaderless;
 use multi_leader::MultiLeader;
-use runner::aio::{Boxed, Flavor, Runtime};
+use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use single_leader::SingleLeader;
 use std::panic::catch_unwind;
 use std::time::Duration;
 
-/// The virtual time after which a call counts as deadlocked.
-const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(1000);
+/// The virtual time after which a write that still waits counts as refused.
+const REFUSAL_TIMEOUT: Duration = Duration::from_secs(500);
 /// The virtual time in which background tasks must finish.
 const SETTLING_TIME: Duration = Duration::from_secs(60);
 /// The key of the writes that only load a cluster.
@@ -55,15 +55,9 @@ impl Drop for Driver {
     }
 }
 
-/// Runs a future, and panics if it deadlocks.
+/// Runs a future to its end.
 fn run<T>(runtime: &Runtime, future: impl Future<Output = T>) -> T {
-    runtime.block_on(unless_deadlocked(Box::pin(future)))
-}
-
-/// Awaits `call`, and panics if it has not returned after [`DEADLOCK_TIMEOUT`].
-async fn unless_deadlocked<T>(call: Boxed<'_, T>) -> T {
-    let ended = tokio::time::timeout(DEADLOCK_TIMEOUT, call).await;
-    ended.unwrap_or_else(|_| panic!("the call never returns (deadlock?)"))
+    runtime.block_on(future)
 }
 
 /// Waits for the system clock to advance, so that successive writes have different timestamps.

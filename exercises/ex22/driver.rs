@@ -16,11 +16,9 @@ use ex22_protocol::{
     Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
 };
 use keys::Keys;
-use runner::aio::{Boxed, Flavor, Runtime};
+use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use std::future::Future;
-use std::time::Duration;
-use tokio::time::timeout;
 
 /// A node on its own, a cluster, averages and keys.
 pub struct Driver {
@@ -44,19 +42,9 @@ impl Default for Driver {
     }
 }
 
-/// Longer than all rounds of any script.
-const FOR_EVER: Duration = Duration::from_secs(1_000_000);
-
-/// Runs a call to completion. Virtual time makes a deadlock time out immediately.
+/// Runs a call to completion.
 fn wait<T>(runtime: &Runtime, call: impl Future<Output = T>) -> T {
-    let mut output = None;
-    drive(runtime, Box::pin(async { output = Some(call.await) }));
-    output.expect("deadlock: the call waits for a lock that is never released")
-}
-
-/// Runs `call` until it finishes or deadlocks. The box lets this be compiled once for all calls.
-fn drive(runtime: &Runtime, call: Boxed<'_>) {
-    let _ = runtime.block_on(async { timeout(FOR_EVER, call).await });
+    runtime.block_on(call)
 }
 
 /// Returns the single node with the runtime for its calls. Creates the node if no step has done so.

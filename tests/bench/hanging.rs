@@ -134,7 +134,7 @@ impl Hanging {
         let work = tempfile::tempdir()?;
         let folder = work.path().join(id);
 
-        // Grading the correct work builds the kit and the general crates before the clock starts.
+        // Grading the correct work builds all that is cached before the clock starts.
         class::write(&folder, &files)?;
         for program in programs {
             let mut command = program.command(&["grade", "--output=/dev/null"]);

@@ -13,7 +13,7 @@ use crate::judge::histories::{exchange, histories};
 use crate::judge::large_histories::{counter_outgrows_small_types, growing_histories, nodes_outgrow_small_buffers};
 use crate::judge::model::Model;
 use crate::judge::order::Query;
-use crate::judge::scenarios::{Size, diverging, for_similar_names, order_cases};
+use crate::judge::scenarios::{Size, check_order_cases, diverging, for_similar_names};
 use crate::judge::{CASES, FIRST, MANY_NODES, SECOND};
 
 /// The number of scripts that a check takes from a generator of long scripts.
@@ -28,17 +28,15 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
     let confuses_names = for_similar_names(|name, similar| exchange(name, similar, clone_to));
 
-    let mut mistakes = order_cases(&queries);
-    mistakes.push(stops_after_1024_nodes);
-    mistakes.extend(confuses_names);
-    mistakes.push(counter_outgrows_small_types(clone_to));
-    mistakes.push(nodes_outgrow_small_buffers(clone_to));
-
     property
         .cases(96)
         .forall(histories(clone_to), is_causal)
-        .and_then(|| property.every(mistakes, is_causal))
+        .and_then(|| check_order_cases(property, &queries, is_causal))
+        .and_then(|| property.every(confuses_names, is_causal))
         .and_then(|| property.cases(FEW_CASES).forall(growing_histories(clone_to), is_causal))
+        .and_then(|| property.burst(&stops_after_1024_nodes, is_causal))
+        .and_then(|| property.burst(&counter_outgrows_small_types(clone_to), is_causal))
+        .and_then(|| property.burst(&nodes_outgrow_small_buffers(clone_to), is_causal))
 }
 
 /// R8: `a.happened_before(&b)` is true exactly when calls of `tick` and `merge` lead from `a` to
@@ -53,7 +51,7 @@ pub fn is_concurrent_with_follows_the_causal_history(property: &mut PropertyRunn
     check_predicate(property, is_concurrent_with)
 }
 
-/// Checks `predicate` on the timestamps of generated histories, and on the [`order_cases`].
+/// Checks `predicate` on the timestamps of generated histories, and on fixed scripts.
 fn check_predicate(property: &mut PropertyRunner<Script>, predicate: Query) -> Verdict {
     let scripts = histories(clone_to).prop_map(move |script| replace_comparisons(script, predicate));
     let both_directions = [predicate(FIRST, SECOND), predicate(SECOND, FIRST)];
@@ -61,7 +59,7 @@ fn check_predicate(property: &mut PropertyRunner<Script>, predicate: Query) -> V
     property
         .cases(CASES)
         .forall(scripts, is_causal)
-        .and_then(|| property.every(order_cases(&both_directions), is_causal))
+        .and_then(|| check_order_cases(property, &both_directions, is_causal))
 }
 
 /// Returns `script` with `predicate` in place of each `compare`.
@@ -84,8 +82,6 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
         .collect();
 
     let mut mistakes = confuses_names;
-    mistakes.push(counter_outgrows_small_types(transport));
-    mistakes.push(nodes_outgrow_small_buffers(transport));
     mistakes.push(truncates_counters);
 
     let large_counters = vec(LARGE_COUNTERS.prop_map(transport_large), 1..4);
@@ -96,6 +92,8 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
         .forall(histories(transport), is_causal)
         .and_then(|| property.every(mistakes, is_causal))
         .and_then(|| property.cases(FEW_CASES).forall(large_clocks, is_causal))
+        .and_then(|| property.burst(&counter_outgrows_small_types(transport), is_causal))
+        .and_then(|| property.burst(&nodes_outgrow_small_buffers(transport), is_causal))
 }
 
 /// Requires each comparison to give the true order, for as long as the model can decide the order.

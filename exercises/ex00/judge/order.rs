@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
 use crate::judge::generators::{any_clock, shared_ticks_with};
-use crate::judge::scenarios::{Size, after_every_node_ticked, diverging, order_cases};
+use crate::judge::scenarios::{Size, after_every_node_ticked, check_order_cases, diverging};
 use crate::judge::{CASES, FIRST, MANY_NODES, SECOND};
 
 /// Returns the step that asks how two clocks relate, such as `compare` or `equals`.
@@ -18,14 +18,14 @@ fn scripts_with(query: Query) -> impl Strategy<Value = Vec<Step>> {
     shared_ticks_with(any_query)
 }
 
-/// Compares the answers to `query` with the reference, on random clocks and on the [`order_cases`].
+/// Compares the answers to `query` with the reference, on random clocks and on fixed scripts.
 fn check_query(property: &mut PropertyRunner<Script>, query: Query) -> Verdict {
     let both_directions = [query(FIRST, SECOND), query(SECOND, FIRST)];
 
     property
         .cases(CASES)
         .forall(scripts_with(query), matches_reference)
-        .and_then(|| property.every(order_cases(&both_directions), matches_reference))
+        .and_then(|| check_order_cases(property, &both_directions, matches_reference))
 }
 
 /// R3: `compare` takes every counter of both clocks into account.
@@ -35,12 +35,12 @@ pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdic
     let queries = [compare(FIRST, SECOND)];
     let stops_at_the_first_difference = diverging(Size::with_nodes(2), "n0", "n1", &queries);
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
-    let mistakes = vec![stops_at_the_first_difference, stops_after_1024_nodes];
 
     property
         .cases(CASES)
         .forall(scripts, matches_reference)
-        .and_then(|| property.every(mistakes, matches_reference))
+        .and_then(|| property.every([stops_at_the_first_difference], matches_reference))
+        .and_then(|| property.burst(&stops_after_1024_nodes, matches_reference))
 }
 
 /// R3: `compare` compares the counters of all nodes, and a node that a clock lacks counts as 0.

@@ -1,8 +1,9 @@
 //! Fixed scripts for inputs that the random scripts lack: similar names, many nodes and large
 //! counters.
 
-use ex00_protocol::{Slot, Step, steps::*};
+use ex00_protocol::{Script, Slot, Step, steps::*};
 use judge::generators::related_names;
+use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::generators::{CLOCKS, NODES};
 use crate::judge::{FIRST, SECOND};
@@ -120,9 +121,13 @@ pub fn diverging(size: Size, node: &str, other_node: &str, queries: &[Step]) -> 
     script
 }
 
-/// Returns scripts that run `queries` about the clocks `FIRST` and `SECOND`, for small clocks,
-/// large clocks and clocks with similar names.
-pub fn order_cases(queries: &[Step]) -> Vec<Vec<Step>> {
+/// Checks `holds` on scripts that run `queries` about the clocks `FIRST` and `SECOND`, for small
+/// clocks, large clocks and clocks with similar names.
+pub fn check_order_cases(
+    property: &mut PropertyRunner<Script>,
+    queries: &[Step],
+    holds: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
     let compares_in_8_bits = diverging(Size { nodes: 2, ticks: 255 }, "n0", "n1", queries);
     let stops_after_256_nodes = diverging(Size::with_nodes(260), "n99", "z", queries);
 
@@ -133,7 +138,10 @@ pub fn order_cases(queries: &[Step]) -> Vec<Vec<Step>> {
     let confuses_names = for_similar_names(|name, similar| diverging(Size::with_nodes(1), name, similar, queries));
 
     let mut scripts = small_pairs(queries);
-    scripts.extend([compares_in_8_bits, stops_after_256_nodes, orders_by_size]);
+    scripts.extend([compares_in_8_bits, orders_by_size]);
     scripts.extend(confuses_names);
-    scripts
+
+    property
+        .every(scripts, holds)
+        .and_then(|| property.burst(&stops_after_256_nodes, holds))
 }

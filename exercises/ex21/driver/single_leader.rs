@@ -1,6 +1,6 @@
 //! The cluster with one leader.
 
-use super::{BUSY_KEY, DEADLOCK_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
+use super::{BUSY_KEY, REFUSAL_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
 use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
 use ex21_protocol::{Copies, LeaderCall, Mode, NodeId, Returned, Timing, Value, Written, variable};
 use runner::aio::{Boxed, Runtime};
@@ -133,7 +133,7 @@ impl SingleLeader {
         if result.is_err() {
             locks.clear();
             // A write with too few followers may wait for ever, which counts as a refusal.
-            result = timeout(DEADLOCK_TIMEOUT / 2, &mut write).await;
+            result = timeout(REFUSAL_TIMEOUT, &mut write).await;
         }
         drop(write);
 

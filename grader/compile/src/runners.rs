@@ -74,6 +74,7 @@ impl Runners<'_> {
         has_budgets: bool,
     ) -> Result<BuiltRunners, BuildError> {
         // The allocator's counters are atomic, so a race would preempt threads at every allocation.
+        // The bench must then be a program of its own.
         let counts_allocations = scaffold::counts_allocations(&self.context.package);
         let disturbs_races = self.context.kit.has_races && counts_allocations;
         let is_shared = has_hidden_checks && !disturbs_races;

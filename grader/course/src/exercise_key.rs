@@ -11,9 +11,9 @@ const KEY_DIGITS: usize = 16;
 /// The endings of the files in `exercises/ID/` that no judge is built from.
 const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tests.lock"];
 
-/// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
-/// settings, except on the first four, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 13] = [
+/// The settings of exercise.toml that no kit is built from. Where a verdict depends on such a
+/// setting, the catalog adds the setting to the cache key of the results.
+const UNCOMPILED_KEYS: [&str; 13] = [
     "lint",
     "side",
     "core_steps",
@@ -76,12 +76,12 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     shorten(hasher.finalize())
 }
 
-/// Adds a file to `hasher`. If the file is an exercise.toml, its [`PROSE_KEYS`] are left out.
+/// Adds a file to `hasher`. If the file is an exercise.toml, its [`UNCOMPILED_KEYS`] are left out.
 fn hash_without_prose(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
     if path.ends_with("/exercise.toml")
         && let Ok(mut settings) = toml::from_slice::<toml::Table>(bytes)
     {
-        for key in PROSE_KEYS {
+        for key in UNCOMPILED_KEYS {
             settings.remove(key);
         }
         hash_file(hasher, path, settings.to_string().as_bytes());

@@ -53,7 +53,7 @@ pub struct RunOptions {
     pub env: Vec<(OsString, OsString)>,
     /// The receiver of the stamps that instrumented code leaves.
     pub trace: Option<trace::Trace>,
-    /// The receiver of the checks that time out.
+    /// The first hang so far, which a report names if grading reaches its deadline.
     pub first_hang: FirstHang,
     /// CPU time that is added to each of the exercise's `[timeouts]`, in milliseconds.
     pub extra_cpu_ms: u64,

@@ -28,8 +28,8 @@ fn check(name: &str, cpu_ms: u64, idle_ms: u64) -> Status {
 
 #[test]
 fn a_script_has_the_timeouts_of_its_check() {
-    assert_eq!(check("works_long", 2000, 5000), Status::Passed);
-    assert_eq!(check("works_long", 10, 5000), Status::TimedOut);
+    assert_eq!(check("uses_480_ms_of_cpu", 2000, 5000), Status::Passed);
+    assert_eq!(check("uses_480_ms_of_cpu", 10, 5000), Status::TimedOut);
 }
 
 #[test]

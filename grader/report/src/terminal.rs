@@ -95,7 +95,7 @@ pub(crate) fn write_screen(
     page.append(footer);
 }
 
-/// Like [`write_screen`], but only leaves room for `footer`.
+/// Like [`write_screen`], but does not write `footer`, whose rows stay free.
 pub(crate) fn write_above_footer(
     page: &mut Page,
     card: &Scorecard,

@@ -12,6 +12,7 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::timeouts::{CheckTimeouts, PeakTime};
+use moulinette_model::verdict::Verdict;
 
 /// A timeout must be this many times as long as the time that correct work uses.
 const MARGIN: u64 = 10;
@@ -41,6 +42,9 @@ pub(super) async fn examine(
             if let RunResults::Graded { checks, .. } = results {
                 shortfalls = find_shortfalls(package, &checks);
             }
+            if shortfalls.is_empty() {
+                break;
+            }
         }
     }
 
@@ -50,7 +54,9 @@ pub(super) async fn examine(
 
 /// Returns whether work with these results is correct, though perhaps slow or untidy.
 fn is_correct(checks: &[CheckRecord]) -> bool {
-    let mut failed = checks.iter().filter(|check| !check.verdict.is_pass());
+    let mut failed = checks
+        .iter()
+        .filter(|check| !matches!(check.verdict, Verdict::Passed | Verdict::Inconclusive));
     failed.all(|check| matches!(check.id.kind(), CheckKind::Budget | CheckKind::Lint))
 }
 
@@ -76,7 +82,7 @@ fn describe_shortfall(id: &CheckId, timeouts: CheckTimeouts, peak: PeakTime) -> 
     let cpu_ms = peak.cpu_ms;
     if lacks_margin(timeouts.cpu_ms, cpu_ms) {
         return Some(format!(
-            "this correct work uses {cpu_ms} ms of CPU time in `{id}`, which is over a tenth of the timeout; write `\"{id}\" = {{ cpu_ms = {} }}` in `[timeouts]`",
+            "this correct work uses {cpu_ms} ms of CPU time in `{id}`, which is over a tenth of the timeout; write `\"{id}\" = {{ cpu_ms = {} }}` in `[timeouts]`, and keep the entry's other keys",
             advise(cpu_ms)
         ));
     }
@@ -95,7 +101,6 @@ fn describe_shortfall(id: &CheckId, timeouts: CheckTimeouts, peak: PeakTime) -> 
 mod tests {
     use super::*;
     use moulinette_engine::run::checks::record;
-    use moulinette_model::verdict::Verdict;
 
     fn describe(entry: &str, cpu_ms: u64, asleep_ms: u64) -> String {
         let id = "spec/a".parse().unwrap();

@@ -14,6 +14,10 @@ use super::file_schemas;
 pub(super) const BUDGET_LIMIT_ADVICE: &str =
     "the limit of a budget belongs in the rubric, in `[budget_limits]`";
 
+/// The remedy for a malformed entry of `[timeouts]`.
+const TIMEOUTS_ADVICE: &str =
+    "write an entry such as `default = { cpu_ms = 250, wait_ms = 1000, sleep_ms = 0 }`";
+
 /// Returns the JSON schema of `F`, with every subschema written out in place of a reference.
 pub(super) fn schema<F: JsonSchema>() -> Value {
     let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
@@ -29,6 +33,10 @@ pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) 
     let (key, table_schema) = undeclared_key(document, own_schema, offset)?;
     if key == "limit" {
         return Some(BUDGET_LIMIT_ADVICE.to_owned());
+    }
+
+    if *table_schema == own_schema["properties"]["timeouts"] {
+        return Some(TIMEOUTS_ADVICE.to_owned());
     }
 
     // In `[penalties]`, `cap` means the cap of a penalty. Elsewhere it means `critical_cap`.

@@ -38,7 +38,7 @@ pub struct Request {
 
 impl Request {
     /// Awaits `work`, or drops it and returns [`RunResults::Unfinished`] if grading must stop.
-    /// `first_hang` receives the timeouts of `work`.
+    /// At the deadline, the reason names the hang that `work` has noted in `first_hang`.
     pub(super) async fn until_stopped<E>(
         &self,
         first_hang: &FirstHang,

@@ -26,7 +26,7 @@ pub struct Checking<'a> {
     pub own_files: &'a BTreeSet<String>,
     /// The calls that each hidden check needs.
     pub needs: &'a Needs,
-    /// The receiver of the checks that time out.
+    /// The first hang so far, which a report names if grading reaches its deadline.
     pub first_hang: &'a FirstHang,
     /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
@@ -102,7 +102,7 @@ pub(super) fn timeouts_of(id: &CheckId, context: &Context, options: &RunOptions)
 
     // Where waiting for a CPU counts as CPU time, load could use up a short timeout.
     if !isolation::has_exact_cpu_clock(context.sandbox()) {
-        return timeouts(&limits);
+        return full_timeouts(&limits);
     }
 
     let mut declared = exercise.timeouts.of(id);
@@ -113,7 +113,7 @@ pub(super) fn timeouts_of(id: &CheckId, context: &Context, options: &RunOptions)
 }
 
 /// Converts sandbox limits to the full limits of one script.
-pub(super) fn timeouts(limits: &Limits) -> Timeouts {
+pub(super) fn full_timeouts(limits: &Limits) -> Timeouts {
     Timeouts {
         cpu_ms: limits.cpu.as_millis() as u64,
         idle_ms: limits.wall.as_millis() as u64,

@@ -3,9 +3,9 @@
 
 use std::sync::{Arc, OnceLock};
 
+use super::check_run::CheckRun;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
 /// The first test and the first call that have hung in one exercise. Clones share their contents.
@@ -16,9 +16,10 @@ pub struct FirstHang {
 }
 
 impl FirstHang {
-    /// Notes the result of a test or a hidden check, if the check has timed out.
-    pub(super) fn note(&self, record: &CheckRecord) {
-        if record.verdict != Verdict::TimedOut {
+    /// Notes the result of a test or a hidden check, if the check has timed out beyond doubt.
+    pub(super) fn note(&self, check_run: &CheckRun) {
+        let record = &check_run.record;
+        if record.verdict != Verdict::TimedOut || check_run.doubt.is_some() {
             return;
         }
 

@@ -4,7 +4,7 @@ use judge_shared::wire::{Event, Request};
 use sandbox::{Launcher, Outcome};
 
 use super::check_run::{CheckRun, Conditions};
-use super::checks::{Checking, record, timeouts};
+use super::checks::{Checking, full_timeouts, record};
 use super::error::JudgeError;
 use super::judging::{self, Judged};
 use super::reasons::{self, OwnFiles};
@@ -25,7 +25,7 @@ impl Checking<'_> {
         let mut check_runs = Vec::new();
         while check_runs.len() < names.len() {
             for check_run in self.run_until_timeout(&names[check_runs.len()..])? {
-                self.first_hang.note(&check_run.record);
+                self.first_hang.note(&check_run);
                 check_runs.push(check_run);
             }
         }
@@ -79,7 +79,7 @@ impl Checking<'_> {
             needs: self.needs.clone(),
             seed: self.seed,
             shrinks: self.shrinks,
-            timeouts: timeouts(&self.limits),
+            timeouts: full_timeouts(&self.limits),
         })
     }
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use judge_shared::wire::{self, Bound, Event, Request};
 
 use crate::run::check_run::{CheckRun, Conditions};
-use crate::run::checks::{record, runner_limits, timeouts};
+use crate::run::checks::{full_timeouts, record, runner_limits};
 use crate::run::judging::{self, Judged};
 use crate::run::reasons::{self, OwnFiles};
 use crate::run::{JudgeError, RunError, repeat};
@@ -221,7 +221,7 @@ impl Measuring<'_> {
                 .iter()
                 .map(|it| to_request(it, self.limit(it)))
                 .collect(),
-            timeouts: timeouts(&limits),
+            timeouts: full_timeouts(&limits),
         };
 
         let judge = self.context.kit.judge();

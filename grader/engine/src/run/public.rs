@@ -19,7 +19,7 @@ use judge_shared::{Hang, PeakTime, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
 use super::check_run::{CheckRun, Conditions};
-use super::checks::{record, timeouts, timeouts_of};
+use super::checks::{full_timeouts, record, timeouts_of};
 use super::reasons::OwnFiles;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -103,7 +103,7 @@ impl Testing<'_> {
         };
 
         let (_, check_run) = self.run_once(test, program)?;
-        self.options.first_hang.note(&check_run.record);
+        self.options.first_hang.note(&check_run);
         Ok(check_run)
     }
 
@@ -406,8 +406,7 @@ impl Testing<'_> {
     /// `token` is the number that the harness must send back with a test's result, to prove that
     /// the result is authentic. It is unused for a case, whose job has no channel to a harness.
     fn supervise(&self, id: &CheckId, mut job: Job, token: u64) -> Result<Execution, RunError> {
-        // The watchdog shares with this function the time and the hang that it sees, and the meter that
-        // measures the size of the job's files.
+        // The watchdog updates these two values, which are read once the job has ended.
         let observed = Arc::new(Mutex::new(Observed::default()));
         let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {
             folder: job.dir.clone(),
@@ -416,7 +415,7 @@ impl Testing<'_> {
 
         job.watchdog = Some(watchdog(
             timeouts_of(id, self.context, self.options),
-            timeouts(&job.limits),
+            full_timeouts(&job.limits),
             Arc::clone(&observed),
             Arc::clone(&meter),
         ));

@@ -7,7 +7,7 @@ use judge_shared::wire::{Event, Request};
 use runner::wire::DEBUG_VARIABLE;
 
 use super::check_run::CheckRun;
-use super::checks::{Checking, timeouts};
+use super::checks::{Checking, full_timeouts};
 use super::error::JudgeError;
 use super::job::{CheckJob, run_in_slot};
 use super::judging;
@@ -18,6 +18,7 @@ use moulinette_compile::programs::Programs;
 use moulinette_model::ids::{CheckId, CheckKind};
 pub use moulinette_model::run_results::{CheckRecord, Replayed, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
 
 /// The CPU time that a replay gets for printing backtraces, in milliseconds.
 const BACKTRACE_CPU_MS: u64 = 2000;
@@ -76,13 +77,24 @@ pub async fn with_output(
     for name in [DEBUG_VARIABLE, "RUST_BACKTRACE"] {
         options.env.push((name.into(), "1".into()));
     }
-    options.extra_cpu_ms = BACKTRACE_CPU_MS;
 
     let work = move |job: &CheckJob<'_>| match script {
         Some(script) => replay_script(job, id, script),
         None => replay_public_test(job, &id),
     };
-    run_in_slot(context, programs, &options, work).await
+    let replayed = run_in_slot(context, programs, &options, work.clone()).await?;
+    let has_short_timeouts = !context.package.exercise.timeouts.is_empty();
+    if replayed.record.verdict != Verdict::TimedOut || !has_short_timeouts {
+        return Ok(replayed);
+    }
+
+    // A backtrace may have used up the timeout. Code that passes with more time is still too slow.
+    options.extra_cpu_ms = BACKTRACE_CPU_MS;
+    let repeated = run_in_slot(context, programs, &options, work).await?;
+    match repeated.record.verdict {
+        Verdict::Failed | Verdict::Crashed => Ok(repeated),
+        _ => Ok(replayed),
+    }
 }
 
 /// Runs `script`, a stored counterexample of the hidden check `id`, on the submission and on the
@@ -188,7 +200,7 @@ impl Checking<'_> {
             reference: confined_reference,
             cases: cases.iter().map(to_request).collect(),
             needs: self.needs.clone(),
-            timeouts: timeouts(&self.limits),
+            timeouts: full_timeouts(&self.limits),
             detailed: reference.is_some(),
         };
 

@@ -243,7 +243,7 @@ const CHECKS: &[Check<Script>] = &[
         },
     },
     Check {
-        name: "works_long",
+        name: "uses_480_ms_of_cpu",
         run: |property| {
             let script = vec![steps::spoil(Fault::Dawdle); 8];
             property.every([script], matches_reference)

@@ -38,7 +38,8 @@ fn an_entry_that_can_have_no_effect_is_refused() {
     for (entry, message) in [
         ("'spec/c' = { cpu_ms = 50 }", "no test or hidden check"),
         ("default = { cpu_ms = 2001 }", "2000"),
-        ("default = { wait = 50 }", "wait"),
+        ("default = { wait = 50 }", "wait_ms"),
+        ("cpu_ms = 50", "`default = { cpu_ms"),
     ] {
         let outcome = with_timeouts(entry, "pub fn work() {}").run("verify");
         assert_contains(&(outcome.stdout + &outcome.stderr), message);

@@ -35,7 +35,7 @@ pub(super) fn list_checks(
 
     mark_api_requirements(exercise, &mut checks);
     link_invariants(course, exercise, &mut checks)?;
-    require_known_needs(course, exercise, &checks)?;
+    require_known_checks(course, exercise, &checks)?;
     Ok(checks)
 }
 
@@ -104,7 +104,7 @@ pub(super) fn read_hidden_checks(
 
 /// Fails if an element of a side function's `needed_by`, or a key of `[timeouts]`, stands for none
 /// of the `checks`.
-fn require_known_needs(
+fn require_known_checks(
     course: &Course,
     exercise: &Exercise,
     checks: &[CheckInfo],
@@ -132,7 +132,9 @@ fn require_known_needs(
         let has_timeouts = kind.is_some_and(|it| it.is_test() || it == CheckKind::Hidden);
         if !has_timeouts && key != timeouts::DEFAULT_KEY {
             let message = format!("`[timeouts]` lists `{key}`, which is no test or hidden check");
-            let remedy = "write `default`, or the whole ID of a check, such as `spec/NAME`";
+            let fallback = "write `default`, or the whole ID of a check, such as `spec/NAME`";
+            let ids = checks.iter().map(|it| it.id.to_string());
+            let remedy = config::suggest(key, ids.filter(|id| id != key), fallback);
             problems.push(Diagnostic::about(&file, message, remedy));
         }
     }
