@@ -72,7 +72,9 @@ pub fn compare_after_registrations(
 
 /// R1: the action `Panic` panics, or gives the error `Panic`.
 pub fn panic_action_signals_a_panic(property: &mut PropertyRunner<Script>) -> Verdict {
-    compare(property, &[vec![hit_panic()]])
+    // The first hit shows that not every action signals a panic.
+    let script = vec![register_error(None, None), maybe_fail(POINT.into()), hit_panic()];
+    compare(property, &[script])
 }
 
 /// R13, R1: `Sleep` delays the caller of `maybe_fail` by its duration, and no other task.
@@ -99,7 +101,7 @@ pub fn concurrent_hits_are_all_counted(property: &mut PropertyRunner<Script>) ->
     ];
     let verdict = property.atomic(vec![hit_is_lost]);
 
-    let script = [register_error(None, None), errors_in(1), hit_count(POINT.into())];
-    let has_counted = |response: &Response| matches!(response, Response::hit_count(1..));
-    property.require_progress(verdict, Progress::new(&script, "no hit is counted", has_counted))
+    let script = [register_error(None, None), errors_in(3), hit_count(POINT.into())];
+    let has_counted = |response: &Response| matches!(response, Response::hit_count(3..));
+    property.require_progress(verdict, Progress::new(&script, "a hit is not counted", has_counted))
 }
