@@ -20,6 +20,8 @@ struct Marker<'d> {
     registry: &'d ServiceRegistry,
     /// The number of the last mark.
     count: &'d mut u32,
+    /// The number of polls since the last ordinary event. Marks alone must not prolong the wait.
+    idle_polls: u32,
 }
 
 impl Marker<'_> {
@@ -43,11 +45,13 @@ impl Marker<'_> {
         // Keep one future, because `next` need not be cancel-safe.
         let mut next: Boxed<'_, Option<WatchResponse>> = Box::pin(handle.next());
 
-        for _ in 0..=max_polls() {
-            keep_alive();
+        while self.idle_polls <= max_polls() {
             if let Ok(response) = self.runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
                 return response.ok_or(End::Ended);
             }
+
+            self.idle_polls += 1;
+            keep_alive();
             self.write_mark(range);
         }
         give_up();
@@ -69,6 +73,7 @@ impl Marker<'_> {
 
             response.events.retain(|event| mark_number(event).is_none());
             if !response.events.is_empty() {
+                self.idle_polls = 0;
                 responses.push(response);
             }
             if has_caught_up {
@@ -111,6 +116,7 @@ fn read_watch(driver: &mut Driver, slot: Slot) -> Received {
         runtime: &driver.runtime,
         registry: &driver.registry,
         count: &mut driver.marks,
+        idle_polls: 0,
     };
     marker.read_until_mark(&mut driver.watches[index])
 }

@@ -82,7 +82,7 @@ fn describe_shortfall(id: &CheckId, timeouts: CheckTimeouts, peak: PeakTime) -> 
     let cpu_ms = peak.cpu_ms;
     if lacks_margin(timeouts.cpu_ms, cpu_ms) {
         return Some(format!(
-            "this correct work uses {cpu_ms} ms of CPU time in `{id}`, which is over a tenth of the timeout; write `\"{id}\" = {{ cpu_ms = {} }}` in `[timeouts]`, and keep the entry's other keys",
+            "this correct work uses {cpu_ms} ms of CPU time in `{id}`, which is over a tenth of the timeout; write `\"{id}\" = {{ cpu_ms = {} }}` in `[timeouts]`, keep the entry's other keys, and raise `limits.cpu_ms` if that is lower",
             advise(cpu_ms)
         ));
     }
