@@ -17,10 +17,10 @@ pub(super) fn to_config(config: Config) -> GossipConfig {
     GossipConfig {
         probe_interval: config.interval,
         probe_timeout: config.interval / TIMEOUTS_PER_INTERVAL,
-        indirect_probes: usize::from(config.indirect),
-        suspicion_multiplier: u32::from(config.suspicion),
-        fanout: usize::from(config.fanout),
-        max_piggyback: usize::from(config.piggyback),
+        indirect_probes: config.indirect.into(),
+        suspicion_multiplier: config.suspicion.into(),
+        fanout: config.fanout.into(),
+        max_piggyback: config.piggyback.into(),
         dead_retention: u64::from(config.retention) * config.interval,
         ..GossipConfig::default()
     }

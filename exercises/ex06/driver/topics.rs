@@ -9,7 +9,7 @@ use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, dead_letter_name
 pub(super) fn default_config(name: String, partitions: u16) -> TopicConfig {
     TopicConfig {
         name,
-        partitions: u32::from(partitions),
+        partitions: partitions.into(),
         retention_ms: None,
         max_message_size: None,
     }

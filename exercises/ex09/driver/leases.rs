@@ -44,7 +44,7 @@ fn lease_in(driver: &Driver, slot: Slot) -> Result<u64, ErrorKind> {
 /// Restarts with a registry whose shortest lease lasts `secs`.
 pub(super) fn limit(driver: &mut Driver, secs: u16) {
     driver.restart(RegistryConfig {
-        min_lease_ttl_secs: u64::from(secs),
+        min_lease_ttl_secs: secs.into(),
         // One periodic task may both probe services and end leases.
         health_check_interval_secs: 1,
         ..RegistryConfig::default()

@@ -121,7 +121,7 @@ impl Group {
 
     fn traitor(&mut self, id: ReplicaId) -> Traitor<'_> {
         Traitor {
-            id: u64::from(id),
+            id: id.into(),
             digests: &mut self.digests,
             overheard: &self.broadcasts,
         }
