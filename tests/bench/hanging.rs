@@ -1,4 +1,4 @@
-//! Measures the grading of work that hangs or lacks functions, with one job, as on Gradescope.
+//! Measures the grading of work that hangs, lacks functions or does not compile, with one job.
 //!
 //! Each piece of work is the exercise's sample `from-the-text` with one fault.
 
@@ -59,6 +59,10 @@ const MAIN_FUNCTIONS: [(&str, &str); 30] = [
 
 const LOOP: &str = "while std::hint::black_box(true) {}";
 
+const TYPE_ERROR: &str = "let _: u8 = true;";
+
+const TODO: &str = "todo!()";
+
 const ALLOCATION: &str = "
     let mut all = Vec::new();
     while std::hint::black_box(true) { all.push(Box::new([1_u64; 8])); }";
@@ -84,6 +88,10 @@ enum Fault {
     Allocation,
     /// The side functions are absent
     Absent,
+    /// The main function has a type error
+    TypeError,
+    /// The main function is `todo!()`, for comparison with a type error
+    Todo,
     /// The work is correct
     None,
 }
@@ -195,6 +203,8 @@ impl Fault {
             Self::Loop => (LOOP, LOOP),
             Self::Deadlock => (DEADLOCK, ASYNC_DEADLOCK),
             Self::Allocation => (ALLOCATION, ALLOCATION),
+            Self::TypeError => (TYPE_ERROR, TYPE_ERROR),
+            Self::Todo => (TODO, TODO),
             Self::Absent => return hide_side_functions(files, course, id),
             Self::None => return Ok(()),
         };
@@ -206,7 +216,13 @@ impl Fault {
 
         let is_async = text[..function.keyword_start].ends_with("async ");
         let code = if is_async { async_code } else { plain_code };
-        text.insert_str(body.start + 1, &format!("{{ {code} }}"));
+        let start = body.start + 1;
+        let end = if self == Self::Todo {
+            body.end - 1
+        } else {
+            start
+        };
+        text.replace_range(start..end, &format!("{{ {code} }}"));
         Ok(())
     }
 }

@@ -369,6 +369,12 @@ fn penalty_rows(package: &Package) -> Vec<String> {
             rows.push(table_row(&title, &cost, &[], package));
         }
     }
+
+    if let Some(points) = penalties.for_deferred_errors() {
+        let title = format!("*{}*", tr!("compile-error-row"));
+        let cost = format!("−{}", tr!("number", value = package.scale.points(points)));
+        rows.push(table_row(&title, &cost, &[], package));
+    }
     rows
 }
 

@@ -129,6 +129,10 @@ impl GateArgs {
             }
             results.push(gates::baseline(card, &baseline.card));
         }
+
+        for result in &mut results {
+            gates::require_compilation(card, result);
+        }
         results
     }
 }

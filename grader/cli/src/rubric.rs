@@ -208,6 +208,12 @@ fn describe(package: &Package) -> String {
             scale.points(penalty.cap)
         );
     }
+    if let Some(points) = penalties.for_deferred_errors() {
+        text += &format!(
+            "  Penalty for compile_error: {}, once\n",
+            scale.points(points)
+        );
+    }
     if penalties.docs_of_functions_only {
         text += "  Only functions need documentation\n";
     }

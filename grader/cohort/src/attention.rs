@@ -24,8 +24,8 @@ pub enum Concern {
     Awaiting,
     /// The mark is a range.
     Provisional,
-    /// Work that does not compile asks for a later release of a crate.
-    Release,
+    /// Work does not compile, or no test compiles with the work.
+    Uncompiled,
     /// An exercise breaks the policy, and was not compiled.
     Refused,
     /// A public item of the submission gives the tests a type that the student wrote. The student

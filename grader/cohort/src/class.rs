@@ -281,7 +281,7 @@ impl Class {
         let mut files_by_exercise = BTreeMap::new();
         for (id, outcome) in submission.exercises {
             if let LoadOutcome::Received(sources) = outcome {
-                files_by_exercise.insert(id, sources.files);
+                files_by_exercise.insert(id, sources.all_files());
             }
         }
         Some(files_by_exercise)

@@ -12,7 +12,7 @@ mod present;
 mod wire;
 
 pub(crate) use excerpt::own_file;
-pub use present::{errors, findings, own_location};
+pub use present::{MAX_SHOWN_ERRORS, errors, findings, own_location};
 pub use wire::MAX_LINE_BYTES;
 
 /// The most compiler messages that are read from one compiler call's output.
@@ -43,8 +43,8 @@ pub struct Message {
     pub related: Vec<Span>,
     /// The texts of the message's `help:` lines.
     pub(crate) help: Vec<String>,
-    /// The first change to the code that the compiler suggests.
-    pub(crate) suggestion: Option<Suggestion>,
+    /// The changes to the code that the compiler suggests.
+    pub(crate) suggestions: Vec<Suggestion>,
 }
 
 /// A change to the code that the compiler suggests.
@@ -54,6 +54,8 @@ pub struct Suggestion {
     pub(crate) help: String,
     /// The spans to replace, each with its new text, which is not escaped.
     pub(crate) edits: Vec<(Span, String)>,
+    /// Whether the compiler is sure that a tool can apply the change.
+    pub(crate) is_machine_applicable: bool,
 }
 
 /// The severity of a message.

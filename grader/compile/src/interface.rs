@@ -162,13 +162,15 @@ fn run_probe(
     }
     let with_paths = find_mismatches(&decoys)?.unwrap_or_default();
 
+    let rebuilt = builder.kit.rebuilt.iter().filter(|it| it.given.is_none());
+    let mut own_crates = Vec::from_iter(rebuilt.map(|it| it.library.name.as_str()));
+    own_crates.push(&builder.suite.crate_name);
+
     // An item may be compared in several ways, but gets only one note.
     let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
     for (mismatch, with_full_paths) in mismatches.iter().zip(&with_paths) {
-        if can_defeat_assertions(with_full_paths, &builder.suite.crate_name)
-            && noted.insert(&mismatch.item)
-        {
+        if can_defeat_assertions(with_full_paths, &own_crates) && noted.insert(&mismatch.item) {
             notes.push(note(msg!(
                 "signature-own-type",
                 item = mismatch.item.as_str(),
@@ -183,16 +185,16 @@ fn run_probe(
 /// Returns whether the student's type in `mismatch` could make an assertion pass whatever the
 /// value, as a type that equals every number would.
 ///
-/// That is so if the student's type mentions a type of the crate `submission`, or one of the
+/// That is so if the student's type mentions a type of the `own_crates`, or one of the
 /// [`DECIDING_TRAITS`], more often than the expected type does. Both types must be written with
 /// whole paths.
-fn can_defeat_assertions(mismatch: &Mismatch, submission: &str) -> bool {
+fn can_defeat_assertions(mismatch: &Mismatch, own_crates: &[&str]) -> bool {
     let count = |text: &str, path: &str| paths(text).filter(|other| *other == path).count();
 
     paths(&mismatch.found).any(|path| {
         let is_own = path
             .split_once("::")
-            .is_some_and(|(first, _)| first == submission);
+            .is_some_and(|(first, _)| own_crates.contains(&first));
         let is_deciding = DECIDING_TRAITS.contains(&path.rsplit("::").next().unwrap_or(path));
         let is_added = count(&mismatch.found, path) > count(&mismatch.expected, path);
         (is_own || is_deciding) && is_added

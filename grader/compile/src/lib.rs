@@ -46,5 +46,6 @@ mod runners;
 pub mod rustc;
 pub mod scaffold;
 mod shims;
+pub mod signatures;
 pub mod suite;
 pub mod units;

@@ -173,7 +173,7 @@ impl<'a> Linter<'a> {
             return Ok(self.untouched(lint));
         }
 
-        let findings = if lint.rustfmt {
+        let mut findings = if lint.rustfmt {
             self.run_rustfmt(lint, &scope)?
         } else if lint.forbid.is_empty() {
             self.find_with_clippy(lint, &scope)?
@@ -181,9 +181,15 @@ impl<'a> Linter<'a> {
             self.find_forbidden(lint, &scope)?
         };
 
-        if !has_work {
+        findings.retain(|finding| !self.is_due_to_removal(lint, finding));
+
+        let unearned = if has_work {
+            self.find_replaced_function(lint, &scope)
+        } else {
+            Some(self.untouched(lint))
+        };
+        if let Some(mut linted) = unearned {
             // Otherwise, rewriting none of the starter would avoid a cap that rewriting half gets.
-            let mut linted = self.untouched(lint);
             linted.findings.extend(fail(lint, findings).findings);
             Ok(linted)
         } else if findings.is_empty() {
@@ -191,6 +197,44 @@ impl<'a> Linter<'a> {
         } else {
             Ok(fail(lint, findings))
         }
+    }
+
+    /// Returns whether `finding` is about a placeholder or an empty line that the grader has left in
+    /// place of code that does not compile.
+    fn is_due_to_removal(&self, lint: &Lint, finding: &LintFinding) -> bool {
+        // An empty line can make the next or the previous empty line superfluous.
+        let margin = u32::from(lint.rustfmt);
+        let mut removed = self
+            .admitted
+            .removed
+            .iter()
+            .filter(|it| it.file == finding.file);
+        let touches_removal = removed.any(|it| {
+            finding.line <= it.lines.end() + margin
+                && finding.end_line + margin >= *it.lines.start()
+        });
+        touches_removal && lint.forbid.is_empty()
+    }
+
+    /// Returns a result without points if `lint` applies to a function that was replaced by a
+    /// placeholder. No tool has read that function's body, which may break the rule.
+    fn find_replaced_function(&self, lint: &Lint, scope: &Scope<'a>) -> Option<Linted> {
+        self.admitted.removed.iter().find_map(|removed| {
+            let name = removed.function.as_deref()?;
+            let (path, file) = self.code.files.get_key_value(removed.file.as_str())?;
+
+            let mut fragments = file.outline.fragments.iter();
+            let covered = fragments.find(|it| {
+                let (line, _) = file.text.position(it.bytes.start);
+                removed.lines.contains(&line) && scope.contains(path, &it.bytes)
+            })?;
+
+            let message = msg!("lint-replaced-function", name = name);
+            Some(Linted {
+                findings: vec![self.code.finding(path, &covered.bytes, UNTOUCHED, message)],
+                ..Linted::new(lint, Verdict::NotRun)
+            })
+        })
     }
 
     /// Returns the code that `lint` applies to.

@@ -31,6 +31,9 @@
 //! - Except in [`Role::Tests`], an empty initializer (`None`, `false`, `Vec::new()`) of a missing
 //!   field is removed, and the type of a field becomes `()`.
 //!
+//! Before a driver is edited so, it gets the compiler's `fixes` for nearly right signatures. The
+//! module [`deferral`] makes similar edits in the submission itself.
+//!
 //! # The steps of a round
 //!
 //! [`Editors`] has an `Editor` for each file of the program, which does the following:
@@ -46,7 +49,9 @@ use std::ops::Range;
 
 use crate::diagnostics::Message;
 
+pub mod deferral;
 mod editors;
+mod fixes;
 mod hits;
 mod identifiers;
 mod imports;
@@ -107,6 +112,8 @@ struct Editor {
     removed: Vec<Removed>,
     /// The first compiler error that led to an edit of this file.
     first_loss: Option<Loss>,
+    /// The words in the errors that led to a fix of a call.
+    words_of_fixes: Vec<String>,
 }
 
 /// The result of trying to remove the compiler's errors from one file of the checks.
@@ -144,6 +151,7 @@ impl Editor {
             causes: BTreeMap::new(),
             removed: Vec::new(),
             first_loss: None,
+            words_of_fixes: Vec::new(),
         }
     }
 

@@ -21,6 +21,7 @@ use super::rustc::{
     BuildError, Builder, Compilation, Crates, Emit, Executable, NotCompiled, Program, Purpose,
 };
 use super::scaffold::Parts;
+use super::signatures::{self, WrongSignature};
 use super::suite::{self, Tests};
 use crate::rustc::is_test_data;
 use moulinette_course::rust::placeholders;
@@ -30,7 +31,7 @@ use moulinette_host::scheduler::Stage;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::ids::CheckKind;
-use moulinette_model::run_results::{RunResults, UnwrittenFunction};
+use moulinette_model::run_results::{CheckRecord, CompileError, RunResults, UnwrittenFunction};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
@@ -61,6 +62,25 @@ pub struct Programs {
     pub unwritten: Arc<Vec<UnwrittenFunction>>,
     /// The compiler calls that have built the student's code, for the lints.
     pub compilations: Compilations,
+    /// The functions that the checks cannot call as they were written.
+    pub wrong_signatures: Arc<Vec<WrongSignature>>,
+    /// The compiler's errors in the code that was removed before this build.
+    pub deferred_errors: Vec<CompileError>,
+}
+
+impl Programs {
+    /// Returns the results of the submission, given the record of each check that has run.
+    pub fn to_results(&self, mut checks: Vec<CheckRecord>) -> RunResults {
+        let mut findings = self.findings.clone();
+        findings.extend(signatures::explain(&mut checks, &self.wrong_signatures));
+
+        RunResults::Graded {
+            checks,
+            findings,
+            unwritten: self.unwritten.to_vec(),
+            errors: self.deferred_errors.clone(),
+        }
+    }
 }
 
 /// The compiler calls that have built a submission. Empty if the exercise has no lints.
@@ -348,6 +368,18 @@ pub(super) fn build_checks(
 
     findings.extend(notes);
 
+    // A note must not tell which functions a secret test calls.
+    let mut losses = Vec::from_iter(runner.iter().map(|it| &it.program.lost));
+    for (index, program) in &programs {
+        if !package
+            .suite
+            .is_secret(&package.suite.listing.programs[*index])
+        {
+            losses.extend(program.iter().map(|it| &it.lost));
+        }
+    }
+    let wrong_signatures = signatures::find_wrong(context, admitted.sources(), &losses);
+
     let mut compilations = Compilations::default();
     compilations.add(&crates.compilations, workdir);
 
@@ -372,9 +404,20 @@ pub(super) fn build_checks(
         findings,
         own_files: own_files(admitted),
         placeholders: find_placeholders(&package.exercise, admitted.sources()),
-        unwritten: Arc::new(placeholders::locate(&admitted.sources().files)),
+        unwritten: Arc::new(placeholders::locate(&list_own_code(admitted))),
         compilations,
+        wrong_signatures: Arc::new(wrong_signatures),
+        deferred_errors: Vec::new(),
     }))
+}
+
+/// Returns the Rust files of `admitted` and of its path crates, except for earlier labs.
+fn list_own_code(admitted: &Admitted) -> BTreeMap<String, String> {
+    let mut files = admitted.sources().all_files();
+    for lab in &admitted.exercise().earlier {
+        files.retain(|path, _| !path.starts_with(&format!("{}/", lab.id)));
+    }
+    files
 }
 
 /// Returns the value of [`Programs::placeholders`] for `sources`.
@@ -385,10 +428,8 @@ pub fn find_placeholders(exercise: &Exercise, sources: &Sources) -> Arc<BTreeSet
 
     // A function of a path crate counts unless the exercise defines the same name.
     let mut names = placeholders::find(&sources.files);
-    let mut all_files = sources.files_of_path_crates();
-    if !all_files.is_empty() {
-        all_files.extend(sources.files.clone());
-        names.extend(placeholders::find(&all_files));
+    if !sources.path_crates.is_empty() {
+        names.extend(placeholders::find(&sources.all_files()));
     }
     Arc::new(names)
 }
@@ -425,10 +466,8 @@ impl Compilations {
 
 /// Returns the paths of the submission's Rust files, except those that the course's tests replace.
 fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
-    let sources = admitted.sources();
-    let mut paths = BTreeSet::from_iter(sources.files.keys().cloned());
+    let mut paths = BTreeSet::from_iter(admitted.sources().all_files().into_keys());
     paths.retain(|path| !is_test_data(admitted, path));
-    paths.extend(sources.files_of_path_crates().into_keys());
     Arc::new(paths)
 }
 

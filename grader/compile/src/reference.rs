@@ -161,7 +161,7 @@ pub fn describe_rejection(rejected: &RunResults) -> Vec<String> {
     match rejected {
         RunResults::BuildFailed { errors, .. } => {
             lines.push("it does not compile".to_owned());
-            for error in errors {
+            for error in errors.iter().take(crate::diagnostics::MAX_SHOWN_ERRORS) {
                 // An error about the whole crate has no place.
                 lines.push(match error.file.as_str() {
                     "" => error.message.clone(),

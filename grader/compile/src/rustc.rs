@@ -24,6 +24,7 @@ use moulinette_submission::student_manifest::StudentManifest;
 
 mod causes;
 mod compilation;
+mod dead_code;
 mod doctests;
 mod error;
 mod error_places;
@@ -54,6 +55,7 @@ pub use known_tests::{KnownTest, build_known_tests, known_tests, known_tests_dig
 pub use library::{Compiled, Emit};
 pub(crate) use lint_tools::{CRATE, ClippyOptions};
 pub use program::{Executable, Program};
+pub(crate) use restrictions::to_compiled_text;
 pub use self_test::{ControlProgram, SelfTestError, self_test};
 pub(crate) use test_program::is_test_data;
 pub use test_program::{Crates, TestProgram, test_files};

@@ -6,6 +6,7 @@
 //!
 //! Code that needs the types in a course's own item gets them from [`items::Item::parse`].
 
+pub mod brackets;
 pub mod cfg;
 pub mod fields;
 pub mod imports;

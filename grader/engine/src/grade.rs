@@ -11,7 +11,6 @@ use crate::run::{RunError, RunOptions, lints};
 use moulinette_compile::context::Environment;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_host::isolation;
-use moulinette_host::scheduler::Queue;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::lint::Tool;
@@ -24,6 +23,7 @@ use moulinette_submission::load::{Sources, Submission};
 mod build;
 mod caching;
 mod crate_requests;
+mod deferral;
 mod error;
 mod grading;
 pub mod listing;
@@ -34,6 +34,7 @@ mod request;
 mod starter;
 mod summary;
 mod temporary_paths;
+mod uncompiled;
 
 pub use build::{Build, BuildMode, BuildStage};
 pub use error::GradeError;
@@ -90,7 +91,8 @@ impl Grader {
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
             let run_stages = |sources, options, queue| {
-                self.run_exercise(package, sources, &Scope::All, options, queue)
+                let stage = BuildStage::for_student(self, package, queue);
+                self.run_exercise(stage, sources, &Scope::All, options)
             };
             exercises.push(self.load_or_run(package, outcome, request, run_stages));
         }
@@ -100,20 +102,16 @@ impl Grader {
     }
 
     /// Applies the policy to the `sources` of one exercise, builds them, and runs the checks
-    /// selected by `scope`. The jobs go through `queue`. A submission that is refused or does not
-    /// compile gives results, and not an error.
+    /// selected by `scope`. A submission that is refused or does not compile gives results, and not
+    /// an error.
     async fn run_exercise(
         &self,
-        package: &Package,
+        stage: BuildStage<'_>,
         sources: Sources,
         scope: &Scope,
         options: RunOptions,
-        queue: Queue,
     ) -> Result<RunResults, RunError> {
-        let stage = BuildStage::with_queue(self, package, queue);
-        let mut results = self
-            .run_stages(&stage, package, sources, scope, &options)
-            .await?;
+        let mut results = self.run_stages(&stage, sources, scope, &options).await?;
         temporary_paths::remove(&mut results, &self.env.scratch);
         Ok(results)
     }
@@ -121,7 +119,6 @@ impl Grader {
     async fn run_stages(
         &self,
         stage: &BuildStage<'_>,
-        package: &Package,
         sources: Sources,
         scope: &Scope,
         options: &RunOptions,
@@ -132,24 +129,28 @@ impl Grader {
             Err(refused) => return Ok(refused),
         };
 
-        // 3. Build: compile the sources and link them with the exercise's driver.
-        let build = match stage
-            .compile(admitted.clone(), BuildMode::Clean(scope))
-            .await?
-        {
+        // 3. Build: compile the sources and link them with the exercise's driver. A function that
+        // does not compile becomes a placeholder, if the rubric allows that.
+        let (built, admitted) = stage.compile_deferring_errors(admitted, scope).await?;
+        let build = match built {
             Ok(build) => build,
-            Err(rejected) => return Ok(rejected),
+            Err(mut rejected) => {
+                uncompiled::add_notes(&mut rejected, &admitted, stage.package);
+                return Ok(rejected);
+            }
         };
 
         // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
         let checks = build.run_checks(scope, options);
         let lints = lints::run(&build.context, admitted.clone(), &build.programs, scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
+        uncompiled::add_notes(&mut results, &admitted, stage.package);
 
         // Lints earn points only if the other checks show that the submission does more than the
         // starter.
         if let RunResults::Graded { checks, .. } = &mut results {
-            self.require_progress(package, &mut lints, checks).await?;
+            self.require_progress(stage.package, &mut lints, checks)
+                .await?;
             checks.extend(lints);
 
             // Like shrinking, the search for the line of a panic only serves the report.
@@ -160,16 +161,16 @@ impl Grader {
         Ok(results)
     }
 
-    /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
+    /// Builds `sources` and runs the checks in `scope`, without caching or scoring. Compile errors
+    /// are not deferred.
     pub async fn check(
         &self,
         package: &Package,
         sources: Sources,
         scope: &Scope,
     ) -> Result<RunResults, RunError> {
-        let queue = self.env.scheduler.queue();
-        let options = self.options.clone();
-        self.run_exercise(package, sources, scope, options, queue)
+        let stage = BuildStage::new(self, package);
+        self.run_exercise(stage, sources, scope, self.options.clone())
             .await
     }
 

@@ -103,11 +103,7 @@ pub(crate) async fn run_checks(
 
     checks.extend(budgets);
 
-    Ok(RunResults::Graded {
-        checks,
-        findings: programs.findings.clone(),
-        unwritten: programs.unwritten.to_vec(),
-    })
+    Ok(programs.to_results(checks))
 }
 
 /// Runs the public and hidden checks `ids` in small chunks, and stops after the first chunk in

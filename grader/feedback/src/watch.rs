@@ -335,7 +335,8 @@ fn count_files(submission: &Submission) -> usize {
     let mut count = 0;
     for outcome in submission.exercises.values() {
         if let LoadOutcome::Received(sources) = outcome {
-            let texts = sources.files.values().chain(&sources.manifest);
+            let crates = sources.with_path_crates();
+            let texts = crates.flat_map(|it| it.files.values().chain(&it.manifest));
             count += texts.filter(|text| !text.is_empty()).count();
         }
     }

@@ -15,9 +15,6 @@ use crate::verdict::{Finding, FindingKind};
 /// The rule of the finding that records a [`CrateRequest`].
 const REQUEST_RULE: &str = "extra-crate";
 
-/// The rule of the finding that names the releases with which work without a lockfile was compiled.
-pub const NO_LOCKFILE_RULE: &str = "no-lockfile";
-
 /// The rule of the finding that names an extra crate with which a submission was compiled.
 const EXTRA_RULE: &str = "compiled-with-extra-crate";
 
@@ -72,7 +69,7 @@ pub fn take_extra_crates(findings: &mut Vec<Finding>) -> Vec<String> {
 }
 
 /// Returns a finding that costs no points, at this `line` of the manifest.
-pub fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
+fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
     Finding {
         kind: FindingKind::Files,
         rule: rule.to_owned(),
@@ -116,6 +113,10 @@ pub enum RequestKind {
     Folder,
     /// Something that cannot be fetched, such as a crate from a repository.
     OtherSource,
+    /// A crate that the exercise excludes, and that only a path crate of the student uses.
+    Excluded,
+    /// Another edition than the course's, in work with which no test compiles.
+    Edition,
 }
 
 /// A crate that a submission needs and its exercise lacks. Written as `uuid@1+serde+v4`.
@@ -123,8 +124,8 @@ pub enum RequestKind {
 pub struct CrateRequest {
     /// The name of the Cargo package.
     pub package: String,
-    /// A [`Series`], a later release, [`Self::FOLDER`] or [`Self::OTHER_SOURCE`]. Empty if any
-    /// version will do.
+    /// A [`Series`], a later release, or a constant such as [`Self::FOLDER`]. Empty if any version
+    /// will do.
     pub version: String,
     /// The features that the submission enables.
     pub features: BTreeSet<String>,
@@ -135,6 +136,10 @@ impl CrateRequest {
     pub const FOLDER: &str = "folder";
     /// The version of a request of the kind [`RequestKind::OtherSource`].
     pub const OTHER_SOURCE: &str = "other-source";
+    /// The version of a request of the kind [`RequestKind::Excluded`].
+    pub const EXCLUDED: &str = "excluded";
+    /// The version of a request of the kind [`RequestKind::Edition`].
+    pub const EDITION: &str = "edition";
 
     /// Creates a request without features.
     pub fn new(package: &str, version: &str) -> Self {
@@ -150,6 +155,8 @@ impl CrateRequest {
         match self.version.as_str() {
             Self::FOLDER => RequestKind::Folder,
             Self::OTHER_SOURCE => RequestKind::OtherSource,
+            Self::EXCLUDED => RequestKind::Excluded,
+            Self::EDITION => RequestKind::Edition,
             _ if self.later_release().is_some() => RequestKind::LaterRelease,
             _ => RequestKind::Crate,
         }
@@ -230,21 +237,15 @@ impl CrateRequest {
     }
 
     /// Returns the finding that records this request, for the `line` of the student's manifest.
-    /// `linked` is the release that the submission was compiled with, if any.
-    pub fn to_finding(&self, line: u32, linked: Option<&Version>) -> Finding {
+    pub fn to_finding(&self, line: u32) -> Finding {
         let id = match self.kind() {
-            RequestKind::Crate => "files-extra-crate",
-            RequestKind::LaterRelease => "files-later-release",
+            RequestKind::Crate | RequestKind::LaterRelease => "files-extra-crate",
             RequestKind::Folder => "files-missing-folder",
             RequestKind::OtherSource => "files-other-source",
+            RequestKind::Excluded => "files-excluded-crate",
+            RequestKind::Edition => "files-other-edition",
         };
-        let message = msg!(
-            id,
-            name = self.to_string(),
-            package = self.package.as_str(),
-            wanted = self.version.as_str(),
-            linked = linked.map(ToString::to_string).unwrap_or_default()
-        );
+        let message = msg!(id, name = self.to_string(), package = self.package.as_str());
         note_on_manifest(REQUEST_RULE, line, message)
     }
 

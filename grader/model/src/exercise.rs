@@ -15,6 +15,7 @@ use super::ids::{CheckId, CheckKind, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
 use super::lint::Lint;
+use super::run_results::CompileError;
 use super::starter::Starter;
 use super::timeouts::TimeoutTable;
 
@@ -528,6 +529,17 @@ pub struct Completion {
     /// The crates whose versions the declarations fix.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub crates: Vec<String>,
+}
+
+impl Completion {
+    /// Returns whether `error` says that the submission has another version of a crate or of a file
+    /// than this completion fixes.
+    pub fn is_contradicted_by(&self, error: &CompileError) -> bool {
+        match &error.incompatible_crate {
+            Some(name) => self.crates.iter().any(|it| it.replace('-', "_") == *name),
+            None => self.files.contains(&error.file),
+        }
+    }
 }
 
 /// A safety invariant. A rubric that lists it under `critical` caps the marks of work that breaks it.

@@ -69,7 +69,7 @@ pub struct GateResult {
 pub struct GateCause {
     /// The exercise.
     pub exercise: ExerciseId,
-    /// The checks that kept the gate from being met. Empty if the gate is a threshold on the mark.
+    /// The checks that kept the gate from being met. Empty if the cause is a compile error.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<CheckId>,
 }

@@ -127,6 +127,17 @@ pub struct Penalties {
     pub docs_of_functions_only: bool,
     /// Violations of the policy that did not stop the build.
     pub policy: Penalty,
+    /// The points that work with compile errors loses, after its broken functions were replaced by
+    /// placeholders. If this is absent or 100, such work is not run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub compile_error: Option<Points>,
+}
+
+impl Penalties {
+    /// Returns the penalty for deferred compile errors, or `None` if work must compile.
+    pub fn for_deferred_errors(&self) -> Option<Points> {
+        self.compile_error.filter(|points| *points < Points::FULL)
+    }
 }
 
 /// The deduction for one kind of finding.

@@ -10,7 +10,7 @@ use super::message::Message;
 use super::reason::{Location, Reason};
 use super::repetition::Repetition;
 use super::timeouts::PeakTime;
-use super::verdict::{Finding, Resource, Verdict};
+use super::verdict::{BROKEN_PROGRAM, Finding, Resource, Verdict};
 
 /// The results for one exercise, by the stage that grading reached.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -44,6 +44,9 @@ pub enum RunResults {
         /// The submission's unwritten functions, in the order of the source.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unwritten: Vec<UnwrittenFunction>,
+        /// The compiler's errors in the code that was removed before the build.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        errors: Vec<CompileError>,
     },
 }
 
@@ -63,7 +66,25 @@ impl RunResults {
             checks,
             findings,
             unwritten: Vec::new(),
+            errors: Vec::new(),
         }
+    }
+
+    /// Returns the compiler's errors in the submission, whether or not the rest was graded.
+    pub fn errors(&self) -> &[CompileError] {
+        match self {
+            Self::BuildFailed { errors, .. } | Self::Graded { errors, .. } => errors,
+            Self::Missing | Self::Unfinished { .. } | Self::Refused { .. } => &[],
+        }
+    }
+
+    /// Returns whether the library or a program does not compile as it was submitted.
+    pub fn has_broken_crate(&self) -> bool {
+        let has_broken_program = match self {
+            Self::Graded { findings, .. } => findings.iter().any(|it| it.rule == BROKEN_PROGRAM),
+            _ => false,
+        };
+        has_broken_program || !self.errors().is_empty()
     }
 
     /// Returns whether the results are complete, with no inconclusive check.
@@ -79,7 +100,7 @@ impl RunResults {
 }
 
 /// A compiler error, prepared for display.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CompileError {
     /// The file, relative to the exercise's folder.
     pub file: String,
@@ -96,6 +117,13 @@ pub struct CompileError {
     /// with every offered version. Holds the name of the Cargo package, with `_` in place of `-`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub incompatible_crate: Option<String>,
+    /// The grader's release of the crate that the error concerns, as `NAME@VERSION`, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub release: Option<String>,
+    /// The file and the byte offset of the code at fault, in the text that the compiler has read.
+    /// For an error inside a macro, this is the outermost call. Only the build needs this.
+    #[serde(skip)]
+    pub origin: Option<(String, usize)>,
 }
 
 /// The text that students get in place of the message of a secret test, which could quote the

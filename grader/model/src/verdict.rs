@@ -25,6 +25,16 @@ pub const UNPLACED_FILE: &str = "file-unplaced";
 /// could decide the outcome of the tests' comparisons.
 pub const CHANGED_SIGNATURE: &str = "signature";
 
+/// The rule of the finding that a program of the submission does not compile.
+pub const BROKEN_PROGRAM: &str = "program-not-compiled";
+
+/// The rule of the finding that work with which no test compiles is the starter.
+pub const UNCHANGED_STARTER: &str = "unchanged-starter";
+
+/// The rule of the finding that a function's body was replaced by a placeholder. The message has
+/// the function as its argument `name`.
+pub const REPLACED_FUNCTION: &str = "replaced-function";
+
 /// The outcome of one check.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
@@ -90,6 +100,8 @@ impl fmt::Display for Verdict {
 )]
 #[serde(rename_all = "snake_case")]
 pub enum FindingKind {
+    /// Code that does not compile, in an exercise that grades the rest of such work.
+    CompileError,
     /// A problem with the layout or the files of the submission.
     Files,
     /// Something that a submission may not use.

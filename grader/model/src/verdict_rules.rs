@@ -17,6 +17,9 @@ pub struct VerdictRules {
     /// The checks of weight 0. A lint is earned only if other checks show progress over the
     /// starter, and these checks have no part in that decision.
     pub weightless: BTreeSet<CheckId>,
+    /// Whether functions that do not compile are replaced by placeholders.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub defers_errors: bool,
 }
 
 impl VerdictRules {
@@ -29,6 +32,10 @@ impl VerdictRules {
     /// Converts `results`, which were obtained under the `earlier` rules, to these rules. Returns
     /// `None` if a verdict could differ, so that the checks must run again.
     pub fn convert(&self, mut results: RunResults, earlier: &Self) -> Option<RunResults> {
+        if self.defers_errors != earlier.defers_errors && results.has_broken_crate() {
+            return None;
+        }
+
         let RunResults::Graded { checks, .. } = &mut results else {
             return Some(results);
         };

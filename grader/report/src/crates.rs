@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 
 use moulinette_model::crates::{CrateRequest, RequestKind};
-use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::locale::tr;
 use moulinette_score::scorecard::ExerciseScore;
 
 use super::page::{Page, WARNING};
-use super::view;
 
 /// Requests, each with the IDs of the exercises that make it.
 type Requests<'a> = BTreeMap<CrateRequest, Vec<&'a str>>;
@@ -46,6 +45,16 @@ pub(crate) fn describe_lacking<'a>(
                 "lacks-source-student",
                 "lacks-upload-instructor",
             ),
+            RequestKind::Excluded => (
+                "lacks-excluded",
+                "lacks-excluded-student",
+                "lacks-excluded-instructor",
+            ),
+            RequestKind::Edition => (
+                "lacks-edition",
+                "lacks-edition-student",
+                "lacks-upload-instructor",
+            ),
             RequestKind::LaterRelease => continue,
         };
 
@@ -75,39 +84,18 @@ pub(crate) fn write_lacking<'a>(
     }
 }
 
-/// Returns a line on the extra crates of `exercise`, and a line on the later releases that it asks
-/// for, if there are any.
-pub(crate) fn describe_releases(exercise: &ExerciseScore) -> Vec<String> {
-    let mut lines = Vec::new();
-    if !exercise.extra_crates.is_empty() {
-        let names = exercise.extra_crates.join(", ");
-        lines.push(tr!(
-            "extra-crates-notice",
-            exercise = exercise.id,
-            names = names
-        ));
+/// Returns a line on the extra crates of `exercise`, if there are any.
+pub(crate) fn describe_extra_crates(exercise: &ExerciseScore) -> Option<String> {
+    if exercise.extra_crates.is_empty() {
+        return None;
     }
 
-    let mut later = BTreeMap::new();
-    for finding in &exercise.findings {
-        if let Some(request) = CrateRequest::from_finding(finding)
-            && request.kind() == RequestKind::LaterRelease
-            && exercise.requested_crates.contains(&request.to_string())
-        {
-            later.insert(request.to_string(), translate_stored(&finding.message));
-        }
-    }
-
-    // A crate that is lacking altogether is the likelier cause.
-    if !later.is_empty() && !exercise.provisional {
-        lines.push(tr!(
-            "later-release-notice",
-            exercise = exercise.id,
-            releases = view::join_phrases(later.values().cloned().collect()),
-            allow = repeat_option("--allow-crate", later.keys().cloned())
-        ));
-    }
-    lines
+    let names = exercise.extra_crates.join(", ");
+    Some(tr!(
+        "extra-crates-notice",
+        exercise = exercise.id,
+        names = names
+    ))
 }
 
 /// Returns a list such as "`uuid@1` (ex01, ex02), `common` (ex03)".

@@ -155,7 +155,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         completion::write(page, missing);
     }
 
-    write_errors(page, exercise);
+    write_errors(page, card, exercise);
 
     let functions = unwritten::list(exercise);
     if !functions.is_empty() {
@@ -300,7 +300,7 @@ fn write_check(
     // If the exercise was not graded, the check did not run. The compiler errors and the findings
     // say why.
     if exercise.state != State::Graded {
-        write_errors(page, exercise);
+        write_errors(page, card, exercise);
         write_findings(page, exercise);
         return;
     }
@@ -326,12 +326,15 @@ fn write_check(
     page.blank();
 }
 
-fn write_errors(page: &mut Page, exercise: &ExerciseScore) {
+fn write_errors(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
     for error in &exercise.errors {
         page.blank();
         for line in view::compile_error(error) {
             page.code(2, PLAIN, &line);
         }
+    }
+    if let Some(note) = view::compiler_note(card, exercise) {
+        page.text(2, DIM, &note);
     }
 }
 

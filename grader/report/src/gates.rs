@@ -55,8 +55,7 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
 ///
 /// A gate is a condition on the scorecard, such as `--fail-under`, that sets the exit status.
 fn reason(card: &Scorecard, result: &GateResult) -> String {
-    // Each cause is an exercise that kept the gate from being met, formatted with its checks or its
-    // mark.
+    // Each cause is an exercise that kept the gate from being met.
     let mut causes = Vec::new();
     for gate_cause in result.causes.iter().take(MAX_CAUSES) {
         causes.push(cause(card, gate_cause));
@@ -73,6 +72,7 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
         (GateOutcome::Undecided, Gate::FailUnder(_)) => tr!("gate-undecided-mark"),
         (GateOutcome::Undecided, _) => tr!("gate-undecided", names = names),
         // In the remaining cases, the gate failed.
+        _ if result.causes.iter().any(|it| it.checks.is_empty()) => names,
         (_, Gate::FailUnder(threshold)) => tr!(
             "gate-mark-below",
             threshold = card.scale.gate_threshold(threshold)
@@ -83,11 +83,11 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
 }
 
 /// Formats an exercise that kept a gate from being met. In brackets follow the checks at fault, or
-/// the exercise's mark, or the reason why no check ran.
+/// the reason why no check ran.
 fn cause(card: &Scorecard, cause: &GateCause) -> String {
     let detail = match card.exercise(&cause.exercise) {
         Some(exercise) if exercise.state != State::Graded => view::state(exercise),
-        Some(exercise) if cause.checks.is_empty() => view::mark(card, exercise),
+        _ if cause.checks.is_empty() => tr!("state-build-failed"),
         _ => view::first_checks(cause.checks.iter()),
     };
     format!("{} ({detail})", cause.exercise)

@@ -213,6 +213,7 @@ fn details(
         details.exercise id=(exercise.id) open[view::has_details(exercise)] {
             summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }
             @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
+            @if let Some(note) = view::compiler_note(card, exercise) { p.faint { (prose(&note)) } }
             @for (at, failure) in failures.iter().enumerate() {
                 details.failure id=(failure::anchor(exercise, failure)) open[at == 0] {
                     (failure::render(card, exercise, failure, max_rows, options))

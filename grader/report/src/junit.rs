@@ -120,8 +120,13 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
 }
 
 /// Returns the JUnit test case `submission` of a graded exercise, which passes unless the mark is
-/// capped.
+/// capped or the work has compile errors.
 fn graded_submission(exercise: &ExerciseScore) -> TestCase {
+    if !exercise.errors.is_empty() {
+        let lines = Vec::from_iter(exercise.errors.iter().flat_map(view::compile_error));
+        return case("submission", FAILED, &lines);
+    }
+
     match view::cap(exercise) {
         None => case("submission", PASSED, &[]),
         Some(cap) if exercise.is_cap_undecided() => case("submission", ERROR, &[cap]),

@@ -113,6 +113,7 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
+    blocks.extend(view::compiler_note(card, exercise).map(list_item));
 
     // A section must not repeat the hint of a requirement that has its own section.
     let sections = failures::sections(exercise);

@@ -144,7 +144,7 @@ mod tests {
             message: "wrong".to_owned(),
             rendered: "error: wrong\n --> a.rs:4:1\n  |\n4 | n\n  | ^ why\n  |\nhelp: try\n4 | m"
                 .to_owned(),
-            incompatible_crate: None,
+            ..CompileError::default()
         };
         assert_eq!(excerpt(&error), "4 | n\n  | ^ why");
     }

@@ -191,7 +191,11 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));
     }
-    lines.extend(card.exercises.iter().flat_map(crates::describe_releases));
+    lines.extend(
+        card.exercises
+            .iter()
+            .filter_map(crates::describe_extra_crates),
+    );
 
     // A voided check is one that the rubric excludes from the mark.
     for exercise in &card.exercises {

@@ -21,8 +21,8 @@ pub use check::{
 };
 pub(crate) use check::{measurement, rows, rule};
 pub use deductions::{
-    cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
-    penalty_cause,
+    cap, compile_error, compiler_note, costs_points, deductions, finding, findings, lateness,
+    lost_points, penalty_cause,
 };
 
 /// Maximum number of checks that are named in a sentence.
@@ -251,7 +251,9 @@ pub(crate) fn points(points: Points) -> String {
 
 /// Returns whether an exercise was graded and passed all its checks.
 pub(crate) fn is_solved(exercise: &ExerciseScore) -> bool {
-    exercise.state == State::Graded && exercise.open().next().is_none()
+    exercise.state == State::Graded
+        && exercise.errors.is_empty()
+        && exercise.open().next().is_none()
 }
 
 /// Returns the sum of the weights of all exercises.
@@ -303,7 +305,7 @@ mod tests {
                 code: String::new(),
                 message: "m".to_owned(),
                 rendered: String::new(),
-                incompatible_crate: None,
+                ..CompileError::default()
             };
             assert_eq!(compile_error(&error)[1..].concat(), expected);
         }

@@ -7,10 +7,9 @@ use std::collections::BTreeSet;
 
 use crate::checks;
 use crate::scorecard::MissingCompletion;
-use moulinette_model::exercise::Completion;
 use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
-use moulinette_model::run_results::{CompileError, RunResults};
+use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 
 /// Returns the exercise's completion, if the submission lacks it.
@@ -33,7 +32,7 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
             }
         }
         RunResults::BuildFailed { errors, .. } => {
-            let error = errors.iter().find(|it| contradicts(it, completion))?;
+            let error = errors.iter().find(|it| completion.is_contradicted_by(it))?;
             format!("{}: {}", error.file, error.message)
         }
         RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => {
@@ -47,18 +46,6 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
         text_translations: completion.text.translations(),
         declarations: completion.declarations.clone(),
     })
-}
-
-/// Returns whether `error` says that the submission has another version of a crate or of a file
-/// than `completion` fixes.
-fn contradicts(error: &CompileError, completion: &Completion) -> bool {
-    match &error.incompatible_crate {
-        Some(name) => completion
-            .crates
-            .iter()
-            .any(|fixed| fixed.replace('-', "_") == *name),
-        None => completion.files.contains(&error.file),
-    }
 }
 
 /// Returns the checks that could pass once a missing completion is added: the checks that did not
@@ -88,8 +75,10 @@ mod tests {
     use crate::scorecard::Scorecard;
     use crate::testing::{Subject, check_id, criterion, points, session, subject};
     use crate::{gates, score};
+    use moulinette_model::exercise::Completion;
     use moulinette_model::gate::GateOutcome;
     use moulinette_model::rules::CourseRules;
+    use moulinette_model::run_results::CompileError;
 
     fn with_completion() -> Subject {
         let criteria = vec![
@@ -175,6 +164,7 @@ mod tests {
                 message: String::new(),
                 rendered: String::new(),
                 incompatible_crate: incompatible_crate.map(str::to_owned),
+                ..CompileError::default()
             };
             let subject = with_completion();
             let result = subject.with(RunResults::BuildFailed {

@@ -97,12 +97,20 @@ pub(crate) fn score(
     undecided.extend(inconclusive.iter().cloned());
 
     // The upper bound of a provisional percentage, in which every undecided check passes.
-    let score_if_passed = |passed: &BTreeSet<CheckId>| {
-        best_case(rubric, hand, verdict_of, passed, &finding_counts).saturating_sub(&lost)
+    // With the crate that it lacks, the work may also compile, and have no penalty.
+    let awaits_build = awaits_crate && !result.results.errors().is_empty();
+    let score_if_passed =
+        |passed: &BTreeSet<CheckId>| best_case(rubric, hand, verdict_of, passed, &finding_counts);
+    let provisional = awaits_build || checks.iter().any(|check| undecided.contains(&check.id));
+    let certainly_lost = if awaits_build {
+        Exact::from(Points::ZERO)
+    } else {
+        lost.clone()
     };
-    let provisional = checks.iter().any(|check| undecided.contains(&check.id));
-    let exact_at_most = provisional.then(|| score_if_passed(&undecided));
-    let gate_bound = (undecided != inconclusive).then(|| score_if_passed(&inconclusive));
+    let exact_at_most =
+        provisional.then(|| score_if_passed(&undecided).saturating_sub(&certainly_lost));
+    let gate_bound =
+        (undecided != inconclusive).then(|| score_if_passed(&inconclusive).saturating_sub(&lost));
 
     let notation = match &result.exercise.notation {
         Some(notation) if state == State::Graded => notation.with_joined_lines(),
@@ -160,13 +168,7 @@ pub(crate) fn score(
         missing_checks: Vec::new(),
         comments: Vec::new(),
         voided,
-        errors: match &result.results {
-            RunResults::BuildFailed { errors, .. } => errors.clone(),
-            RunResults::Missing
-            | RunResults::Unfinished { .. }
-            | RunResults::Refused { .. }
-            | RunResults::Graded { .. } => Vec::new(),
-        },
+        errors: result.results.errors().to_vec(),
         findings,
         limits: result.exercise.limits,
         network: result.exercise.network,
@@ -174,13 +176,13 @@ pub(crate) fn score(
     }
 }
 
-/// Returns the crates that the submission lacks, unless they are refused or all `checks` pass.
+/// Returns the crates that the submission lacks, unless they are refused or have cost nothing.
 fn list_open_requests(
     result: &ExerciseResult<'_>,
     rules: &CourseRules,
     checks: &[CheckScore],
 ) -> BTreeSet<CrateRequest> {
-    if checks.iter().all(|it| it.verdict.is_pass()) {
+    if result.results.errors().is_empty() && checks.iter().all(|it| it.verdict.is_pass()) {
         return BTreeSet::new();
     }
 

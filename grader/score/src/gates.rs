@@ -35,9 +35,8 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
     }
 }
 
-/// Requires that no critical check caps an exercise, so an `unwritten` check is accepted. An
-/// exercise that was not submitted fails all critical checks of its rubric, so that removing faulty
-/// work does not help.
+/// Requires that no critical check caps an exercise. An exercise that was not submitted fails all
+/// critical checks of its rubric, so that removing faulty work does not help.
 pub fn fail_on_critical<'r>(
     card: &Scorecard,
     rubric_of: impl Fn(&ExerciseId) -> &'r Rubric,
@@ -70,6 +69,23 @@ pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
         }
     }
     combine(Gate::Baseline, parts)
+}
+
+/// Makes a gate fail if an exercise has compile errors that the rubric only penalises. The mark of
+/// such work can be high, although cargo cannot build the work.
+pub fn require_compilation(card: &Scorecard, result: &mut GateResult) {
+    let mut causes = Vec::new();
+    for exercise in card.exercises.iter().filter(|it| it.must_fail_gates()) {
+        causes.push(GateCause {
+            exercise: exercise.id.clone(),
+            checks: Vec::new(),
+        });
+    }
+
+    if !causes.is_empty() && result.outcome != GateOutcome::Failed {
+        result.outcome = GateOutcome::Failed;
+        result.causes = causes;
+    }
 }
 
 /// Returns the mark if every inconclusive check passed. A limit on the overall bonus is ignored,

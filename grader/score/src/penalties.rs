@@ -2,9 +2,10 @@
 
 use crate::count;
 use crate::scorecard::{CheckScore, PenaltyScore};
+use moulinette_model::crates::{CrateRequest, RequestKind};
 use moulinette_model::lint::Tool;
 use moulinette_model::points::Points;
-use moulinette_model::rubric::Penalties;
+use moulinette_model::rubric::{Penalties, Penalty};
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::{Finding, FindingKind, MISPLACED_ENTRY};
 
@@ -19,6 +20,10 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     };
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
     findings.dedup();
+
+    // Nearly all work asks for a later release, which rarely is the cause of an error.
+    let is_later_release = |it: CrateRequest| it.kind() == RequestKind::LaterRelease;
+    findings.retain(|it| !CrateRequest::from_finding(it).is_some_and(is_later_release));
 
     // If every check passes, the right copy of each file was evidently graded, so the warning about
     // another copy is dropped.
@@ -67,7 +72,15 @@ pub(crate) fn remove_linted(findings: &mut Vec<Finding>, checks: &[CheckScore]) 
 /// Returns the points lost for each kind of finding that costs points. `prices` has, for each kind,
 /// the cost of one finding and the most that all such findings can cost.
 pub(crate) fn charge(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltyScore> {
+    let once = prices.for_deferred_errors().unwrap_or(Points::FULL);
     let price_by_kind = [
+        (
+            FindingKind::CompileError,
+            Penalty {
+                each: once,
+                cap: once,
+            },
+        ),
         (FindingKind::Policy, prices.policy),
         (FindingKind::Warning, prices.warning),
         (FindingKind::MissingDocs, prices.missing_docs),
@@ -83,7 +96,7 @@ pub(crate) fn charge(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltySco
                 kind,
                 count,
                 lost,
-                capped: uncapped >= price.cap,
+                capped: uncapped >= price.cap && kind != FindingKind::CompileError,
             });
         }
     }

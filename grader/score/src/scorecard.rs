@@ -27,6 +27,7 @@ use moulinette_model::run_results::{CompileError, Counterexample, UnwrittenFunct
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
+mod compile_errors;
 mod critical;
 mod display;
 mod mean;
@@ -203,8 +204,8 @@ pub struct ExerciseScore {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unwritten: Vec<UnwrittenFunction>,
     /// The crates that the submission lacks, as `NAME@VERSION+FEATURE`, without the refused crates.
-    /// The version may be `folder` or `other-source`. Each entry makes the mark provisional, except a
-    /// later release such as `either@1.15.0`.
+    /// The version may be `folder`, `other-source`, `excluded` or `edition`. Each entry makes the mark
+    /// provisional, except a later release such as `either@1.15.0`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requested_crates: Vec<String>,
     /// The crates from `--allow-crate` that the submission was compiled with, as `NAME@VERSION`.
@@ -236,7 +237,8 @@ pub struct ExerciseScore {
     /// The checks that the rubric voids. They are not in `checks` and affect no mark.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub voided: Vec<VoidedCheck>,
-    /// The compiler's errors.
+    /// The compiler's errors. In the state `graded`, the findings of the kind `compile_error` name
+    /// the functions and imports that were left out because of these errors.
     pub errors: Vec<CompileError>,
     /// Warnings and notes, sorted by file and line.
     pub findings: Vec<Finding>,

@@ -61,6 +61,7 @@ fn penalties() -> Penalties {
     Penalties {
         warning: price(0.5, 3.0),
         docs_of_functions_only: false,
+        compile_error: None,
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     }

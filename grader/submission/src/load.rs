@@ -23,6 +23,7 @@ mod versions;
 
 pub use super::locate::{LoadError, find_students, is_about_ungraded_work};
 pub use super::sources::Sources;
+pub use misplaced::is_untouched_starter;
 pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};
 pub use versions::{Version, Versions, read_versions};

@@ -6,6 +6,9 @@
 //! [`scan`] checks the manifest before the build. [`Admitted::scan_code`] runs after the compiler
 //! has listed the files that are part of the library.
 
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
 use super::cfg::{Cfg, host_triple};
 use super::rewrite;
 use super::sources::{Sources, note};
@@ -13,6 +16,7 @@ use super::student_manifest::{self, ActiveDependency, StudentManifest};
 use super::targets::Targets;
 use super::tokens::{Tokens, has_any_word, with_lexer};
 use moulinette_course::manifest::BUILD_SCRIPT;
+use moulinette_course::rust::brackets;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
@@ -39,12 +43,46 @@ pub struct Admitted {
     targets: Box<Targets>,
     exercise: Box<Exercise>,
     path_crates: Vec<(String, Admitted)>,
+    /// The text that each edited file had before its first edit, by path.
+    unedited: BTreeMap<String, String>,
+    /// The code that was removed because of compile errors.
+    pub removed: Vec<RemovedCode>,
+}
+
+/// A function's body or an import that was removed from the grader's copy of a submission.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RemovedCode {
+    /// The name of the function, as `Type::method` or `function`, or `None` for an import.
+    pub function: Option<String>,
+    /// The path in [`Sources::all_files`].
+    pub file: String,
+    /// The lines of the function or the import, from 1.
+    pub lines: RangeInclusive<u32>,
 }
 
 impl Admitted {
     /// Returns the sources.
     pub fn sources(&self) -> &Sources {
         &self.sources
+    }
+
+    /// Replaces the text of the file at `path` in [`Sources::all_files`]. The policy still applies to
+    /// the original text.
+    pub fn edit(&mut self, path: &str, text: &str) {
+        if let Some(current) = self.sources.files.get_mut(path) {
+            let original = std::mem::replace(current, text.to_owned());
+            self.unedited.entry(path.to_owned()).or_insert(original);
+            return;
+        }
+
+        for (name, code) in &mut self.path_crates {
+            if let Some(inner_path) = path.strip_prefix(&format!("{name}/")) {
+                code.edit(inner_path, text);
+                self.sources
+                    .path_crates
+                    .insert(name.clone(), code.sources().clone());
+            }
+        }
     }
 
     /// Returns the parsed manifest.
@@ -133,7 +171,10 @@ impl Admitted {
                     continue;
                 }
 
-                let all = Tokens::read(text);
+                let all = match self.unedited.get(path) {
+                    Some(original) => Tokens::read(&brackets::balance(original).text),
+                    None => Tokens::read(text),
+                };
                 let enabled = cfg.strip(all.clone());
                 if !self.exercise.may_use(Module::Unsafe) {
                     findings.extend(unsafe_code::find_in_exported_macros(path, &enabled, &all));
@@ -203,6 +244,8 @@ fn prepare(mut sources: Sources, exercise: &Exercise) -> Admitted {
 
     Admitted {
         path_crates: Vec::new(),
+        unedited: BTreeMap::new(),
+        removed: Vec::new(),
         sources: Box::new(sources),
         manifest: Box::new(manifest),
         targets: Box::new(targets),

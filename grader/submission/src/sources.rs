@@ -95,15 +95,26 @@ impl Sources {
         hasher.finalize()
     }
 
-    /// Returns the Rust files of the path crates. Each path starts with the key of its crate.
-    pub fn files_of_path_crates(&self) -> BTreeMap<String, String> {
-        let mut files = BTreeMap::new();
+    /// Returns the Rust files, including the files of the path crates. The path of such a file starts
+    /// with the key of its crate, as in the compiler's messages.
+    pub fn all_files(&self) -> BTreeMap<String, String> {
+        let mut files = self.files.clone();
         for (name, sources) in &self.path_crates {
             for (path, text) in &sources.files {
-                files.insert(format!("{name}/{path}"), text.clone());
+                files
+                    .entry(format!("{name}/{path}"))
+                    .or_insert_with(|| text.clone());
             }
         }
         files
+    }
+
+    /// Returns the text of the file at `path` in [`Self::all_files`].
+    pub fn find_file(&self, path: &str) -> Option<&String> {
+        self.files.get(path).or_else(|| {
+            let (name, inner_path) = path.split_once('/')?;
+            self.path_crates.get(name)?.files.get(inner_path)
+        })
     }
 
     /// Returns these sources, and the sources of their path crates.
@@ -114,7 +125,7 @@ impl Sources {
 
 /// Returns a finding about a whole `file` that costs no points. `rule` is the ID of the kind of
 /// problem, such as `unreadable`.
-pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
+pub fn note(rule: &str, file: &str, message: Message) -> Finding {
     Finding {
         kind: FindingKind::Files,
         rule: rule.to_owned(),

@@ -266,7 +266,7 @@ fn report_invalid(text: &str, error: &toml::de::Error) -> CompileError {
         code: String::new(),
         message: format!("Cargo.toml is invalid: {reason}"),
         rendered: String::new(),
-        incompatible_crate: None,
+        ..CompileError::default()
     }
 }
 

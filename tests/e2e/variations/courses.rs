@@ -15,6 +15,7 @@ mod budgets;
 mod cargo_config;
 mod checks;
 mod classes;
+mod compile_errors;
 mod corrections;
 mod course_text;
 mod crates;

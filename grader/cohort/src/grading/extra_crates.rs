@@ -66,23 +66,23 @@ impl Class {
 pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Attention> {
     let mut questions = Vec::new();
     for exercise in &card.exercises {
-        questions.extend(exercise.crate_requests().map(|it| ask(&exercise.id, &it)));
+        questions.extend(
+            exercise
+                .crate_requests()
+                .filter_map(|it| ask(&exercise.id, &it)),
+        );
     }
     questions
 }
 
-fn ask(id: &ExerciseId, request: &CrateRequest) -> Attention {
-    let (concern, problem) = match request.kind() {
-        RequestKind::Crate => (Concern::Provisional, "needs a crate that the course lacks"),
-        RequestKind::Folder => (Concern::Provisional, "needs a folder that the upload lacks"),
-        RequestKind::OtherSource => (
-            Concern::Provisional,
-            "needs something that is not from crates.io",
-        ),
-        RequestKind::LaterRelease => (
-            Concern::Release,
-            "does not compile, perhaps because it asks for a later release of a crate",
-        ),
+fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Attention> {
+    let problem = match request.kind() {
+        RequestKind::Crate => "needs a crate that the course lacks",
+        RequestKind::Folder => "needs a folder that the upload lacks",
+        RequestKind::OtherSource => "needs something that is not from crates.io",
+        RequestKind::Excluded => "has a shared crate that needs one of its `excluded_crates`",
+        RequestKind::Edition => "has another edition than the course, and no test compiles",
+        RequestKind::LaterRelease => return None,
     };
 
     let refuse = format!("`--refuse-crate {request}`");
@@ -92,7 +92,10 @@ fn ask(id: &ExerciseId, request: &CrateRequest) -> Attention {
     } else {
         format!("wait for another upload, or give `cohort` the option {refuse}")
     };
-    Attention::new(concern, format!("{id} {problem}; {step}"))
+    Some(Attention::new(
+        Concern::Provisional,
+        format!("{id} {problem}; {step}"),
+    ))
 }
 
 /// Returns the text of the `manifest` of an exercise's extra crates, with `request` added. A crate

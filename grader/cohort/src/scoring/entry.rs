@@ -225,8 +225,7 @@ fn status_of(card: &Scorecard) -> (Status, String) {
         return (Status::Empty, reason);
     }
 
-    let mut questions = ask_about_crates(card).into_iter();
-    if let Some(question) = questions.find(|it| it.concern == Concern::Provisional) {
+    if let Some(question) = ask_about_crates(card).into_iter().next() {
         return (Status::Provisional, question.text);
     }
 

@@ -9,7 +9,9 @@ use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_model::verdict::{
+    BROKEN_PROGRAM, CHANGED_SIGNATURE, MISPLACED_ENTRY, UNCHANGED_STARTER, UNPLACED_FILE, Verdict,
+};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_submission::load::is_about_ungraded_work;
 
@@ -36,6 +38,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         // hidden checks that the report leaves out until the due date.
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
+        items.extend(card.exercises.iter().filter_map(review_compilation));
         items.extend(ask_about_crates(card));
         items.extend(review_upload(row, card));
         items.extend(review_withholding(scorer.class, card));
@@ -275,6 +278,41 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         Concern::Ignored,
         format!("{id}: {}", misplaced.message.text),
     ))
+}
+
+/// Returns a remark with the first error, if changed work does not compile, or if no test compiles
+/// with that work.
+fn review_compilation(exercise: &ExerciseScore) -> Option<Attention> {
+    let find = |rule: &str| exercise.findings.iter().find(|it| it.rule == rule);
+    if find(UNCHANGED_STARTER).is_some() {
+        return None;
+    }
+
+    let tests = Vec::from_iter(exercise.checks.iter().filter(|it| it.id.kind().is_test()));
+    let problem = if let Some(error) = exercise.errors.first() {
+        let outcome = match exercise.state {
+            State::Graded => "was graded without the code that does not compile",
+            _ => "does not compile",
+        };
+        format!(
+            "{outcome}: {}:{}: {}",
+            error.file, error.line, error.message
+        )
+    } else if let Some(finding) = find(BROKEN_PROGRAM) {
+        format!("compiles in part: {}", finding.message.text)
+    } else if tests.iter().all(|it| it.verdict == Verdict::NotCompiled) {
+        format!("compiles with no test: {}", tests.first()?.detail)
+    } else {
+        return None;
+    };
+
+    let mut text = format!("{} {problem}", exercise.id);
+    if let Some(request) = exercise.suspected_release() {
+        text += &format!(
+            "; if cargo builds the work, give `cohort` the option `--allow-crate {request}`"
+        );
+    }
+    Some(Attention::new(Concern::Uncompiled, text))
 }
 
 /// Returns a remark for each note of `card` about work that may not have been graded, if the

@@ -178,12 +178,21 @@ pub(super) fn collect(
             continue;
         };
         for corpus in &mut corpora {
-            if let Some(files) = sources.remove(&corpus.exercise) {
+            if let Some(mut files) = sources.remove(&corpus.exercise) {
+                files.retain(|path, _| !is_in_earlier_lab(path, course));
                 corpus.add(author.clone(), files)?;
             }
         }
     }
     Ok((corpora, unread))
+}
+
+/// Returns whether the file at `path` belongs to an earlier lab, which has a comparison of its own.
+fn is_in_earlier_lab(path: &str, course: &Course) -> bool {
+    let folder = path.split('/').next().unwrap_or_default();
+    course
+        .text(&format!("exercises/{folder}/exercise.toml"))
+        .is_some()
 }
 
 /// Returns each upload that counts, once, with the names of the students for whom it counts.

@@ -18,10 +18,10 @@ use moulinette_model::text::is_unsafe_to_show;
 use moulinette_submission::sources::normalize;
 
 /// Maximum number of lines in an excerpt.
-const MAX_LINES: usize = 40;
+const MAX_LINES: usize = 80;
 
 /// Maximum size of an excerpt, in bytes.
-const MAX_BYTES: usize = 4096;
+const MAX_BYTES: usize = 8192;
 
 /// Returns the `rendered` text of a compiler message without the excerpts of files outside the
 /// student's `directory`, which may be secret. The rest is escaped and truncated.

@@ -10,7 +10,10 @@ use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::{Finding, FindingKind};
 
 /// Maximum number of errors shown. Later errors often follow from the first ones.
-const MAX_ERRORS: usize = 8;
+pub const MAX_SHOWN_ERRORS: usize = 8;
+
+/// Maximum number of errors that are read from one compiler call.
+const MAX_ERRORS: usize = 256;
 
 /// Maximum number of findings of each kind.
 const MAX_FINDINGS: usize = 200;
@@ -21,7 +24,7 @@ const MAX_FINDING_CHARS: usize = 400;
 /// The compiler's message for a crate without documentation, which has no code of its own.
 const UNDOCUMENTED_CRATE: &str = "missing documentation for the crate";
 
-/// Returns the first few errors among the compiler's `messages`, with their source excerpts. Paths
+/// Returns the errors among the compiler's `messages`, with their source excerpts. Paths
 /// are made relative to `directory`, which holds the student's files.
 pub fn errors(messages: &[Message], directory: &Path) -> Vec<CompileError> {
     messages
@@ -42,8 +45,18 @@ fn compile_error(error: &Message, directory: &Path) -> CompileError {
         code: error.code.clone(),
         message: without_directory(&error.text, directory),
         rendered: trim(&error.rendered, directory),
-        incompatible_crate: None,
+        origin: find_origin(error, directory),
+        ..CompileError::default()
     }
+}
+
+/// Returns the value of [`CompileError::origin`].
+fn find_origin(error: &Message, directory: &Path) -> Option<(String, usize)> {
+    // An error about two places, such as a use after a move, is at the later place.
+    let primary = error.spans.iter().filter(|span| span.primary);
+    let outermost = primary.filter_map(|span| span.places().last());
+    let place = outermost.max_by_key(|place| place.bytes.start)?;
+    Some((own_file(place.file, directory)?, place.bytes.start))
 }
 
 /// Returns the warnings in the student's own files. Paths are relative to `directory`.

@@ -82,6 +82,7 @@ struct RawSpan<E> {
     is_primary: bool,
     label: Option<String>,
     suggested_replacement: Option<String>,
+    suggestion_applicability: Option<String>,
     expansion: Option<E>,
 }
 
@@ -157,21 +158,27 @@ impl<E: Expansion> RawMessage<E> {
         // The children are the `note:` and `help:` lines below the message.
         let mut help = Vec::new();
         let mut related = Vec::new();
-        let mut suggestion = None;
+        let mut suggestions = Vec::new();
         for mut child in self.children {
             if child.level == "help" && help.len() < MAX_HELPS {
                 help.push(plain(&child.message, MAX_TEXT));
             }
 
-            // The suggestion is the first child that has a replacement for each of its spans.
+            let is_machine_applicable = child
+                .spans
+                .iter()
+                .all(|span| span.suggestion_applicability.as_deref() == Some("MachineApplicable"));
+
+            // A suggestion is a child that has a replacement for each of its spans.
             let replacements: Vec<String> = child
                 .spans
                 .iter_mut()
                 .filter_map(|span| span.suggested_replacement.take())
                 .collect();
             let spans = build_spans(child.spans, MAX_SPANS - related.len());
-            if suggestion.is_none() && !spans.is_empty() && replacements.len() == spans.len() {
-                suggestion = Some(Suggestion {
+            if !spans.is_empty() && replacements.len() == spans.len() {
+                suggestions.push(Suggestion {
+                    is_machine_applicable,
                     help: plain(&child.message, MAX_TEXT),
                     edits: spans.iter().cloned().zip(replacements).collect(),
                 });
@@ -188,7 +195,7 @@ impl<E: Expansion> RawMessage<E> {
             spans: build_spans(self.spans, MAX_SPANS),
             related,
             help,
-            suggestion,
+            suggestions,
         })
     }
 }

@@ -155,7 +155,7 @@ impl<'a> Linter<'a> {
             .code
             .finding(place.path, &place.bytes, &message.code, text);
 
-        if let Some(suggested) = &message.suggestion {
+        if let Some(suggested) = message.suggestions.first() {
             // The suggestion is shown as a diff of one file, so keep only the edits in the
             // finding's file.
             let mut edits = Vec::new();

@@ -98,11 +98,31 @@ impl<'a> Editors<'a> {
         changed
     }
 
+    /// Applies the compiler's harmless fixes to a driver. Returns the path and the new text of each
+    /// file that changed. Tests are never fixed, so that they fail as under cargo.
+    pub(crate) fn apply_fixes(&mut self, messages: &[Message]) -> Vec<(&str, &str)> {
+        if self.sources.role != Role::Driver {
+            return Vec::new();
+        }
+        self.open_files(messages);
+
+        let mut changed = Vec::new();
+        for editor in &mut self.editors {
+            let old_text = editor.text.clone();
+            editor.apply_fixes(messages);
+            if editor.text != old_text {
+                changed.push((editor.file.as_str(), editor.text()));
+            }
+        }
+        changed
+    }
+
     /// Returns the code that was disabled in all files, with the reasons.
     pub(crate) fn finish(self) -> Losses {
         let mut losses = Losses::default();
         for editor in self.editors {
             losses.parts.extend(editor.lost);
+            losses.words_of_fixes.extend(editor.words_of_fixes);
             if losses.first.is_none() {
                 losses.first = editor.first_loss;
             }

@@ -102,7 +102,7 @@ impl Editor {
 
     /// If the compiler's `path` names this file, returns the start of `path` up to and including
     /// the folder of the checks: `/tmp/runner/` for `/tmp/runner/driver/keys.rs`.
-    fn folder_of<'p>(&self, path: &'p str) -> Option<&'p str> {
+    pub(super) fn folder_of<'p>(&self, path: &'p str) -> Option<&'p str> {
         let folder = path.strip_suffix(&self.file)?;
         let above = if self.folder.is_empty() {
             folder

@@ -26,22 +26,22 @@ impl UseItem {
         let root = self.imports.first().map_or("", Import::root);
         ["std", "core", "alloc", "runner"].contains(&root) || root.ends_with("_protocol")
     }
+}
 
-    /// Returns the byte range of the smallest branch around `offset` with its comma, or else of the
-    /// whole item. `text` is the item's file.
-    pub(super) fn branch_at(&self, text: &str, offset: usize) -> Range<usize> {
-        let tokens = Tokens::read(&text[self.whole.clone()]);
-        let start_of = |at| self.whole.start + tokens.bytes(at).start;
+/// Returns the byte range of the smallest branch around `offset` with its comma, or else `item`,
+/// which is the range of a `use` item in `text`.
+pub(super) fn find_branch(text: &str, item: &Range<usize>, offset: usize) -> Range<usize> {
+    let tokens = Tokens::read(&text[item.clone()]);
+    let start_of = |at| item.start + tokens.bytes(at).start;
 
-        let mut smallest = self.whole.clone();
-        for brace in (0..tokens.len()).filter(|at| tokens.is_brace(*at)) {
-            let closing_brace = tokens.after(brace) - 1;
-            let borders = Vec::from_iter(tokens.list_items(brace).chain([closing_brace]));
-            let mut branches = borders
-                .windows(2)
-                .map(|it| start_of(it[0])..start_of(it[1]));
-            smallest = branches.find(|it| it.contains(&offset)).unwrap_or(smallest);
-        }
-        smallest
+    let mut smallest = item.clone();
+    for brace in (0..tokens.len()).filter(|at| tokens.is_brace(*at)) {
+        let closing_brace = tokens.after(brace) - 1;
+        let borders = Vec::from_iter(tokens.list_items(brace).chain([closing_brace]));
+        let mut branches = borders
+            .windows(2)
+            .map(|it| start_of(it[0])..start_of(it[1]));
+        smallest = branches.find(|it| it.contains(&offset)).unwrap_or(smallest);
     }
+    smallest
 }

@@ -67,6 +67,8 @@ pub struct Losses {
     pub parts: Vec<Disabled>,
     /// The first compiler error that led to an edit, or `None` if the program compiled unchanged.
     pub first: Option<Loss>,
+    /// The words in the errors that led to a fix of a call.
+    pub(crate) words_of_fixes: BTreeSet<String>,
 }
 
 impl Losses {
@@ -118,9 +120,8 @@ pub struct Disabled {
     /// For one input of a parameterized test, such as a `#[case(..)]`, the position of the input in
     /// its list, from 1.
     case: Option<usize>,
-    /// The words in the disabled code's identifiers, from which a macro may have made the names of
-    /// tests.
-    words: BTreeSet<String>,
+    /// The identifiers in the disabled code.
+    pub(crate) identifiers: BTreeSet<String>,
 }
 
 /// The signs that a missing test came from a certain piece of disabled code. In comparisons, an
@@ -157,12 +158,7 @@ impl Disabled {
         is_replaced: bool,
         loss: &Loss,
     ) -> Self {
-        // Collect the words in the part's identifiers. A macro may build the name of a test from
-        // these words, so they later help to tell which part a test came from.
-        let mut own_words = BTreeSet::new();
-        for identifier in outline.identifiers.within(&part.whole) {
-            own_words.extend(words(&identifier.text));
-        }
+        let identifiers = outline.identifiers.within(&part.whole);
 
         // A case is one input of a parameterized test, such as a `#[case(..)]` of rstest.
         let case = match &part.kind {
@@ -187,7 +183,7 @@ impl Disabled {
             may_hide_tests,
             module: part.module.clone(),
             case,
-            words: own_words,
+            identifiers: identifiers.map(|it| it.text.clone()).collect(),
         }
     }
 
@@ -218,7 +214,10 @@ impl Disabled {
             .iter()
             .filter(|module| segments.contains(&module.as_str()))
             .count();
-        let shared_words = words(test).filter(|word| self.words.contains(word)).count();
+
+        // A macro may build the name of a test from the words of the identifiers.
+        let own_words = BTreeSet::from_iter(self.identifiers.iter().flat_map(|it| words(it)));
+        let shared_words = words(test).filter(|word| own_words.contains(word)).count();
 
         Resemblance {
             // Code without a name, such as a macro call, may define a test of any name.

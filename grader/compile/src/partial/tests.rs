@@ -28,7 +28,7 @@ fn error(code: &str, text: &str, bytes: Range<usize>) -> Message {
         spans: vec![span],
         related: vec![],
         help: vec![],
-        suggestion: None,
+        suggestions: Vec::new(),
     }
 }
 

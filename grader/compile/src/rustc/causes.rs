@@ -7,10 +7,11 @@
 
 use std::path::Path;
 
-use crate::diagnostics::{Message, own_location};
+use crate::diagnostics::{MAX_SHOWN_ERRORS, Message, own_location};
 use crate::general_crates::{UNRESOLVED, find_library};
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::manifest::BUILD_SCRIPT;
+use moulinette_course::rust::{cfg::Cfg, items};
 use moulinette_model::crates::{Series, may_be_imported_as};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
@@ -42,8 +43,10 @@ pub(super) fn insert(
     let mut errors = messages.iter().filter(|message| message.is_error());
 
     let mut explained = Vec::new();
-    for shown_error in shown {
-        if let Some(error) = errors.next() {
+    for (index, mut shown_error) in shown.into_iter().enumerate() {
+        if let Some(error) = errors.next().filter(|_| index < MAX_SHOWN_ERRORS) {
+            shown_error.release = find_release(admitted, &dependencies, kit, error);
+
             let found = skipped_file(admitted, error)
                 .or_else(|| outside_file(error, root))
                 .or_else(|| build_script(admitted, error))
@@ -224,6 +227,40 @@ fn mismatched_dependency(
     })
 }
 
+/// Returns the value of [`CompileError::release`] for `error`.
+fn find_release(
+    admitted: &Admitted,
+    dependencies: &[ActiveDependency<'_>],
+    kit: &ExerciseKit,
+    error: &Message,
+) -> Option<String> {
+    let sources = admitted.sources();
+    dependencies.iter().find_map(|dependency| {
+        let library = find_library(dependency, &kit.allowed, &kit.general)?;
+        let name = &dependency.name;
+        let is_concerned =
+            concerns(error, name, library, sources) || names_import(error, name, sources);
+        (is_concerned && !library.has_own_source)
+            .then(|| format!("{}@{}", library.package, library.version))
+    })
+}
+
+/// Returns whether the first line of `error` quotes a name that its file imports from the crate `name`.
+fn names_import(error: &Message, name: &str, sources: &Sources) -> bool {
+    let Some(text) = error
+        .spans
+        .iter()
+        .find_map(|span| sources.files.get(&span.file))
+    else {
+        return false;
+    };
+
+    let quoted_words = Vec::from_iter(quoted(&error.text).flat_map(words));
+    let items = items::read(text, Cfg::host());
+    let mut imports = items::walk(&items).flat_map(|(item, _)| &item.imports);
+    imports.any(|it| it.root() == name && quoted_words.contains(&it.name.as_str()))
+}
+
 /// Returns the pieces of code that `text` has between backticks.
 fn quoted(text: &str) -> impl Iterator<Item = &str> {
     text.split('`').skip(1).step_by(2)
@@ -284,7 +321,7 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
         code: String::new(),
         message: plain(message, MAX_MESSAGE),
         rendered: String::new(),
-        incompatible_crate: None,
+        ..CompileError::default()
     }
 }
 

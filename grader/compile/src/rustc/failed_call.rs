@@ -120,7 +120,7 @@ pub(super) fn errors(
             code: String::new(),
             message: format!("the compiler did not finish: {}", describe(outcome)),
             rendered: String::new(),
-            incompatible_crate: None,
+            ..CompileError::default()
         });
     }
     errors

@@ -11,13 +11,13 @@ use sandbox::{Job, Termination};
 use super::failed_call::errors;
 use super::manifest_settings::add_program_variables;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
-use super::{BuildError, Builder, Compilation, Crates, Purpose, causes, flag, flags};
+use super::{BuildError, Builder, Compilation, Crates, Purpose, causes, dead_code, flag, flags};
 use crate::diagnostics::{self, Message};
 use crate::{program_stand_in, shims};
 use moulinette_model::exercise::Module;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
-use moulinette_model::verdict::{Finding, FindingKind};
+use moulinette_model::verdict::{BROKEN_PROGRAM, Finding, FindingKind};
 use moulinette_submission::fragments::find_stub_lines;
 use moulinette_submission::modules;
 use moulinette_submission::policy::{Admitted, rules};
@@ -273,6 +273,7 @@ impl Builder<'_> {
                 Compilation::record(admitted, &job, (root, entry), Purpose::Code, own_files)?;
             crates.compilations.extend(record);
 
+            dead_code::remove_unavoidable(&mut messages, admitted, root);
             self.remove_messages_about_stubs(&mut messages, admitted, root);
             findings.extend(diagnostics::findings(&messages, root));
             return Ok(Ok(findings));
@@ -353,7 +354,12 @@ impl Builder<'_> {
             let Some((file, line, _)) = diagnostics::own_location(message, root) else {
                 return true;
             };
-            let Some(text) = admitted.sources().files.get(&file) else {
+            // The messages about a path crate name that crate first.
+            let prefix = self.kit.subject.as_ref().map(|it| format!("{}/", it.name));
+            let path = file
+                .strip_prefix(&prefix.unwrap_or_default())
+                .unwrap_or(&file);
+            let Some(text) = admitted.sources().files.get(path) else {
                 return true;
             };
 
@@ -398,22 +404,40 @@ impl Builder<'_> {
             ..*self
         };
 
-        let compile = |files| {
-            let sources = Sources {
-                files,
-                ..admitted.sources().clone()
-            };
-            write_sources(unit.root, &sources, admitted)?;
-            let job = builder.unit_job(admitted, unit, &Crates::default());
-            let (outcome, _) = self.run_lowering_lints(job, &sources, &self.output(unit))?;
-            Ok(outcome.termination.success().then_some(()))
+        let files = admitted.sources().all_files();
+        let mut is_stale = false;
+        let compile = |with_shims: shims::Files| {
+            let mut edited = admitted.clone();
+            for (path, text) in with_shims
+                .iter()
+                .filter(|(path, text)| files[*path] != **text)
+            {
+                edited.edit(path, text);
+            }
+
+            let is_built = builder.rebuild(&edited, unit)?;
+            is_stale = !is_built && !self.kit.rebuilt.is_empty();
+            Ok::<_, BuildError>(is_built.then_some(()))
         };
-        shims::apply(
-            &admitted.exercise().shims,
-            &admitted.sources().files,
-            compile,
-        )
-        .map(drop)
+        shims::apply(&admitted.exercise().shims, &files, compile)?;
+
+        // A failed attempt may have replaced a path crate that the library depends on.
+        if is_stale {
+            builder.rebuild(admitted, unit)?;
+        }
+        Ok(())
+    }
+
+    /// Compiles the path crates and the library `unit` again. Returns whether all of them compile.
+    fn rebuild(&self, admitted: &Admitted, unit: Unit<'_>) -> Result<bool, BuildError> {
+        if self.compile_path_crates(admitted)?.is_err() {
+            return Ok(false);
+        }
+
+        write_sources(unit.root, admitted.sources(), admitted)?;
+        let job = self.unit_job(admitted, unit, &Crates::default());
+        let (outcome, _) = self.run_lowering_lints(job, admitted.sources(), &self.output(unit))?;
+        Ok(outcome.termination.success())
     }
 
     /// Returns the path at which the submission's compiled library is written in this working
@@ -516,7 +540,7 @@ impl Builder<'_> {
 fn note_broken_program(name: &str, error: &CompileError) -> Finding {
     Finding {
         kind: FindingKind::Files,
-        rule: "program-not-compiled".to_owned(),
+        rule: BROKEN_PROGRAM.to_owned(),
         file: error.file.clone(),
         line: error.line,
         column: 0,

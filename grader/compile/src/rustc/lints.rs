@@ -28,7 +28,7 @@ impl Builder<'_> {
     /// first fails here.
     ///
     /// So if every error is a lint of rustc whose name occurs in the submission, the crate is
-    /// compiled again with these lints as warnings.
+    /// compiled again with these lints as warnings. Beside other errors, such lints are left out.
     pub(super) fn run_lowering_lints(
         &self,
         mut job: Job,
@@ -38,7 +38,7 @@ impl Builder<'_> {
         let mut retries = 0;
         loop {
             let outcome = self.run(&job, output)?;
-            let messages = diagnostics::read(&outcome.stderr);
+            let mut messages = diagnostics::read(&outcome.stderr);
             let errors = messages.iter().filter(|message| message.is_error());
             let error_codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
 
@@ -56,14 +56,19 @@ impl Builder<'_> {
             }
 
             // The code of a lint's error is the name of the lint.
-            let may_retry = retries < MAX_RETRIES
-                && !error_codes.is_empty()
-                && error_codes.iter().all(|code| may_lower(code, sources));
-            if !may_retry {
+            let (allowed, real): (BTreeSet<String>, BTreeSet<String>) = error_codes
+                .into_iter()
+                .map(str::to_owned)
+                .partition(|code| may_lower(code, sources));
+            if !real.is_empty() {
+                messages.retain(|message| !allowed.contains(&message.code));
+                return Ok((outcome, messages));
+            }
+            if allowed.is_empty() || retries == MAX_RETRIES {
                 return Ok((outcome, messages));
             }
 
-            for lint in error_codes {
+            for lint in allowed {
                 job.args.push(format!("--force-warn={lint}").into());
             }
             retries += 1;

@@ -9,7 +9,7 @@ use moulinette_model::verdict::{Finding, FindingKind};
 use moulinette_submission::policy::{self, Admission, Admitted};
 
 impl Builder<'_> {
-    /// Compiles the kit's [`Rebuilt`] crates for the submission `admitted`, and returns the policy's
+    /// Compiles the kit's [`Rebuilt`] crates for the submission `admitted`, and returns the
     /// findings in the student's crates. The inner error is the outcome of a crate that fails.
     pub(super) fn compile_path_crates(
         &self,
@@ -39,15 +39,17 @@ impl Builder<'_> {
                 file.insert_str(0, &prefix);
             }
 
+            // The warnings of an earlier lab have counted in that lab.
+            let is_added = admitted
+                .added_crates()
+                .any(|(name, _)| *name == rebuilt.name);
+            let counts = |finding: &Finding| is_added || finding.kind == FindingKind::Policy;
             match outcome {
-                Ok(own) if given.is_none() => findings.extend(own),
+                Ok(own) if given.is_none() => findings.extend(own.into_iter().filter(counts)),
                 Ok(_) => {}
                 Err(failure) => return Ok(Err(failure)),
             }
         }
-
-        // Warnings count only in the exercise that a crate was written for.
-        findings.retain(|finding| finding.kind == FindingKind::Policy);
         Ok(Ok(findings))
     }
 

@@ -18,6 +18,9 @@ use moulinette_model::run_results::CompileError;
 /// disabled. One missing item takes two or three rounds.
 const MAX_ROUNDS: usize = 12;
 
+/// The most rounds that apply the compiler's fixes. A removed borrow may need a clone in the next round.
+const MAX_FIXING_ROUNDS: usize = 4;
+
 /// The number of errors that are quoted for checks that do not compile.
 const MAX_QUOTED_ERRORS: usize = 3;
 
@@ -99,15 +102,29 @@ impl Builder<'_> {
 
         let mut editors = Editors::new(*sources);
         let mut first_error = None;
+        let mut fixing_rounds = 0;
+
         // Round `MAX_ROUNDS` gives up on small edits, and disables everything in the files that
         // still have errors. One more round compiles the result.
-        for round in 0..=MAX_ROUNDS + 1 {
+        let mut round = 0;
+        while round <= MAX_ROUNDS + 1 {
             let outcome = compile()?;
             if outcome.termination == Termination::Exited(0) {
                 return Ok(editors.finish());
             }
 
             let messages = diagnostics::read(&outcome.stderr);
+            if fixing_rounds < MAX_FIXING_ROUNDS {
+                let fixed_files = editors.apply_fixes(&messages);
+                for (name, text) in &fixed_files {
+                    write(&folder.join(name), text)?;
+                }
+                if !fixed_files.is_empty() {
+                    fixing_rounds += 1;
+                    continue;
+                }
+            }
+
             let disable_everything = round == MAX_ROUNDS;
             let changed_files = editors.apply(&messages, disable_everything);
             // No edit is possible after a linker error or a crash, which point to no source code,
@@ -127,6 +144,7 @@ impl Builder<'_> {
             for (name, text) in &changed_files {
                 write(&folder.join(name), text)?;
             }
+            round += 1;
         }
 
         let problem = "too many rounds of removing checks that do not compile";

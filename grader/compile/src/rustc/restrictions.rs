@@ -30,14 +30,8 @@ pub(super) fn write_sources(
     admitted: &Admitted,
 ) -> Result<(), BuildError> {
     let exercise = admitted.exercise();
-    let restrict = if exercise.may_use(Module::Unsafe) {
-        str::to_owned
-    } else {
-        rewrite::disable_assembly
-    };
-
     for (path, text) in &sources.files {
-        let mut text = rewrite::neutralize_attributes(text);
+        let mut text = to_compiled_text(text, exercise);
 
         // The checks expect the items of `exercise.entry` at the crate root. A student's own root
         // may declare that file as a module.
@@ -47,16 +41,28 @@ pub(super) fn write_sources(
         if is_own_root && rewrite::declares_module(&text, module) {
             text += &format!("\n#[allow(warnings)] pub use self::{module}::*;\n");
         }
-        write(&root.join(path), restrict(&text))?;
+        write(&root.join(path), text)?;
     }
     for (path, bytes) in &sources.assets {
         // `include!` and `#[path]` can turn any text file into code.
         match str::from_utf8(bytes) {
-            Ok(text) => write(&root.join(path), restrict(text))?,
+            Ok(text) => write(&root.join(path), restrict_assembly(text, exercise))?,
             Err(_) => write(&root.join(path), bytes)?,
         }
     }
     Ok(())
+}
+
+/// Returns the text that the compiler reads in place of a submitted Rust file.
+pub(crate) fn to_compiled_text(text: &str, exercise: &Exercise) -> String {
+    restrict_assembly(&rewrite::neutralize_attributes(text), exercise)
+}
+
+fn restrict_assembly(text: &str, exercise: &Exercise) -> String {
+    if exercise.may_use(Module::Unsafe) {
+        return text.to_owned();
+    }
+    rewrite::disable_assembly(text)
 }
 
 /// Makes unsafe code a warning in a compiler `job` that has both the student's code and the course's

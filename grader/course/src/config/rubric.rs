@@ -78,6 +78,7 @@ struct PenaltyOverrides {
     missing_docs: Option<Penalty>,
     docs_of_functions_only: Option<bool>,
     policy: Option<Penalty>,
+    compile_error: Option<Points>,
 }
 
 /// A group of checks that share points, or points that are given by hand.
@@ -130,6 +131,7 @@ impl PenaltyOverrides {
                 .docs_of_functions_only
                 .unwrap_or(defaults.docs_of_functions_only),
             policy: self.policy.unwrap_or(defaults.policy),
+            compile_error: self.compile_error.or(defaults.compile_error),
         }
     }
 }
@@ -220,8 +222,11 @@ pub(crate) fn rubric_with_skipped(
             .with_critical(critical)
             .with_budget_needs(budget_needs);
         let rubric = void_checks(rubric, voided, known, source)?;
-        let limits = file.budget_limits;
-        Some(rubric.with_verdict_rules(VerdictRules { limits, weightless }))
+        Some(rubric.with_verdict_rules(VerdictRules {
+            limits: file.budget_limits,
+            weightless,
+            defers_errors: penalties.for_deferred_errors().is_some(),
+        }))
     })
 }
 

@@ -8,6 +8,7 @@ use tokio::sync::OnceCell;
 use super::{Grader, crate_requests};
 use crate::run::{self, RunError, RunOptions};
 use moulinette_compile::context::Context;
+use moulinette_compile::diagnostics::MAX_SHOWN_ERRORS;
 use moulinette_compile::general_crates::unresolved_crate;
 use moulinette_compile::incremental::Incremental;
 use moulinette_compile::program_stand_in;
@@ -27,8 +28,10 @@ use moulinette_submission::policy::{self, Admission, Admitted};
 /// The exercise's kit is prepared once, when it is first needed, so refused sources build no kit.
 pub struct BuildStage<'a> {
     grader: &'a Grader,
-    package: &'a Package,
-    queue: Queue,
+    pub(super) package: &'a Package,
+    pub(super) queue: Queue,
+    /// Whether functions that do not compile may be replaced by placeholders.
+    pub(super) defers_errors: bool,
     context: OnceCell<Context>,
 }
 
@@ -59,11 +62,20 @@ impl<'a> BuildStage<'a> {
         Self::with_queue(grader, package, grader.env.scheduler.queue())
     }
 
-    pub(super) fn with_queue(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
+    /// Creates the build stage for work that gets a mark, whose jobs go through `queue`.
+    pub(super) fn for_student(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
+        Self {
+            defers_errors: package.rubric.verdict_rules().defers_errors,
+            ..Self::with_queue(grader, package, queue)
+        }
+    }
+
+    fn with_queue(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
         Self {
             grader,
             package,
             queue,
+            defers_errors: false,
             context: OnceCell::new(),
         }
     }
@@ -144,6 +156,16 @@ impl<'a> BuildStage<'a> {
         admitted: Admitted,
         mode: BuildMode<'_>,
     ) -> Result<Built<Build>, RunError> {
+        let mut built = self.compile_with_all_errors(admitted, mode).await?;
+        shorten_errors(&mut built);
+        Ok(built)
+    }
+
+    pub(super) async fn compile_with_all_errors(
+        &self,
+        admitted: Admitted,
+        mode: BuildMode<'_>,
+    ) -> Result<Built<Build>, RunError> {
         let plain = self.context().await?;
         let mut crates = plain.choose_crates(&admitted, &[]);
         loop {
@@ -161,18 +183,11 @@ impl<'a> BuildStage<'a> {
                     continue;
                 }
 
-                let requests = crate_requests::find(&context, &admitted, &errors);
-                if requests.is_empty() && built.is_err() {
-                    let note = crate_requests::note_unlocked_releases(&context, &admitted, &errors);
-                    notes.extend(note);
-                }
-                notes.extend(requests);
+                notes.extend(crate_requests::find(&context, &admitted, &errors));
             }
 
-            match &mut built {
-                Ok(build) => build.programs.findings.extend(notes),
-                Err(RunResults::BuildFailed { findings, .. }) => findings.extend(notes),
-                Err(_) => {}
+            if let Some(findings) = findings_of(&mut built) {
+                findings.extend(notes);
             }
             return Ok(built);
         }
@@ -232,6 +247,27 @@ impl<'a> BuildStage<'a> {
         };
         let reached_limits = context.reached_compiler_limits.lock();
         reached_limits.expect("no holder panics").clone()
+    }
+}
+
+/// Returns the findings of work that was compiled, with or without success.
+pub(super) fn findings_of(built: &mut Built<Build>) -> Option<&mut Vec<Finding>> {
+    match built {
+        Ok(build) => Some(&mut build.programs.findings),
+        Err(RunResults::BuildFailed { findings, .. }) => Some(findings),
+        Err(_) => None,
+    }
+}
+
+/// Keeps only the errors of a failed build that a report shows.
+pub(super) fn shorten_errors(built: &mut Built<Build>) {
+    if let Err(RunResults::BuildFailed { errors, .. }) = built {
+        // The grader's own explanations have no rendered text, and do not count.
+        let mut count = 0;
+        errors.retain(|error| {
+            count += usize::from(!error.rendered.is_empty());
+            count <= MAX_SHOWN_ERRORS
+        });
     }
 }
 

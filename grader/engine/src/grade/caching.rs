@@ -24,7 +24,19 @@ struct Obtained {
 }
 
 impl Grader {
-    /// Returns the key under which the results for `sources` are cached.
+    /// Returns the key under which [`Self::grade`] caches the results for `sources`.
+    pub fn grading_key(&self, package: &Package, sources: &Sources) -> Key {
+        let key = self.cache_key(package, sources, &Scope::All);
+        if !package.rubric.verdict_rules().defers_errors {
+            return key;
+        }
+
+        // Errors are deferred only if the starter compiles.
+        let starter = moulinette_compile::reference::starter(&self.env.course, package);
+        Key::new(starter.digest(), &["deferred errors", &key.to_string()])
+    }
+
+    /// Returns the key for the results of [`Self::check`], which defers no compile errors.
     pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
         let unsupported = self.unsupported(package);
         let layers = isolation::active_layers(&self.env.sandbox);
@@ -41,6 +53,7 @@ impl Grader {
         } = &self.options;
         let mut rules = package.rubric.verdict_rules().clone();
         rules.retain(|id| scope.contains(id));
+        rules.defers_errors = false;
         let settings = format!("{scope:?} {rules:?} {seed} {shrink} {env:?} {host} {is_handout}");
 
         // A partial upload is built with the starter's code, which the package's key leaves out.
@@ -94,7 +107,7 @@ impl Grader {
             None => return Ok(Graded::timed(package, RunResults::Missing, &queue)),
         };
 
-        let key = self.cache_key(package, sources, &Scope::All);
+        let key = self.grading_key(package, sources);
         let Obtained { results, cached } = match self.read_cache(package, key) {
             Some(results) => Obtained {
                 results,

@@ -7,12 +7,8 @@ use std::collections::BTreeSet;
 use moulinette_compile::context::Context;
 use moulinette_compile::general_crates::{find_library, unresolved_crate, used_dependencies};
 use moulinette_compile::kit::{Library, StudentsCrate};
-use moulinette_model::crates::{
-    CrateRequest, GeneralCrate, NO_LOCKFILE_RULE, RequestKind, Series, note_extra_crate,
-    note_on_manifest,
-};
+use moulinette_model::crates::{CrateRequest, GeneralCrate, RequestKind, Series, note_extra_crate};
 use moulinette_model::exercise::Exercise;
-use moulinette_model::locale::msg;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
@@ -42,35 +38,6 @@ pub(super) fn note_extra_crates(
         }
     }
     notes
-}
-
-/// Returns a note with our releases of the crates that `admitted` uses without a lockfile. Cargo
-/// gives such work the newest releases, with which the work might compile without these `errors`.
-pub(super) fn note_unlocked_releases(
-    context: &Context,
-    admitted: &Admitted,
-    errors: &[CompileError],
-) -> Option<Finding> {
-    let host = context.env.toolchain.host();
-
-    let mut releases = BTreeSet::new();
-    for StudentsCrate { code, supplied, .. } in context.kit.students_crates(admitted) {
-        if !code.sources().locked.is_empty() {
-            continue;
-        }
-        for dependency in used_dependencies(code, host, errors) {
-            let linked = find_library(&dependency, supplied, &context.kit.general);
-            let from_registry = linked.filter(|it| !it.has_own_source);
-            releases.extend(from_registry.map(|it| format!("`{}` {}", it.package, it.version)));
-        }
-    }
-    if releases.is_empty() {
-        return None;
-    }
-
-    let releases = Vec::from_iter(releases).join(", ");
-    let message = msg!("files-no-lockfile", releases = releases);
-    Some(note_on_manifest(NO_LOCKFILE_RULE, 0, message))
 }
 
 /// Returns a finding for each request of `admitted`, whose build in `context` has these `errors`.
@@ -108,9 +75,18 @@ pub(super) fn find(
 
         for dependency in used_dependencies(code, host, errors) {
             let linked = find_library(&dependency, supplied, &context.kit.general);
-            let Some(request) = find_request(&dependency, linked, supplied) else {
+            let Some(mut request) = find_request(&dependency, linked, supplied) else {
                 continue;
             };
+
+            // A shared crate may need an excluded crate for another exercise.
+            let is_shared = !prefix.is_empty();
+            if is_shared
+                && request.kind() == RequestKind::Crate
+                && code.exercise().excludes_crate(&request.package)
+            {
+                request = CrateRequest::new(&request.package, CrateRequest::EXCLUDED);
+            }
 
             // No decision can help work that also needs a forbidden crate.
             let line = code.manifest().line(&dependency.keys);
@@ -126,7 +102,7 @@ pub(super) fn find(
                 continue;
             }
 
-            let finding = in_manifest(request.to_finding(line, linked.map(|it| &it.version)));
+            let finding = in_manifest(request.to_finding(line));
             if request.kind() == RequestKind::LaterRelease {
                 later_releases.push(finding);
             } else {
@@ -152,7 +128,7 @@ fn check_package(
 ) -> Option<Finding> {
     let edition_line = manifest.line(&["package", "edition"]);
     if manifest.lacks_workspace() && has_error_at(edition_line) {
-        return Some(request_workspace().to_finding(edition_line, None));
+        return Some(request_workspace().to_finding(edition_line));
     }
 
     // The compiler's version starts like `rustc 1.95.0`.
@@ -163,7 +139,7 @@ fn check_package(
     }
 
     let request = CrateRequest::new(&format!("rust-{wanted}"), CrateRequest::OTHER_SOURCE);
-    Some(request.to_finding(manifest.line(&["package", "rust-version"]), None))
+    Some(request.to_finding(manifest.line(&["package", "rust-version"])))
 }
 
 fn request_workspace() -> CrateRequest {
@@ -197,7 +173,7 @@ fn find_request(
 fn is_forbidden(request: &CrateRequest, exercise: &Exercise) -> bool {
     if matches!(
         request.kind(),
-        RequestKind::Folder | RequestKind::LaterRelease
+        RequestKind::Folder | RequestKind::LaterRelease | RequestKind::Excluded
     ) {
         return false;
     }

@@ -39,7 +39,7 @@ pub(super) async fn add(
     checks: &mut [CheckRecord],
     options: &RunOptions,
 ) -> Result<(), RunError> {
-    let mut sources = admitted.sources().files.values();
+    let mut sources = admitted.sources().all_files().into_values();
     let can_abort = sources.any(|text| text.contains("extern") || text.contains("Drop"));
 
     let suite = &stage.context().await?.package.suite;

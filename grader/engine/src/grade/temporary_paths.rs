@@ -15,13 +15,17 @@ use moulinette_model::run_results::RunResults;
 /// Makes each path in `results` relative, if it leads into a working directory below `scratch`.
 pub(super) fn remove(results: &mut RunResults, scratch: &Path) {
     let RunResults::Graded {
-        checks, findings, ..
+        checks,
+        findings,
+        errors,
+        ..
     } = results
     else {
         return remove_from(results, scratch);
     };
 
     remove_from(findings, scratch);
+    remove_from(errors, scratch);
     for check in checks.iter_mut().filter(|check| !check.verdict.is_pass()) {
         // This field is not serialised.
         let was_refused_a_thread = check.was_refused_a_thread;

@@ -37,7 +37,7 @@ pub(super) fn shorten(output: &str, sources: &Sources) -> String {
 fn own_frame(function: &str, location: &str, sources: &Sources) -> Option<String> {
     let location = location.trim_start_matches("./");
     let file = location.split(':').next().unwrap_or_default();
-    let is_own = file.starts_with("tests/") || sources.files.contains_key(file);
+    let is_own = file.starts_with("tests/") || sources.find_file(file).is_some();
     if !is_own {
         return None;
     }

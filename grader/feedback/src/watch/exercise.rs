@@ -141,11 +141,7 @@ impl<'a> Watched<'a> {
         // The results arrived in any order. Restore the order in which the exercise lists them.
         let listed = &self.package.checks;
         checks.sort_by_cached_key(|record| listed.iter().position(|check| check.id == record.id));
-        RunResults::Graded {
-            checks,
-            findings: build.programs.findings.clone(),
-            unwritten: build.programs.unwritten.to_vec(),
-        }
+        build.programs.to_results(checks)
     }
 
     fn has_too_many_timeouts(&self) -> bool {

@@ -8,7 +8,6 @@ use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scope::Scope;
 use moulinette_submission::load::{LoadOutcome, Submission};
 
 /// The exercises whose current sources pass all checks, or earn full points.
@@ -95,7 +94,7 @@ impl<'a> Finished<'a> {
             return None;
         };
         let package = &self.catalog.packages[id];
-        let of_grade = self.grader.cache_key(package, sources, &Scope::All);
+        let of_grade = self.grader.grading_key(package, sources);
         let of_watch = Key::new(sources.digest(), &["watch", &of_grade.to_string()]);
         Some([of_grade, of_watch])
     }

@@ -1,8 +1,7 @@
 //! The first thing to fix in an exercise, as the summary and watch mode show it.
 
-use moulinette_model::crates::NO_LOCKFILE_RULE;
-use moulinette_model::locale::{tr, translate_stored};
-use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
+use moulinette_model::locale::tr;
+use moulinette_model::verdict::{FindingKind, MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::{Diagnostic, unwritten};
@@ -73,7 +72,7 @@ fn starts_with_unwritten(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> 
 }
 
 /// Writes the first thing to fix in `exercise`, with a heading and a remark on other problems, in
-/// at most `max_rows` rows.
+/// at most `max_rows` rows. Only a compiler error may take more rows, since its help comes last.
 pub(crate) fn write_first_fix(
     page: &mut Page,
     card: &Scorecard,
@@ -105,6 +104,11 @@ pub(crate) fn write_first_fix(
     let failures = failures::by_priority(exercise);
     if !exercise.errors.is_empty() || !failures.is_empty() {
         write_likely_cause(&mut draft, exercise);
+    }
+
+    if !exercise.errors.is_empty() {
+        write_compile_error(&mut draft, card, exercise);
+        return page.append(&draft);
     }
 
     let others = further_problems(exercise, &failures);
@@ -144,7 +148,41 @@ fn write_likely_cause(page: &mut Page, exercise: &ExerciseScore) {
     }
 }
 
-/// Writes the first compiler error, or else the first of `failures`, or else the first finding.
+/// Writes the first compiler error of `exercise` in full, and what the errors have cost.
+fn write_compile_error(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    // The heading already has the first line.
+    for line in view::compile_error(&exercise.errors[0]).iter().skip(1) {
+        page.code(2, PLAIN, line);
+    }
+    if let Some(note) = view::compiler_note(card, exercise) {
+        page.text(2, DIM, &note);
+    }
+
+    let replaced = exercise.replaced_functions();
+    if !replaced.is_empty() {
+        page.text(
+            2,
+            WARNING,
+            &tr!("replaced-functions", names = replaced.join(", ")),
+        );
+    } else if let Some(finding) = exercise
+        .findings
+        .iter()
+        .find(|it| it.kind == FindingKind::CompileError)
+    {
+        page.text(2, WARNING, &view::finding(finding));
+    }
+
+    let mut remarks = view::deductions(exercise);
+    if exercise.errors.len() > 1 {
+        remarks.insert(0, tr!("other-errors", count = exercise.errors.len() - 1));
+    }
+    if !remarks.is_empty() {
+        page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks)));
+    }
+}
+
+/// Writes the first of `failures`, or else the first finding.
 fn write_problem(
     page: &mut Page,
     card: &Scorecard,
@@ -153,12 +191,7 @@ fn write_problem(
     max_rows: usize,
 ) {
     let mut draft = page.draft();
-    if let Some(error) = exercise.errors.first() {
-        // The heading already has the first line.
-        for line in view::compile_error(error).iter().skip(1) {
-            draft.clipped(2, PLAIN, line);
-        }
-    } else if starts_with_unwritten(exercise, failures) {
+    if starts_with_unwritten(exercise, failures) {
         unwritten::write(&mut draft, &unwritten::list(exercise), max_rows);
     } else if let Some(failure) = failures.first() {
         let check = failure.first();
@@ -183,7 +216,7 @@ fn write_problem(
 }
 
 /// Returns phrases about the problems of `exercise` that the number of passed checks does not
-/// tell: other compiler errors or findings, deductions, and unwritten functions.
+/// tell: other findings, deductions, and unwritten functions.
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
     if !failures.is_empty() {
         let mut remarks = view::deductions(exercise);
@@ -195,25 +228,18 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
         return remarks;
     }
 
-    let (message, total) = if exercise.errors.is_empty() {
-        let findings = exercise.findings.iter();
-        let penalised = findings.filter(|it| view::costs_points(exercise, it));
-        ("other-findings", penalised.count())
-    } else {
-        ("other-errors", exercise.errors.len())
-    };
+    let findings = exercise.findings.iter();
+    let total = findings
+        .filter(|it| view::costs_points(exercise, it))
+        .count();
 
     // The heading already states the penalties.
     let mut remarks = Vec::new();
     if total > 1 {
-        remarks.push(tr!(message, count = total - 1));
+        remarks.push(tr!("other-findings", count = total - 1));
     }
     if let Some(late) = &exercise.late {
         remarks.push(view::lateness(late));
     }
-
-    let mut findings = exercise.findings.iter();
-    let releases = findings.find(|it| it.rule == NO_LOCKFILE_RULE);
-    remarks.extend(releases.map(|it| translate_stored(&it.message)));
     remarks
 }

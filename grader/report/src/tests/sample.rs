@@ -108,6 +108,7 @@ fn rubric(exercise: &str) -> Rubric {
     let penalties = Penalties {
         warning: price(0.5, 1.0),
         docs_of_functions_only: false,
+        compile_error: None,
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     };
@@ -375,7 +376,7 @@ fn build_failed() -> RunResults {
         code: "E0308".to_owned(),
         message: "mismatched types".to_owned(),
         rendered,
-        incompatible_crate: None,
+        ..CompileError::default()
     };
     RunResults::BuildFailed {
         errors: vec![error(7, rendered), error(9, String::new())],

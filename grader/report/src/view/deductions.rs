@@ -8,7 +8,7 @@ use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 use moulinette_score::scorecard::{
-    CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State,
+    CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, Scorecard, State,
 };
 
 use super::points;
@@ -97,6 +97,7 @@ fn cap_effect(exercise: &ExerciseScore) -> Option<String> {
 /// Counts the findings behind a penalty, as in `3 compiler warnings`.
 pub fn penalty_cause(penalty: &PenaltyScore) -> String {
     let message = match penalty.kind {
+        FindingKind::CompileError => return tr!("compile-errors"),
         FindingKind::Files => "file-problems",
         FindingKind::Policy => "policy-violations",
         FindingKind::Warning => "compiler-warnings",
@@ -188,6 +189,31 @@ pub fn finding(finding: &Finding) -> String {
     match finding.kind {
         FindingKind::Policy => format!("{location}{message} [{}]", finding.rule),
         _ => location + &message,
+    }
+}
+
+/// Returns a line that follows the compiler's errors, if `exercise` has any. The line names the
+/// grader's Rust, and the release of the crate that the first error concerns.
+pub fn compiler_note(card: &Scorecard, exercise: &ExerciseScore) -> Option<String> {
+    let error = exercise.errors.iter().find(|it| !it.rendered.is_empty())?;
+
+    // The compiler's version starts like `rustc 1.95.0`.
+    let rust = card.toolchain.split(' ').nth(1)?;
+    let note = match &error.release {
+        Some(release) => tr!(
+            "compiler-and-release",
+            rust = rust,
+            release = release.as_str()
+        ),
+        None => tr!("compiler-version", rust = rust),
+    };
+    match exercise.suspected_release() {
+        Some(request) => Some(tr!(
+            "compiler-later-release",
+            text = note,
+            name = request.to_string()
+        )),
+        None => Some(note),
     }
 }
 

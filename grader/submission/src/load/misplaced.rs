@@ -260,7 +260,7 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
 }
 
 /// Returns whether each `graded` file has the same code as the starter's file of that path.
-fn is_untouched_starter(graded: &Files, exercise: &Exercise) -> bool {
+pub fn is_untouched_starter(graded: &Files, exercise: &Exercise) -> bool {
     graded.iter().all(|(path, text)| {
         let Some(bytes) = exercise.starter.files.get(path) else {
             return false;

@@ -52,7 +52,7 @@ pub(super) fn add(
             loader.load_nearest(nearest, lab)?;
         } else if loader.is_beside_upload(folder, lab) {
             let request = CrateRequest::new(lab.id.as_str(), CrateRequest::FOLDER);
-            sources.findings.push(request.to_finding(0, None));
+            sources.findings.push(request.to_finding(0));
         }
     }
 
@@ -63,7 +63,7 @@ pub(super) fn add(
         let message = msg!("files-repeated-crate", name = name.as_str());
         let request = CrateRequest::new(name, CrateRequest::FOLDER);
         sources.findings.push(note(MISPLACED_ENTRY, "", message));
-        sources.findings.push(request.to_finding(0, None));
+        sources.findings.push(request.to_finding(0));
     }
 
     sources.path_crates = loader.crates;

@@ -219,10 +219,64 @@ pub(crate) fn is_spare_copy(path: &str) -> bool {
     })
 }
 
+/// Returns whether `folder` has a README and nothing else, as an exercise has before it is begun.
+pub(super) fn has_only_readme(folder: &Path) -> bool {
+    let entries = folder.read_dir().into_iter().flatten().flatten();
+    let mut names = entries
+        .map(|entry| entry.file_name().to_string_lossy().to_lowercase())
+        .filter(|name| !name.starts_with('.'))
+        .peekable();
+    names.peek().is_some() && names.all(|name| name.starts_with("readme"))
+}
+
+/// Returns whether a folder in `path` is named like the `graded` exercises, but with a number that
+/// none of these exercises has, as `hw00` is beside `hw01`.
+pub(super) fn is_other_homework(path: &str, graded: &[ExerciseId]) -> bool {
+    let ids = Vec::from_iter(graded.iter().filter_map(|id| split_number(id.as_str())));
+    path.split('/').filter_map(split_number).any(|folder| {
+        let has_same_stem = ids.iter().any(|(stem, _)| *stem == folder.0);
+        has_same_stem && !ids.contains(&folder)
+    })
+}
+
+/// Returns the letters before the first number of `name`, and that number: `hw` and 3 for `HW_03-b`.
+fn split_number(name: &str) -> Option<(String, u32)> {
+    let (stem, rest) = name.split_at(name.find(|c: char| c.is_ascii_digit())?);
+    let digits = rest.split(|c: char| !c.is_ascii_digit()).next()?;
+    Some((words(stem).concat(), digits.parse().ok()?))
+}
+
 /// Splits a name into lowercase runs of letters and digits.
 fn words(name: &str) -> Vec<String> {
     name.split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty())
         .map(str::to_lowercase)
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_homework_has_the_stem_of_an_exercise_and_another_number() {
+        let graded = ["hw01".parse().unwrap(), "hw02".parse().unwrap()];
+        for path in ["hw00/src", "repo/HW_7-final"] {
+            assert!(is_other_homework(path, &graded), "{path}");
+        }
+        for path in ["hw2/src", "try3", "mine"] {
+            assert!(!is_other_homework(path, &graded), "{path}");
+        }
+    }
+
+    #[test]
+    fn only_a_lone_readme_shows_that_work_has_not_begun() {
+        let folder = tempfile::tempdir().unwrap();
+        assert!(!has_only_readme(folder.path()));
+
+        for (name, expected) in [("README.md", true), ("lib.rs.txt", false)] {
+            std::fs::write(folder.path().join(name), "").unwrap();
+            assert_eq!(has_only_readme(folder.path()), expected);
+        }
+    }
 }

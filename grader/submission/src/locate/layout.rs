@@ -64,7 +64,7 @@ impl Layout {
         recognised: &[ExerciseId],
     ) {
         let mut matching = candidates.to_vec();
-        matching.retain(|folder| folder.holds(id));
+        matching.retain(|folder| folder.holds(id) && !identify::has_only_readme(&folder.path));
         let Some(best_rank) = matching.iter().map(|folder| folder.rank()).min() else {
             return;
         };
@@ -213,6 +213,7 @@ impl Layout {
                 .ancestors()
                 .any(|outer| used.contains(outer))
         });
+        folders.retain(|it| !identify::is_other_homework(&it.name, graded));
         self.unassigned_code = Some((missing.clone(), folders));
     }
 

@@ -56,7 +56,9 @@ fn the_deadline_names_the_call_that_hangs() {
     let example = course(settings, &[("src/lib.rs", "pub fn work() -> u8 { 1 }")]);
 
     let check = |name| {
-        format!("/// R1: it returns.\n#[check]\nfn {name}(_n: u8) -> u8 {{ lists::work() }}\n")
+        format!(
+            "/// R1: it returns.\n#[check(n = 0..9)]\nfn {name}(n: u8) -> u8 {{ lists::work() + n }}\n"
+        )
     };
     let checks = check("first") + &check("second");
     example.write("course/exercises/lists", &[("checks.rs", &checks)]);

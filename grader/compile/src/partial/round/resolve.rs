@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::{Fault, Round};
 use crate::diagnostics::Message;
 use crate::partial::hits::Hit;
+use crate::partial::imports::find_branch;
 use crate::partial::parts::Kind;
 use crate::partial::{Loss, Role};
 use moulinette_course::rust::imports::Import;
@@ -63,7 +64,7 @@ impl Round<'_> {
             return false;
         }
 
-        let branch = item.branch_at(self.text, place.start);
+        let branch = find_branch(self.text, &item.whole, place.start);
         let is_in_branch = |import: &&Import| branch.contains(&import.last_token.start);
         for import in item.imports.iter().filter(is_in_branch) {
             let loss = self.cause_of_import(import, error);

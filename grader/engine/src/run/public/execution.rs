@@ -351,7 +351,7 @@ pub(super) fn is_placeholder(message: &str) -> bool {
 pub(super) fn is_own_message(place: &str, sources: &Sources) -> bool {
     let find_line = || {
         let location = parse_place(place)?;
-        let mut lines = sources.files.get(&location.file)?.lines();
+        let mut lines = sources.find_file(&location.file)?.lines();
         lines.nth(location.line.checked_sub(1)? as usize)
     };
     let line = find_line().unwrap_or_default();

@@ -1,0 +1,185 @@
+//! Defers the compile errors of a submission: a function that does not compile becomes a placeholder,
+//! and so fails only when it is called. An import that does not compile is removed.
+//!
+//! The edits are made in the grader's copy of the files, and keep the line numbers. They never mend
+//! the student's code. The checks' `Editor` cannot make these edits, since it needs valid syntax.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use super::imports::find_branch;
+use crate::rustc::to_compiled_text;
+use moulinette_course::rust::brackets::balance;
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::rust::items::{self, Item, shorten};
+use moulinette_course::rust::source_edit::{Patch, instead, line_at, patch};
+use moulinette_course::rust::tokens::{has_any_word, with_lexer, words};
+use moulinette_model::exercise::{Exercise, Module};
+use moulinette_model::run_results::CompileError;
+use moulinette_submission::policy::{Admitted, RemovedCode};
+
+/// The most unmatched brackets of one file that a round looks at.
+const MAX_BRACKETS: usize = 256;
+
+/// The kind of an error. An error of an earlier kind can cause false errors in other functions, so a
+/// round handles only the earliest kind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Phase {
+    /// An error without a code, as most syntax errors are.
+    Syntax,
+    Import,
+    Other,
+}
+
+/// An edit that removes the code around one error.
+struct Removal {
+    phase: Phase,
+    patch: Patch,
+    code: RemovedCode,
+}
+
+/// Removes from `admitted` the function bodies and the imports that have `errors`, and records them
+/// in [`Admitted::removed`]. Returns whether any code was removed. Further rounds may be needed.
+pub fn remove_broken_code(admitted: &mut Admitted, errors: &[CompileError]) -> bool {
+    let mut places_by_file: BTreeMap<&str, Vec<(usize, Phase)>> = BTreeMap::new();
+    for error in errors {
+        if let Some((file, offset)) = &error.origin {
+            let phase = if error.code.is_empty() {
+                Phase::Syntax
+            } else {
+                Phase::Other
+            };
+            places_by_file
+                .entry(file)
+                .or_default()
+                .push((*offset, phase));
+        }
+    }
+
+    let files = admitted.sources().all_files();
+    let mut removals = Vec::new();
+    for (path, places) in places_by_file {
+        if let Some(text) = files.get(path) {
+            removals.extend(plan_file(path, text, places, admitted.exercise()));
+        }
+    }
+    let Some(earliest) = removals.iter().map(|it| it.phase).min() else {
+        return false;
+    };
+    removals.retain(|it| it.phase == earliest);
+
+    for of_file in removals.chunk_by(|left, right| left.code.file == right.code.file) {
+        let path = &of_file[0].code.file;
+        let patches = of_file.iter().map(|it| it.patch.clone()).collect();
+        admitted.edit(path, &patch(&files[path], patches));
+    }
+    admitted
+        .removed
+        .extend(removals.into_iter().map(|it| it.code));
+    true
+}
+
+/// Returns the removals for the errors of one file. `places` has the offset of each error in the
+/// text that the compiler has read.
+fn plan_file(
+    path: &str,
+    text: &str,
+    mut places: Vec<(usize, Phase)>,
+    exercise: &Exercise,
+) -> Vec<Removal> {
+    let submitted = balance(text).text;
+    let compiled = balance(&to_compiled_text(text, exercise));
+
+    // After an unmatched bracket, the compiler also reports brackets that are right.
+    if !compiled.unmatched.is_empty() {
+        let offsets = compiled.unmatched.iter().take(MAX_BRACKETS);
+        places = offsets.map(|it| (*it, Phase::Syntax)).collect();
+    }
+    places.sort_by_key(|(_, phase)| *phase);
+
+    // Both texts have the same items, at other offsets.
+    let submitted_items = items::read(&submitted, Cfg::host());
+    let compiled_items = items::read(&compiled.text, Cfg::host());
+    let pairs = items::walk(&submitted_items).zip(items::walk(&compiled_items));
+
+    let mut removals = Vec::new();
+    for ((item, parent), (as_compiled, _)) in pairs {
+        let mut own_places = places
+            .iter()
+            .filter(|(offset, _)| as_compiled.bytes.contains(offset));
+        let mut add = |phase, patch, function| {
+            let code = describe(path, text, item, function);
+            removals.push(Removal { phase, patch, code });
+        };
+
+        if item.keyword == "use" {
+            for (offset, _) in own_places {
+                let distance = offset.saturating_sub(as_compiled.keyword_start);
+                let patch = remove_import(text, item, item.keyword_start + distance);
+                add(Phase::Import, patch, None);
+            }
+        } else if item.keyword == "fn"
+            && let Some((_, phase)) = own_places.next()
+            && let Some(patch) = replace_body(&submitted, item, exercise)
+            && text[patch.0.clone()] != patch.1
+        {
+            // An error in the signature counts too, since an empty body is reported there. If the
+            // body was not at fault, the error remains.
+            let owner = parent.and_then(Item::owner_name).unwrap_or_default();
+            add(*phase, patch, Some(join(owner, &shorten(&item.name))));
+        }
+    }
+    removals
+}
+
+fn describe(path: &str, text: &str, item: &Item, function: Option<String>) -> RemovedCode {
+    let first_line = line_at(text, item.keyword_start) as u32;
+    let last_line = line_at(text, item.bytes.end) as u32;
+    RemovedCode {
+        function,
+        file: path.to_owned(),
+        lines: first_line..=last_line,
+    }
+}
+
+/// Returns the patch that removes the name at `offset` from the `use` item `import`.
+fn remove_import(text: &str, import: &Item, offset: usize) -> Patch {
+    let mut branch = with_lexer(|| find_branch(text, &import.bytes, offset));
+
+    // An empty pair of braces would get a warning.
+    let is_removed = |name: &Range<usize>| branch.contains(&name.start);
+    if import.imports.iter().all(|it| is_removed(&it.last_token)) {
+        branch = import.bytes.clone();
+    }
+    (branch.clone(), instead(&text[branch], "", ""))
+}
+
+/// Returns the patch that makes `function` a placeholder. Returns `None` if the function has no
+/// body, or if the patch would hide forbidden unsafe code from the compiler.
+fn replace_body(text: &str, function: &Item, exercise: &Exercise) -> Option<Patch> {
+    let bytes = function.body.clone()?;
+    let body = &text[bytes.clone()];
+    if !exercise.may_use(Module::Unsafe) && has_any_word(body, &["unsafe"]) {
+        return None;
+    }
+
+    let placeholder = choose_placeholder(&text[function.keyword_start..bytes.start]);
+    Some((bytes, instead(body, &format!("{{ {placeholder} "), "}")))
+}
+
+/// Returns an expression that panics like `todo!()`, and fits a function with this `signature`. The
+/// compiler infers a result of `impl Trait` from the body.
+fn choose_placeholder(signature: &str) -> &'static str {
+    let mut results = signature.split("->").skip(1);
+    let opaque = results.find(|it| words(it).next() == Some("impl"));
+
+    for word in words(opaque.unwrap_or_default()) {
+        match word {
+            "Iterator" | "IntoIterator" => return "std::iter::from_fn(|| todo!())",
+            "Future" => return "async { todo!() }",
+            _ => {}
+        }
+    }
+    "todo!()"
+}

@@ -1,0 +1,32 @@
+//! Tells what the compile errors of an exercise have led to.
+
+use super::ExerciseScore;
+use moulinette_model::crates::{CrateRequest, RequestKind};
+use moulinette_model::verdict::{FindingKind, REPLACED_FUNCTION};
+
+impl ExerciseScore {
+    /// Returns the names of the functions that were graded as placeholders.
+    pub fn replaced_functions(&self) -> Vec<&str> {
+        let findings = self
+            .findings
+            .iter()
+            .filter(|it| it.rule == REPLACED_FUNCTION);
+        let names = findings.filter_map(|it| it.message.args.get("name"));
+        names.map(|name| name.text.as_str()).collect()
+    }
+
+    /// Returns the later release that the work asks for, if its first error concerns that crate.
+    pub fn suspected_release(&self) -> Option<CrateRequest> {
+        let (package, _) = self.errors.first()?.release.as_ref()?.split_once('@')?;
+        self.crate_requests().find(|it| {
+            it.kind() == RequestKind::LaterRelease && it.package.replace('-', "_") == package
+        })
+    }
+
+    /// Returns whether the work has compile errors, in an exercise that defers such errors.
+    pub(crate) fn must_fail_gates(&self) -> bool {
+        self.findings
+            .iter()
+            .any(|it| it.kind == FindingKind::CompileError)
+    }
+}
