@@ -145,7 +145,7 @@ const SETUP: &[&str] = &[
 fn setup_lines(script: &[Step]) -> Vec<String> {
     let mut lines = Vec::new();
     if script.iter().any(|step| matches!(step, Step::holders { .. })) {
-        lines.push("// `lookup` is shown as a list: the primary, then the replicas.".to_owned());
+        lines.push("// `lookup` is shown as a list: the primary, then the sorted replicas.".to_owned());
     }
     if script.iter().any(|step| step.to_string().contains("(node(")) {
         lines.push("// `node(id, weight)` stands for a `PhysicalNode`.".to_owned());
@@ -202,7 +202,7 @@ runner::protocol! {
         };
 
         /// The members, sorted, because the statement fixes no order.
-        fn nodes(slot: Slot) -> Vec<Node> => "ring{slot}.nodes()";
+        fn nodes(slot: Slot) -> Vec<Node> => "ring{slot}.nodes() /* sorted */";
         /// The number of members.
         fn node_count(slot: Slot) -> usize => "ring{slot}.node_count()";
         /// The positions of all virtual nodes.
@@ -230,11 +230,11 @@ runner::protocol! {
             "ring{slot}.lookup({key:?})";
         /// The holders of a position, in the same way, by name.
         fn holders_of_hash(slot: Slot, hash: u64) -> Option<Vec<String>> =>
-            "ring{slot}.lookup_hash({hash}) /* primary, then replicas */";
+            "ring{slot}.lookup_hash({hash}) /* primary, then sorted replicas */";
         /// The holders of the position of a node's first virtual node, by name.
         fn holders_of_vnode(slot: Slot, number: NodeNumber) -> Option<Vec<String>> => {
             let id = node_id(*number);
-            format!("ring{slot}.lookup_hash(hash_vnode({id:?}, 0)) /* primary, then replicas */")
+            format!("ring{slot}.lookup_hash(hash_vnode({id:?}, 0)) /* primary, then sorted replicas */")
         };
         /// Where a position lies on the circle.
         fn ring_position(slot: Slot, hash: u64) -> Option<f64> =>
@@ -271,7 +271,7 @@ runner::protocol! {
         /// `Sync`, they do so in turn.
         fn race_lookups(slot: Slot, first_key: String, second_key: String, schedule: Schedule) -> Raced<Vec<String>> =>
             "race(|| ring{slot}.lookup({first_key:?}), || ring{slot}.lookup({second_key:?})) \
-             /* primary, then replicas */";
+             /* primary, then sorted replicas */";
 
         /// The primaries just before, at and just after the first 16 points, by position.
         fn owners_near_points(slot: Slot) -> Vec<(u64, Option<String>)> =>

@@ -111,7 +111,7 @@ runner::protocol! {
         /// Returns whether a value is present.
         fn set_contains(slot: Slot, value: String) -> bool => { format!("set{slot}.contains(&{})", element(value)) };
         /// Returns the values, sorted.
-        fn set_values(slot: Slot) -> Vec<String> => "set{slot}.values()";
+        fn set_values(slot: Slot) -> Vec<String> => "set{slot}.values() /* sorted */";
         /// Returns the number of values.
         fn set_len(slot: Slot) -> u64 => "set{slot}.len()";
         /// Returns whether there is no value.
@@ -154,7 +154,7 @@ runner::protocol! {
         fn map_contains_key(slot: Slot, key: String) -> bool =>
             { format!("map{slot}.contains_key(&{})", element(key)) };
         /// Returns the keys that have a value, sorted.
-        fn map_keys(slot: Slot) -> Vec<String> => "map{slot}.keys()";
+        fn map_keys(slot: Slot) -> Vec<String> => "map{slot}.keys() /* sorted */";
         /// Merges another state.
         fn map_merge(slot: Slot, other: Slot) => { lines::merge("map", *slot, *other) };
         /// Copies a state.

@@ -376,11 +376,11 @@ runner::protocol! {
         /// Advances the time without a tick.
         fn wait(ms: u64) -> Vec<Action> => "node.handle_timer(..) // for each timer due within {ms} ms";
         /// Returns the other members, sorted.
-        fn members() -> Vec<Update> => "node.all_members()";
+        fn members() -> Vec<Update> => "node.all_members() /* sorted */";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
         /// Returns the live members other than the local member, sorted.
-        fn alive_members() -> Vec<String> => "node.alive_members()";
+        fn alive_members() -> Vec<String> => "node.alive_members() /* sorted */";
         /// Calls `cluster_size`.
         fn cluster_size() -> usize => "node.cluster_size()";
 

@@ -6,10 +6,9 @@ mod leases;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
-use ex05_protocol::{
-    Answer, At, Epoch, GuardToken, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
-};
+use ex05_protocol::{Answer, At, Epoch, GuardToken, Info, Locks, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN};
 use runner::collections::VecMap;
+use runner::errors::ErrorVariant;
 use runner::{real_time, trace};
 use std::collections::BTreeMap;
 use std::mem;
@@ -114,11 +113,11 @@ impl Locks for Driver {
         leases::acquire(self, t, lock, client, Term::Hours(1), metadata)
     }
 
-    fn release(&mut self, lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> {
+    fn release(&mut self, lock: String, client: String, token: Token) -> Timed<Result<(), ErrorVariant>> {
         leases::release(self, &lock, &client, token)
     }
 
-    fn renew(&mut self, lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, Refusal>> {
+    fn renew(&mut self, lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, ErrorVariant>> {
         leases::renew(self, &lock, &client, token, term)
     }
 
@@ -169,7 +168,7 @@ impl Locks for Driver {
         cleanup::soon(self)
     }
 
-    fn guard(&mut self, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
+    fn guard(&mut self, g: Slot, lock: String, client: String, term: Term) -> Timed<Result<(), ErrorVariant>> {
         guards::acquire(self, g, lock, client, term)
     }
 

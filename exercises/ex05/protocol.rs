@@ -6,6 +6,7 @@
 //! An acquisition stores its token in a numbered slot, to which later steps refer. An empty slot
 //! holds 0, which is never a valid token.
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -51,6 +52,11 @@ impl At {
         self.0 / Self::MS.0
     }
 
+    fn rounded_minutes(self) -> u64 {
+        const MINUTE: u64 = 60_000 * At::MS.0;
+        self.0.saturating_add(MINUTE / 2) / MINUTE
+    }
+
     /// Adds a duration, saturating.
     #[must_use]
     pub fn plus(self, time: Self) -> Self {
@@ -76,12 +82,22 @@ impl At {
     }
 }
 
+/// Shows a time in a response. A short time is left out, because its milliseconds vary between runs.
 impl fmt::Debug for At {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const MINUTE: u64 = 60_000 * At::MS.0;
-        match (self.0.saturating_add(MINUTE / 2)) / MINUTE {
+        match self.rounded_minutes() {
+            0 => f.write_str(".."),
+            minutes => write!(f, "~{minutes} min"),
+        }
+    }
+}
+
+/// Shows a duration in a sentence.
+impl fmt::Display for At {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.rounded_minutes() {
             0 => f.write_str("< 1 min"),
-            minutes => write!(f, "{minutes} min"),
+            _ => write!(f, "{self:?}"),
         }
     }
 }
@@ -170,6 +186,18 @@ impl Term {
     }
 }
 
+/// Returns the variable of the token in `slot`. The name has letters, because a number would look
+/// like the token's value.
+fn token_variable(slot: Slot) -> String {
+    const LETTERS: u8 = 26;
+
+    let letter = |index: u8| char::from(b'a' + index);
+    match slot / LETTERS {
+        0 => format!("token_{}", letter(slot)),
+        high => format!("token_{}{}", letter(high - 1), letter(slot % LETTERS)),
+    }
+}
+
 /// The token to pass to a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Token {
@@ -195,9 +223,9 @@ impl Token {
 
     fn code(self) -> String {
         match self {
-            Self::Of(slot) => format!("token{slot}"),
-            Self::Above(slot) => format!("FencingToken(token{slot}.0 + 1)"),
-            Self::Below(slot) => format!("FencingToken(token{slot}.0 - 1)"),
+            Self::Of(slot) => token_variable(slot),
+            Self::Above(slot) => format!("FencingToken({}.0 + 1)", token_variable(slot)),
+            Self::Below(slot) => format!("FencingToken({}.0 - 1)", token_variable(slot)),
         }
     }
 }
@@ -246,16 +274,12 @@ pub enum Answer {
     /// `Waiting`, or another variant.
     Other,
     /// An error.
-    Error,
+    Error(ErrorVariant),
 }
 
 /// The token of a guard, or `None` if the guard was not granted.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GuardToken(pub Option<u64>);
-
-/// An error of any kind.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refusal;
 
 /// Mirrors `LockInfo`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -313,17 +337,18 @@ runner::protocol! {
         /// Asks for a lock; the token goes into a slot.
         fn try_acquire(t: Slot, lock: String, client: String, term: Term) -> Timed<Answer> => {
             let call = format!("service.try_acquire({lock:?}, {client:?}, {}, ..)", term.option_code());
-            if *t == CONTENDER_SLOT { call } else { format!("let token{t} = {call}") }
+            if *t == CONTENDER_SLOT { call } else { format!("let {} = {call}", token_variable(*t)) }
         };
         /// Asks for a lock, for an hour, with metadata.
-        fn try_acquire_with(t: Slot, lock: String, client: String, metadata: BTreeMap<String, String>) -> Timed<Answer> =>
-            "let token{t} = service.try_acquire({lock:?}, {client:?}, Some(1 h), {metadata:?})";
+        fn try_acquire_with(t: Slot, lock: String, client: String, metadata: BTreeMap<String, String>) -> Timed<Answer> => {
+            format!("let {} = service.try_acquire({lock:?}, {client:?}, Some(1 h), {metadata:?})", token_variable(*t))
+        };
         /// Releases a lock.
-        fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
+        fn release(lock: String, client: String, token: Token) -> Timed<Result<(), ErrorVariant>> => {
             format!("service.release({lock:?}, {client:?}, {})", token.code())
         };
         /// Renews a lease.
-        fn renew(lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, Refusal>> => {
+        fn renew(lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, ErrorVariant>> => {
             format!("service.renew({lock:?}, {client:?}, {}, {})", token.code(), term.option_code())
         };
         /// Returns whether a token is valid. An error counts as `false`.
@@ -334,27 +359,29 @@ runner::protocol! {
         /// Describes a lock.
         fn info(lock: String) -> Timed<Option<Info>> => "service.get_lock_info({lock:?})";
         /// Lists the held locks, sorted.
-        fn list() -> Timed<Vec<Info>> => "service.list_locks()";
+        fn list() -> Timed<Vec<Info>> => "service.list_locks() /* sorted */";
         /// The locks of a client, sorted.
-        fn list_client(client: String) -> Timed<Vec<Info>> => "service.list_client_locks({client:?})";
+        fn list_client(client: String) -> Timed<Vec<Info>> => "service.list_client_locks({client:?}) /* sorted */";
 
         /// Sleeps until all [`Term::Millis`] leases and renewals have expired.
         fn wait() => "sleep(..); // until the leases in ms above have expired";
         /// Sleeps.
         fn pause(millis: u8) => "sleep({millis} ms);";
         /// Cleans up. Sorted.
-        fn cleanup() -> Timed<Vec<String>> => "service.cleanup_expired()";
+        fn cleanup() -> Timed<Vec<String>> => "service.cleanup_expired() /* sorted */";
         /// Ticks and returns the lock and holder of each `LockExpired`, sorted.
-        fn tick_expired() -> Timed<Vec<(String, String)>> => "service.tick() // each LockExpired: (lock_id, holder)";
+        fn tick_expired() -> Timed<Vec<(String, String)>> => "service.tick() // each LockExpired: (lock_id, holder), sorted";
         /// Ticks and returns the fields of each `LockExpiringSoon`, sorted.
-        fn tick_soon() -> Timed<Vec<(String, String, At)>> => "service.tick() // each LockExpiringSoon: (lock_id, holder, remaining)";
+        fn tick_soon() -> Timed<Vec<(String, String, At)>> => "service.tick() // each LockExpiringSoon: (lock_id, holder, remaining), sorted";
 
         /// Drops the guard in slot `g`, requests a new one and returns whether it was granted.
-        fn guard(g: Slot, lock: String, client: String, term: Term) -> Timed<bool> => {
-            format!("let guard{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {}) // .is_ok()", term.duration_code())
+        fn guard(g: Slot, lock: String, client: String, term: Term) -> Timed<Result<(), ErrorVariant>> => {
+            format!("let guard{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {}) // .map(|_| ())", term.duration_code())
         };
         /// The token of a guard, which goes into the slot of the same number.
-        fn guard_token(g: Slot) -> Timed<GuardToken> => "let token{g} = guard{g}.fencing_token();";
+        fn guard_token(g: Slot) -> Timed<GuardToken> => {
+            format!("let {} = guard{g}.fencing_token();", token_variable(*g))
+        };
         /// The lock of a guard.
         fn guard_lock(g: Slot) -> Option<String> => "guard{g}.lock_id()";
         /// Returns the time left on a guard's lease.
@@ -406,7 +433,7 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
         "let mut service = LockService::new(..); // default lease 1 h, maximum 5000 h, cleanup 1 ms, margin 0.5";
     let mut lines = vec![service.to_owned()];
     for slot in 0..=Slot::MAX {
-        lines.push(format!("let token{slot} = FencingToken(0);"));
+        lines.push(format!("let {} = FencingToken(0);", token_variable(slot)));
     }
 
     let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
@@ -425,7 +452,7 @@ impl fmt::Debug for Answer {
                 "Ok(AlreadyHeld {{ holder: {holder:?}, expires_at: {expires_at:?} }})"
             ),
             Self::Other => f.write_str("Ok(/* Waiting, or another variant */)"),
-            Self::Error => f.write_str("Err(..)"),
+            Self::Error(error) => write!(f, "Err({error:?})"),
         }
     }
 }
@@ -436,12 +463,6 @@ impl fmt::Debug for GuardToken {
             Some(token) => write!(f, "{token}"),
             None => f.write_str("/* no guard */"),
         }
-    }
-}
-
-impl fmt::Debug for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("..")
     }
 }
 

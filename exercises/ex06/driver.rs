@@ -17,6 +17,7 @@ use ex06_protocol::{
     TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
 use runner::collections::{VecMap, VecSet};
+use runner::errors::*;
 use runner::sorting::sort;
 use runner::{real_time, trace};
 use std::collections::HashMap;
@@ -99,7 +100,7 @@ impl Driver {
 fn topic_refusal(error: BrokerError) -> Refusal {
     match error {
         BrokerError::TopicNotFound(topic) => Refusal::TopicNotFound(topic),
-        _ => Refusal::Other,
+        _ => Refusal::Other(AnyError(&error).variant()),
     }
 }
 
@@ -108,7 +109,7 @@ fn group_refusal(error: BrokerError) -> Refusal {
     match error {
         BrokerError::GroupNotFound(group) => Refusal::GroupNotFound(group),
         BrokerError::ConsumerNotRegistered(consumer) => Refusal::ConsumerNotRegistered(consumer),
-        _ => Refusal::Other,
+        _ => Refusal::Other(AnyError(&error).variant()),
     }
 }
 

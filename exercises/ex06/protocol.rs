@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
@@ -90,7 +91,7 @@ pub enum Refusal {
         max: u64,
     },
     /// Any other error.
-    Other,
+    Other(ErrorVariant),
 }
 
 /// A message's ID and location.

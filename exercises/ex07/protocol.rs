@@ -431,7 +431,7 @@ runner::protocol! {
             "W3CTraceContextPropagator.extract(&headers{carrier}).map(|ctx| ctx.trace_state) // split at commas";
         /// Puts the context of a carrier into a slot, if the carrier has a context.
         fn receive(context: Slot, carrier: Slot) =>
-            "let ctx{context} = W3CTraceContextPropagator.extract(&headers{carrier}).unwrap();";
+            "ctx{context} = W3CTraceContextPropagator.extract(&headers{carrier}).unwrap_or(ctx{context});";
         /// Writes a context with a composite of these propagators.
         fn composite_inject(carrier: Slot, context: Slot, kinds: Vec<PropagatorKind>) => {
             format!("{}.inject(&ctx{context}, &mut headers{carrier});", composite_code(kinds))
@@ -473,7 +473,7 @@ runner::protocol! {
         /// Starts a span, after dropping the span that is active in the slot.
         fn start(span: Slot) => "let mut span{span} = build{span}.start();";
         /// Puts the context of a span into a slot.
-        fn keep_context(context: Slot, span: Slot) => "let ctx{context} = span{span}.context().clone();";
+        fn keep_context(context: Slot, span: Slot) => "let mut ctx{context} = span{span}.context().clone();";
         /// Sets an attribute of a span.
         fn set_attribute(span: Slot, key: String, value: Value) =>
             "span{span}.set_attribute({key:?}, AttributeValue::{value:?});";

@@ -3,6 +3,7 @@
 //! Tasks are numbered from 0 in order of creation. A number without a task stands for an unknown
 //! ID.
 
+use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
@@ -165,7 +166,7 @@ pub enum Balance {
 }
 
 /// The result of `call_with_retry`.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// It succeeded.
     Success,
@@ -176,7 +177,7 @@ pub enum Outcome {
     /// `Timeout`.
     Timeout,
     /// Another error, also of `connect`.
-    OtherError,
+    OtherError(ErrorVariant),
 }
 
 /// The result and timing of `call_with_retry`.

@@ -56,11 +56,11 @@ runner::protocol! {
         /// Writes a value of any length.
         fn put_bytes(key: String, value: Vec<u8>) -> bool => "registry.put({key:?}, {value:?}, ..).await.is_ok()";
         /// Reads the value of a key.
-        fn get(key: String) -> Result<Vec<u8>, ErrorKind> => "registry.get({key:?}, ..).await?.kvs[0].value";
+        fn get(key: String) -> Result<Vec<u8>, ErrorKind> => "registry.get({key:?}, ..).await?.kvs.pop()?.value";
         /// Deletes a key and returns `deleted`, or 0 on an error.
-        fn delete(key: String) -> usize => "registry.delete({key:?}, false).await?.deleted";
+        fn delete(key: String) -> usize => "registry.delete({key:?}, false).await.map_or(0, |r| r.deleted)";
         /// Deletes all keys with a prefix.
-        fn delete_prefix(prefix: String) -> usize => "registry.delete({prefix:?}, true).await?.deleted";
+        fn delete_prefix(prefix: String) -> usize => "registry.delete({prefix:?}, true).await.map_or(0, |r| r.deleted)";
         /// Deletes a prefix and returns `prev_kvs`, sorted.
         fn delete_with_prev_kvs(prefix: String) -> Vec<Entry> => "registry.delete({prefix:?}, true).await?.prev_kvs";
 
@@ -71,9 +71,9 @@ runner::protocol! {
         /// Writes `count` keys under a prefix and records the revisions.
         fn fill(prefix: String, count: u16) => "for i in 0..{count} {{ registry.put(\"{prefix}{{i}}\", [i as u8], ..).await?; }} // revs.push(revision)";
         /// Deletes a key, and notes the revision if there was one.
-        fn erase(key: String) -> usize => "registry.delete({key:?}, false).await?.deleted // revs.push(revision)";
+        fn erase(key: String) -> usize => "registry.delete({key:?}, false).await.map_or(0, |r| r.deleted) // revs.push(revision)";
         /// Deletes a prefix and records the revision.
-        fn erase_prefix(prefix: String) -> usize => "registry.delete({prefix:?}, true).await?.deleted // revs.push(revision)";
+        fn erase_prefix(prefix: String) -> usize => "registry.delete({prefix:?}, true).await.map_or(0, |r| r.deleted) // revs.push(revision)";
         /// Carries out operations as one transaction, and notes its revision if it changed a key.
         fn commit(operations: Vec<Operation>) -> Result<Vec<Done>, ErrorKind> => { format!("registry.txn({{ success: {}, .. }}).await?.responses // revs.push(revision)", render_operations(operations)) };
         /// Like `commit`, with a comparison that `holds` or not.
@@ -83,11 +83,11 @@ runner::protocol! {
         /// The revisions of all moments so far.
         fn revisions() -> Vec<u64> => "revs";
         /// The number of writes in the key's life.
-        fn version(key: String) -> Result<u64, ErrorKind> => "registry.get({key:?}, ..).await?.kvs[0].version";
+        fn version(key: String) -> Result<u64, ErrorKind> => "registry.get({key:?}, ..).await?.kvs.pop()?.version";
         /// The moment that created the key.
-        fn created(key: String) -> Result<RevisionName, ErrorKind> => "registry.get({key:?}, ..).await?.kvs[0].create_revision";
+        fn created(key: String) -> Result<RevisionName, ErrorKind> => "registry.get({key:?}, ..).await?.kvs.pop()?.create_revision";
         /// The moment that last changed the key.
-        fn modified(key: String) -> Result<RevisionName, ErrorKind> => "registry.get({key:?}, ..).await?.kvs[0].mod_revision";
+        fn modified(key: String) -> Result<RevisionName, ErrorKind> => "registry.get({key:?}, ..).await?.kvs.pop()?.mod_revision";
         /// Reads a key or a prefix at a moment. Returns `None` if the read is refused with another
         /// error than `KeyNotFound`, or if there is no moment.
         fn read_at(key: String, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> => { format!("registry.get({key:?}, GetOptions {{ prefix: {prefix}, revision: Some({}), .. }}).await.ok()?.kvs", render_revision(*moment)) };
@@ -106,7 +106,7 @@ runner::protocol! {
         /// an error.
         fn list(prefix: String) -> Vec<(String, Vec<u8>)> => "registry.get({prefix:?}, GetOptions {{ prefix: true, .. }}).await?.kvs";
         /// How many keys start with this.
-        fn count(prefix: String) -> usize => "registry.get({prefix:?}, GetOptions {{ prefix: true, .. }}).await?.count";
+        fn count(prefix: String) -> usize => "registry.get({prefix:?}, GetOptions {{ prefix: true, .. }}).await.map_or(0, |r| r.count)";
         /// The keys with a prefix, in order.
         fn sorted(prefix: String, order: Order) -> Vec<String> => "registry.get({prefix:?}, GetOptions {{ prefix: true, sort_order: {order:?}, .. }}).await?.kvs";
         /// Reads the first keys of a prefix. A limit of 0 counts as 1.
@@ -172,7 +172,7 @@ runner::protocol! {
         /// Writes `count` keys of a lease. Stops at the first error.
         fn fill_leased(count: u16, slot: Slot) -> Result<(), ErrorKind> => "for i in 0..{count} {{ registry.put(\"/{{i}}\", [0], PutOptions {{ lease: Some(l{slot}), .. }}).await?; }}";
         /// The lease of a key.
-        fn lease_of(key: String) -> Result<Option<LeaseName>, ErrorKind> => "registry.get({key:?}, ..).await?.kvs[0].lease";
+        fn lease_of(key: String) -> Result<Option<LeaseName>, ErrorKind> => "registry.get({key:?}, ..).await?.kvs.pop()?.lease";
         /// Ends a lease.
         fn revoke(slot: Slot) -> Result<(), ErrorKind> => "registry.lease_revoke(l{slot}).await";
         /// Revokes the lease of a replaced registration, unless the new one reuses it.
@@ -241,7 +241,7 @@ runner::protocol! {
     setup = render_setup;
     refusal = |_, responses| match responses.last()? {
         Response::delete(0) | Response::delete_prefix(0) | Response::erase(0) | Response::erase_prefix(0) => Some(true),
-        Response::race(raced) => Some(raced.results.iter().any(|it| matches!(it, Reply::Refused | Reply::Unchanged))),
+        Response::race(raced) => Some(raced.results.iter().any(|it| matches!(it, Reply::Refused(_) | Reply::Unchanged))),
         _ => None,
     };
 }

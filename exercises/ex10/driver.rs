@@ -274,6 +274,7 @@ impl Chaos for Driver {
     }
 
     fn heal_expired(&mut self) {
+        trace::note("heal_expired");
         self.runtime.block_on(self.network().heal_expired());
     }
 

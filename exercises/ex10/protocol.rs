@@ -4,6 +4,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
@@ -83,7 +84,7 @@ pub enum Outcome {
     /// `Triggered`.
     Triggered,
     /// Another error.
-    OtherError,
+    OtherError(ErrorVariant),
 }
 
 /// The kind of a partition.
@@ -124,7 +125,7 @@ pub enum Delay {
 }
 
 /// The result of sending a message.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Sent {
     /// It arrived as it was sent.
     Arrived,
@@ -137,7 +138,7 @@ pub enum Sent {
     /// `Corrupted`.
     Corrupted,
     /// Another error.
-    Other,
+    Other(ErrorVariant),
 }
 
 /// Mirrors `FaultType`.

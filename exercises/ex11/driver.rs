@@ -4,6 +4,7 @@ use ex11::{CapClassification, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
 use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, bytes_of, is_side, name_of};
 use runner::aio::{Flavor, Runtime};
+use runner::errors::*;
 use runner::trace;
 use std::time::Duration;
 
@@ -109,7 +110,9 @@ impl Systems for Driver {
     fn write(&mut self, node: u32, key: String, value: u8) -> Result<(), Refusal> {
         let system = connect(&mut self.system, self.size, node)?;
         let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
-        let result = answer.map(|_| ()).map_err(|_| Refusal::Refused);
+        let result = answer
+            .map(|_| ())
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()));
 
         trace::local(
             name_of(node),
@@ -127,7 +130,9 @@ impl Systems for Driver {
     fn read(&mut self, node: u32, key: String, level: Level) -> Found {
         let system = connect(&mut self.system, self.size, node)?;
         let answer = self.runtime.block_on(system.read(&key, level_of(level)));
-        let result = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
+        let result = answer
+            .map(|found| found.value)
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()));
 
         trace::local(name_of(node), format_args!("read({key:?}, {level:?}): {result:?}"));
         result
@@ -183,14 +188,18 @@ impl Systems for Driver {
         let session = self.session.as_mut().ok_or(Refusal::NotCreated)?;
         let system = connect(&mut self.system, self.size, node)?;
         let answer = self.runtime.block_on(session.write(system, &key, vec![value]));
-        answer.map(|_| ()).map_err(|_| Refusal::Refused)
+        answer
+            .map(|_| ())
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
     }
 
     fn session_read(&mut self, node: u32, key: String, level: Level) -> Found {
         let session = self.session.as_mut().ok_or(Refusal::NotCreated)?;
         let system = connect(&mut self.system, self.size, node)?;
         let answer = self.runtime.block_on(session.read(system, &key, level_of(level)));
-        answer.map(|found| found.value).map_err(|_| Refusal::Refused)
+        answer
+            .map(|found| found.value)
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
     }
 
     fn overlaps(&mut self, n: u32, w: u32, r: u32) -> bool {

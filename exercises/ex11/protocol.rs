@@ -5,6 +5,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 /// Mirrors `CapClassification`.
@@ -34,20 +35,20 @@ pub enum Level {
 }
 
 /// The reason why an operation failed.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// The call has returned an error.
-    Refused,
+    Refused(ErrorVariant),
     /// The script has not created the node or the session.
     NotCreated,
 }
 
 impl fmt::Debug for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Refused => "..",
-            Self::NotCreated => "/* not called */",
-        })
+        match self {
+            Self::Refused(error) => write!(f, "{error:?}"),
+            Self::NotCreated => f.write_str("/* not called */"),
+        }
     }
 }
 
@@ -119,7 +120,7 @@ runner::protocol! {
         /// Heals the partition. Skipped if there is none.
         fn heal() => "sim.heal_partition().await;";
         /// Writes the [`bytes_of`] a value through a node.
-        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => { format!("sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{:?}).await", bytes_of(*value)) };
+        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => { format!("sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value)) };
         /// Writes `count` times through a node, under a key that no step reads.
         fn write_many(node: u32, count: u16) => "sim.connect(\"node-{node}\"); for _ in 0..{count} {{ sim.write(\"busy\", vec![0]).await; }}";
         /// Reads a value through a node.
@@ -127,7 +128,7 @@ runner::protocol! {
         /// Reads a key through each node, so that reads may repair the replicas, and then returns
         /// the answer of each node when it is isolated. Skipped during a partition.
         fn survey(key: String) -> Vec<Found> =>
-            "sim.read({key:?}, Eventual).await // each node's copy, after strong reads";
+            "sim.read({key:?}, Eventual).await // on each node, cut off after strong reads";
         /// Returns whether all replicas agree on a key.
         fn is_consistent(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";
         /// Returns the PACELC class.
@@ -136,7 +137,7 @@ runner::protocol! {
         /// Creates the session.
         fn new_session(guarantees: Guarantees) => "let mut session = ClientSession::new(Session{guarantees:?});";
         /// Writes through the session.
-        fn session_write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); session.write(&mut sim, {key:?}, vec![{value}]).await";
+        fn session_write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); session.write(&mut sim, {key:?}, vec![{value}]).await.map(drop)";
         /// Reads through the session.
         fn session_read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); session.read(&mut sim, {key:?}, {level:?}).await.map(|r| r.value)";
 

@@ -5,6 +5,7 @@
 //! (isolated or stopped), so a majority can always answer clients.
 
 use runner::aio::Call;
+use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
@@ -109,7 +110,7 @@ pub enum Reply {
     /// `NotLeader` with the id of a node that does not lead.
     NotLeaderWithWrongId,
     /// Any other error.
-    Failed,
+    Failed(ErrorVariant),
     /// No answer within the time limit.
     TimedOut,
     /// There was no node to ask: no leader, no follower, nobody away.

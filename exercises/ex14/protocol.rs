@@ -5,6 +5,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 /// The bucket size of a node, and the number of nodes that store a value.
@@ -149,20 +150,20 @@ impl fmt::Debug for Message {
 }
 
 /// The kind of an error.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorKind {
     /// `NotFound`.
     NotFound,
     /// Any other error.
-    Other,
+    Other(ErrorVariant),
 }
 
 impl fmt::Debug for ErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::NotFound => "NotFound",
-            Self::Other => "/* other than NotFound */",
-        })
+        match self {
+            Self::NotFound => f.write_str("NotFound"),
+            Self::Other(error) => write!(f, "{error:?}"),
+        }
     }
 }
 

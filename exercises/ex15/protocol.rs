@@ -155,8 +155,8 @@ impl fmt::Debug for Move {
     }
 }
 
-/// The kind of a `NodeState`.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// The kind of a `NodeState`, or its variant for reports. States of the same kind are equal.
+#[derive(Clone, Copy, Eq, Serialize, Deserialize)]
 pub enum State {
     /// `Joining` or `Healthy`.
     Trusted,
@@ -164,6 +164,25 @@ pub enum State {
     Suspected,
     /// Any other state.
     Gone,
+    /// `Joining`.
+    Joining,
+    /// `Healthy`.
+    Healthy,
+    /// `Suspected`, and not `Unreachable`.
+    OnlySuspected,
+    /// `Unreachable`.
+    Unreachable,
+}
+
+impl PartialEq for State {
+    fn eq(&self, other: &Self) -> bool {
+        let kind = |state: Self| match state {
+            Self::Trusted | Self::Joining | Self::Healthy => 0,
+            Self::Suspected | Self::OnlySuspected | Self::Unreachable => 1,
+            Self::Gone => 2,
+        };
+        kind(*self) == kind(*other)
+    }
 }
 
 impl fmt::Debug for State {
@@ -172,6 +191,10 @@ impl fmt::Debug for State {
             Self::Trusted => "Joining | Healthy",
             Self::Suspected => "Suspected | Unreachable",
             Self::Gone => "Leaving | Left",
+            Self::Joining => "Joining",
+            Self::Healthy => "Healthy",
+            Self::OnlySuspected => "Suspected",
+            Self::Unreachable => "Unreachable",
         })
     }
 }
@@ -238,11 +261,11 @@ runner::protocol! {
         /// Calls `set_peers`.
         fn set_peers(peers: Vec<u64>) => { format!("node.set_peers(&{});", nodes_text(peers)) };
         /// Starts an election. Returns the messages.
-        fn start() -> Vec<Outgoing> => "node.start_election()";
+        fn start() -> Vec<Outgoing> => "node.start_election() /* sorted by receiver */";
         /// Delivers a message. Returns the messages.
-        fn receive(from: u64, message: Message) -> Vec<Outgoing> => "node.handle_message(n{from}, {message:?})";
+        fn receive(from: u64, message: Message) -> Vec<Outgoing> => "node.handle_message(n{from}, {message:?}).unwrap_or_default() /* sorted by receiver */";
         /// Calls `on_timeout`. Returns the messages.
-        fn timeout() -> Vec<Outgoing> => "node.on_timeout()";
+        fn timeout() -> Vec<Outgoing> => "node.on_timeout() /* sorted by receiver */";
         /// Returns the node's leader.
         fn leader() -> Option<Node> => "node.leader()";
 
@@ -274,7 +297,7 @@ runner::protocol! {
         /// Calls `assign`.
         fn assign(ids: Vec<u64>) => { format!("shards.assign(&{});", nodes_text(ids)) };
         /// Calls `rebalance`. Returns the moves, sorted by shard.
-        fn rebalance(ids: Vec<u64>) -> Vec<Move> => { format!("shards.rebalance(&{})", nodes_text(ids)) };
+        fn rebalance(ids: Vec<u64>) -> Vec<Move> => { format!("shards.rebalance(&{}) /* sorted by shard */", nodes_text(ids)) };
         /// Returns the owner of each shard.
         fn owners() -> Vec<Option<Node>> => "all_shards.map(|shard| shards.get_owner(shard))";
 
@@ -298,9 +321,9 @@ runner::protocol! {
             format!("manager.on_heartbeat_at(.., now); // from {}, on time for {times} intervals", nodes_text(ids))
         };
         /// Checks the members. Returns the ID and the state of each member, sorted.
-        fn check() -> Vec<(Node, State)> => "manager.check_members_at(now); manager.members().map(|m| (m.id, m.state))";
+        fn check() -> Vec<(Node, State)> => "manager.check_members_at(now); manager.members().map(|m| (m.id, m.state)) /* sorted */";
         /// Returns the IDs that a new subscriber sees, sorted.
-        fn published() -> Vec<Node> => "manager.subscribe().borrow()";
+        fn published() -> Vec<Node> => "manager.subscribe().borrow() /* sorted */";
         /// Holds an election. Returns the manager's leader.
         fn trigger_election() -> Option<Node> => "manager.trigger_election().await; manager.leader()";
 

@@ -219,7 +219,7 @@ runner::protocol! {
         /// Returns whether the set contains a value.
         fn gset_contains(slot: Slot, value: String) -> bool => { format!("gset{slot}.contains(&{})", render_element(value)) };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn gset_values(slot: Slot) -> Vec<String> => "gset{slot}.iter()";
+        fn gset_values(slot: Slot) -> Vec<String> => "gset{slot}.iter() /* sorted */";
         /// Returns the number of values.
         fn gset_len(slot: Slot) -> u64 => "gset{slot}.len()";
         /// Merges the state in `other` into `slot`.
@@ -238,7 +238,7 @@ runner::protocol! {
         /// Returns whether the set contains a value.
         fn orswot_contains(slot: Slot, value: String) -> bool => { format!("orswot{slot}.contains(&{})", render_element(value)) };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn orswot_values(slot: Slot) -> Vec<String> => "orswot{slot}.iter()";
+        fn orswot_values(slot: Slot) -> Vec<String> => "orswot{slot}.iter() /* sorted */";
         /// Merges the state in `other` into `slot`.
         fn orswot_merge(slot: Slot, other: Slot) => { render_merge("orswot", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
@@ -249,7 +249,7 @@ runner::protocol! {
             format!("mvreg{slot}.set({:?}, clock({:?}));", written_value(counts), counts_of(counts))
         };
         /// Returns the values. Sorted: the statement fixes no order.
-        fn mvreg_read(slot: Slot) -> Vec<String> => "mvreg{slot}.read()";
+        fn mvreg_read(slot: Slot) -> Vec<String> => "mvreg{slot}.read() /* sorted */";
         /// Merges the state in `other` into `slot`.
         fn mvreg_merge(slot: Slot, other: Slot) => { render_merge("mvreg", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
@@ -265,7 +265,7 @@ runner::protocol! {
         /// The numbers under a key.
         fn map_get(slot: Slot, key: String) -> Option<Vec<u32>> => { format!("map{slot}.get(&{})", render_element(key)) };
         /// Returns the keys. Sorted: the statement fixes no order.
-        fn map_keys(slot: Slot) -> Vec<String> => "map{slot}.keys()";
+        fn map_keys(slot: Slot) -> Vec<String> => "map{slot}.keys() /* sorted */";
         /// Merges the state in `other` into `slot`.
         fn map_merge(slot: Slot, other: Slot) => { render_merge("map", *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
@@ -296,7 +296,7 @@ runner::protocol! {
         /// Reads a key's integer. Any other kind of value gives `None`.
         fn commit_get(slot: Slot, key: String) -> Option<i64> => "autocommit{slot}.get({key:?}) /* its Value::Int */";
         /// Returns the keys. Sorted: the statement fixes no order.
-        fn commit_keys(slot: Slot) -> Vec<String> => "autocommit{slot}.keys()";
+        fn commit_keys(slot: Slot) -> Vec<String> => "autocommit{slot}.keys() /* sorted */";
 
         /// Writes an integer under a key.
         fn document_put(slot: Slot, key: String, value: u32) => "doc{slot}.put({key:?}, Value::Int({value}));";

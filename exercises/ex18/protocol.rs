@@ -184,10 +184,11 @@ fn quoted(letter: char, number: &Slot) -> String {
     format!("{:?}", name(letter, *number))
 }
 
-/// Returns names as string literals, separated by commas.
+/// Returns names as string literals, separated by commas. As in the driver, the names are sorted,
+/// and a repeated name is passed once.
 fn quoted_list(letter: char, numbers: &[Slot]) -> String {
-    let names: Vec<String> = numbers.iter().map(|number| quoted(letter, number)).collect();
-    names.join(", ")
+    let names: BTreeSet<String> = numbers.iter().map(|number| quoted(letter, number)).collect();
+    Vec::from_iter(names).join(", ")
 }
 
 /// Returns the arguments that name a group of a stream, such as `"x0", "g1"`.

@@ -354,7 +354,7 @@ runner::protocol! {
         /// Starts to record the calls of two layers, which are installed once in each process.
         fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1).init();";
         /// Drops all spans, and returns the calls that a layer received.
-        fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(/* all spans */); // the calls that layer{layer} has received";
+        fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(/* all spans */); // the calls that layer{layer} has received, by span";
 
         /// Creates a provider with these exporters, unless the provider exists.
         fn provide(provider: u8, exporters: Vec<Exporter>) => { render_provide(*provider, exporters) };

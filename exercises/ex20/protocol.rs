@@ -4,6 +4,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 /// The index of a node; see [`name`].
@@ -21,7 +22,7 @@ pub fn name(node: Node) -> String {
 }
 
 /// The outcome of sending a message.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Delivery {
     /// It arrived, with this content.
     Arrived(u32),
@@ -34,7 +35,7 @@ pub enum Delivery {
     /// `ConnectionRefused`.
     ConnectionRefused,
     /// An error that the statement does not list.
-    Other,
+    Other(ErrorVariant),
 }
 
 /// Numbers of messages by outcome.
@@ -168,7 +169,7 @@ impl fmt::Debug for Delivery {
             Self::Partitioned => write!(f, "Err(Partitioned)"),
             Self::Timeout => write!(f, "Err(Timeout)"),
             Self::ConnectionRefused => write!(f, "Err(ConnectionRefused)"),
-            Self::Other => write!(f, "Err(_)"),
+            Self::Other(error) => write!(f, "Err({error:?})"),
         }
     }
 }
@@ -266,6 +267,8 @@ fn render_system(states: &[State]) -> String {
 
 /// Renders the statements that set the fields of the script's handler.
 fn render_handler(count: u32, base_ms: u64) -> String {
+    // As in the driver, a count of 0 becomes 1.
+    let count = count.max(1);
     format!("handler.retry_count = {count}; handler.backoff_base_ms = {base_ms};")
 }
 
@@ -291,7 +294,12 @@ runner::protocol! {
         fn reasons() -> Vec<String> => "[distribution_reasons::SCALABILITY, distribution_reasons::AVAILABILITY, ..]";
 
         /// Sets the network's public fields.
-        fn network(loss: f64, partition: f64, min_ms: u64, max_ms: u64) => "network.packet_loss_rate = {loss:?}; network.partition_probability = {partition:?}; network.min_latency_ms = {min_ms}; network.max_latency_ms = {max_ms};";
+        fn network(loss: f64, partition: f64, min_ms: u64, max_ms: u64) => {
+            // As in the driver, the upper bound is at least the lower bound.
+            let max_ms = u64::max(*min_ms, *max_ms);
+            let rates = format!("network.packet_loss_rate = {loss:?}; network.partition_probability = {partition:?};");
+            format!("{rates} network.min_latency_ms = {min_ms}; network.max_latency_ms = {max_ms};")
+        };
         /// Sends `times` messages, one after another.
         fn traffic(times: u16) -> Tally => "for i in 0..{times} {{ network.send_message(i).await }}";
         /// Sends `times` messages and returns the latencies of the messages that arrive.

@@ -97,7 +97,7 @@ impl Clusters for Driver {
     fn put_many(&mut self, count: u16) {
         let Some(single) = &self.single else { return };
         for value in 0..count {
-            run(&self.runtime, single.write(BUSY_KEY, value));
+            let _ = run(&self.runtime, single.write(BUSY_KEY, value));
         }
     }
 
@@ -152,7 +152,7 @@ impl Clusters for Driver {
     fn write_many(&mut self, count: u16) {
         let Some(cluster) = &self.leaderless else { return };
         for value in 0..count {
-            run(&self.runtime, cluster.write(BUSY_KEY, value));
+            let _ = run(&self.runtime, cluster.write(BUSY_KEY, value));
         }
     }
 

@@ -171,7 +171,7 @@ runner::protocol! {
     setup = lines::setup;
     refusal = |_, responses| match responses.last()? {
         Response::put(written) => Some(!written.is_ok),
-        Response::perform(observed) => Some(matches!(observed.returned, Returned::Write(false) | Returned::Read(None))),
+        Response::perform(observed) => Some(matches!(observed.returned, Returned::Write(Err(_)) | Returned::Read(None))),
         _ => None,
     };
 }

@@ -404,7 +404,7 @@ runner::protocol! {
         /// Records accesses.
         fn access(partition: u32, times: u32) => "for _ in 0..{times} {{ detector.record_access({partition}); }}";
         /// The hot partitions.
-        fn hot() -> Vec<u32> => "detector.detect_hot_spots()";
+        fn hot() -> Vec<u32> => "detector.detect_hot_spots() /* sorted */";
 
         /// Creates a fixed scheme.
         fn fixed(partitions: u32) => "let mut fixed = FixedPartitionScheme::new({partitions});";
@@ -425,7 +425,8 @@ runner::protocol! {
         /// Makes the partition of a key [`OVERSIZED`] and splits it, `times` times or until it
         /// refuses.
         fn split_repeatedly(key: i64, times: u8) -> Ranges => {
-            format!("for _ in 0..{times} {{ dynamic.maybe_split(/* partition of key {}, its size set to {OVERSIZED} */); }}", named(*key))
+            let partition = format!("/* partition of key {}, its size set to {OVERSIZED} */", named(*key));
+            format!("for _ in 0..{times} {{ if dynamic.maybe_split({partition}).is_none() {{ break; }} }}")
         };
         /// Merges the partition of a key, if it is small.
         fn merge(key: i64) -> (bool, Ranges) => { format!("(dynamic.maybe_merge({}), &dynamic.partitions)", show_partition_of(*key)) };
@@ -433,13 +434,13 @@ runner::protocol! {
         /// Plans a rebalance onto `nodes`. `current[i]` is the node of `partition_id(i)`.
         fn plan(strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
             let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
-            format!("let rebalancer = PartitionRebalancer::new({strategy:?}); rebalancer.plan_rebalance({arguments})")
+            format!("let rebalancer = PartitionRebalancer::new({strategy:?}); rebalancer.plan_rebalance({arguments}) /* sorted */")
         };
         /// Plans a rebalance by capacity. `capacities[i]` belongs to node `i`.
         fn plan_by_capacity(capacities: Vec<u32>, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
             let table = BTreeMap::from_iter(capacity_table(capacities));
             let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
-            format!("let rebalancer = PartitionRebalancer::with_capacities({table:?}); rebalancer.plan_rebalance({arguments})")
+            format!("let rebalancer = PartitionRebalancer::with_capacities({table:?}); rebalancer.plan_rebalance({arguments}) /* sorted */")
         };
 
         /// A router by range.
@@ -452,16 +453,20 @@ runner::protocol! {
         /// The node of a key.
         fn lookup(key: i64) -> Option<String> => "router.lookup(/* key */ {key})";
         /// All nodes, sorted and without duplicates.
-        fn all_nodes() -> Vec<String> => "router.all_nodes()";
+        fn all_nodes() -> Vec<String> => "router.all_nodes() /* sorted, without duplicates */";
 
         /// Adds an entry to the local index, unless the entry is there.
         fn local_add(entry: Entry) => { format!("local.index({});", show_entry(*entry)) };
         /// The entries of all partitions, sorted.
-        fn local_query(key: u32) -> Vec<IndexValue> => { format!("local.query(&{})", show_index_key(*key)) };
+        fn local_query(key: u32) -> Vec<IndexValue> => {
+            format!("local.query(&{}) /* sorted */", show_index_key(*key))
+        };
         /// Adds an entry to the global index, unless the entry is there.
         fn global_add(entry: Entry) => { format!("global.index({});", show_entry(*entry)) };
         /// The entries and their partitions, sorted.
-        fn global_query(key: u32) -> Vec<(u32, IndexValue)> => { format!("global.query(&{}).unwrap_or(&vec![])", show_index_key(*key)) };
+        fn global_query(key: u32) -> Vec<(u32, IndexValue)> => {
+            format!("global.query(&{}).unwrap_or(&vec![]) /* sorted */", show_index_key(*key))
+        };
 
         /// Queries partitions that respond with their number, in order of rank; rank 0 responds at
         /// once.

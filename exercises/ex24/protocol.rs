@@ -247,14 +247,14 @@ runner::protocol! {
         /// Proposes a request.
         fn submit(request_id: RequestId) -> Option<Message> => { format!("replica.propose({:?})", Request(*request_id)) };
         /// Delivers a message. Returns the sorted broadcasts, without replies to clients.
-        fn receive(from: u64, message: Message) -> Vec<Message> => "replica.receive(r{from}, &{message:?})";
+        fn receive(from: u64, message: Message) -> Vec<Message> => "replica.receive(r{from}, &{message:?}) /* sorted */";
         /// Requests the next view. Returns the dossier with its proofs sorted.
-        fn request_view_change() -> Vec<Message> => "replica.request_view_change()";
+        fn request_view_change() -> Vec<Message> => "replica.request_view_change() /* proofs sorted */";
         /// Delivers a dossier. Returns the view and the sorted `pre_prepares` of the `NewView`.
-        fn on_view_change(from: u64, dossier: Vec<Message>) -> Option<NewView> => "replica.on_view_change(r{from}, &{dossier:?})";
+        fn on_view_change(from: u64, dossier: Vec<Message>) -> Option<NewView> => "replica.on_view_change(r{from}, &{dossier:?}) /* `pre_prepares` sorted */";
         /// Delivers a `NewView`. Returns the sorted broadcasts.
         fn on_new_view(from: u64, view: u64, dossiers: Vec<Message>, pre_prepares: Vec<Message>) -> Vec<Message> => {
-            format!("replica.on_new_view(r{from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
+            format!("replica.on_new_view(r{from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }}) /* sorted */")
         };
         /// Returns the view and whether the replica is its primary.
         fn status() -> (u64, bool) => "(replica.view(), replica.is_primary())";

@@ -12,6 +12,7 @@ use ex25_protocol::{
 };
 use participants::Group;
 use runner::aio::{Flavor, Runtime};
+use runner::errors::*;
 use runner::trace;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Sender, channel};
@@ -109,10 +110,10 @@ impl Transactions for Driver {
                 );
             }
 
-            let is_ok = saga.execute().await.is_ok();
+            let result = saga.execute().await.map(|_| ());
             SagaRun {
                 calls: calls.try_iter().collect(),
-                is_ok,
+                result: result.map_err(|error| AnyError(&error).variant()),
             }
         })
     }

@@ -8,6 +8,7 @@ mod protocol {
 }
 
 use protocol::lines;
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 /// The most times that an acknowledgement or a compensation fails. Faults end, so that a design may
@@ -164,8 +165,8 @@ pub enum Call {
 pub struct SagaRun {
     /// The calls of actions and compensations, in order.
     pub calls: Vec<Call>,
-    /// Whether `execute` has returned `Ok`.
-    pub is_ok: bool,
+    /// The result of `execute`.
+    pub result: Result<(), ErrorVariant>,
 }
 
 /// A variant of `SagaEvent`.

@@ -163,7 +163,7 @@ impl Times for Driver {
         let stamps = histories::stamp_of_each_event(&history);
 
         if trace::is_on() {
-            let states: Vec<String> = stamps.iter().map(|stamp| format!("time() = {}", stamp.time)).collect();
+            let states: Vec<String> = stamps.iter().map(|stamp| format!("time = {}", stamp.time)).collect();
             trace_history(&history, &states);
         }
         stamps

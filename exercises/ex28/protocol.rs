@@ -125,7 +125,7 @@ runner::protocol! {
 
         /// Returns the laws reported as broken, sorted. A repeated law appears twice.
         fn laws(kind: Merge, cases: u32) -> Vec<Law> => {
-            format!("broken_laws(states, {cases}) // `a.merge(&b)` gives {}", kind.describe())
+            format!("broken_laws(states, {cases}) /* sorted */ // `a.merge(&b)` gives {}", kind.describe())
         };
         /// Counts the states that `broken_laws` draws for a correct merge.
         fn states_drawn(cases: u32) -> u32 => "broken_laws(states, {cases}); // the number of states drawn";

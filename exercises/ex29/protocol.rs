@@ -87,7 +87,7 @@ runner::protocol! {
         /// Writes a key with a lease. Nobody has granted the lease, so a refusal is followed by a
         /// plain `put`.
         fn put_leased(key: String, value: String, lease: i64) -> bool
-            => "etcd.put_with_lease({key:?}, {value:?}, {lease}).await.is_ok() // or else `put`";
+            => "etcd.put_with_lease({key:?}, {value:?}, {lease}).await.is_ok() || etcd.put(..).await.is_ok()";
         /// Reads a key.
         fn get(key: String) -> Option<String> => "etcd.get({key:?}).await.unwrap_or(None)";
         /// Reads the keys with a prefix.
@@ -131,7 +131,8 @@ runner::protocol! {
         /// Returns the endpoints of a service, or `None` on an error.
         fn discover_srv(service: String) -> Option<Vec<Srv>> => "DnsServiceDiscovery::with_zone(\"test\", zone).discover_srv({service:?}).await.ok()";
         /// Returns the addresses of a service, or `None` on an error.
-        fn discover_a(service: String) -> Option<Vec<String>> => "DnsServiceDiscovery::with_zone(\"test\", zone).discover_a({service:?}).await.ok()";
+        fn discover_a(service: String) -> Option<Vec<String>>
+            => "DnsServiceDiscovery::with_zone(\"test\", zone).discover_a({service:?}).await.ok() // sorted";
     }
     setup = |script| runner::default_setup(script, &[
         "// etcd, Consul: `web` is short for a name such as `web123`.",

@@ -87,6 +87,9 @@ impl Member {
 
         if log.is_empty() && commit == 0 {
             format!("{role:?} t{term}")
+        } else if log.is_empty() {
+            // The log is not read before the step `watch_logs`, so `[]` could be untrue.
+            format!("{role:?} t{term} commit={commit}")
         } else {
             format!("{role:?} t{term} {} commit={commit}", label_entries(&log))
         }

@@ -27,6 +27,8 @@ pub(super) struct Single {
     answers: VecMap<Peer, Answers>,
     /// Probes that have not reached their receivers yet.
     probes_in_flight: VecDeque<Probe>,
+    /// A trial run is no part of the script, so diagrams omit its events.
+    is_trial: bool,
 }
 
 /// A `Ping` or `PingReq` that the member sent. The receiver of a `Ping` is also its target.
@@ -73,12 +75,6 @@ impl Probe {
     }
 }
 
-fn trace_message(from: Peer, to: Peer, message: &GossipMessage) {
-    if trace::is_on() {
-        trace::message(name(from), name(to), label(message));
-    }
-}
-
 /// Returns the summaries of `updates`, sorted.
 fn summarize_all(updates: Vec<MemberUpdate>) -> Vec<Update> {
     let mut summaries: Vec<Update> = updates.iter().map(summarize).collect();
@@ -95,12 +91,13 @@ impl Single {
             timers: Timers::default(),
             answers: VecMap::new(),
             probes_in_flight: VecDeque::new(),
+            is_trial: false,
         }
     }
 
     /// Starts timers, queues probes, and returns the actions other than timers.
     pub(super) fn perform_all(&mut self, actions: Vec<GossipAction>) -> Vec<Action> {
-        if trace::is_on() {
+        if self.is_traced() {
             self.trace_state();
         }
         actions.into_iter().filter_map(|action| self.perform(action)).collect()
@@ -115,6 +112,22 @@ impl Single {
             }
         }
         actions
+    }
+
+    fn is_traced(&self) -> bool {
+        trace::is_on() && !self.is_trial
+    }
+
+    fn trace_message(&self, from: Peer, to: Peer, message: &GossipMessage) {
+        if self.is_traced() {
+            trace::message(name(from), name(to), label(message));
+        }
+    }
+
+    fn trace_call(&self, call: impl std::fmt::Display) {
+        if self.is_traced() {
+            trace::local(name(SELF), call);
+        }
     }
 
     fn trace_state(&self) {
@@ -146,7 +159,7 @@ impl Single {
 
     /// Records a message of the member to the peer `to`, and queues the message if it is a probe.
     fn send(&mut self, to: Peer, message: GossipMessage) -> Option<Action> {
-        trace_message(SELF, to, &message);
+        self.trace_message(SELF, to, &message);
         let action = match message {
             GossipMessage::Ping { seq, .. } => {
                 self.probes_in_flight.push_back(Probe { to, seq, target: to });
@@ -176,7 +189,7 @@ impl Single {
 
     /// Delivers a message from the address of `source`. Any probes that it causes are queued.
     pub(super) fn deliver(&mut self, source: Peer, message: GossipMessage) -> Vec<Action> {
-        trace_message(source, SELF, &message);
+        self.trace_message(source, SELF, &message);
         let actions = self.node.handle_message(address(source), message);
         self.perform_all(actions)
     }
@@ -220,7 +233,7 @@ impl Single {
 
     /// Calls `tick`, and delivers the peers' answers.
     pub(super) fn tick(&mut self) -> Vec<Action> {
-        trace::local("p0", "tick");
+        self.trace_call("tick");
         let requested = self.node.tick();
 
         let mut actions = self.perform_timed(TimedCall::Tick, requested);
@@ -235,7 +248,7 @@ impl Single {
 
         while let Some(timer) = self.timers.pop_expired(end) {
             self.clock.advance_to(timer.deadline);
-            trace::local("p0", format_args!("handle_timer({:?})", timer.name));
+            self.trace_call(format_args!("handle_timer({:?})", timer.name));
 
             let requested = self.node.handle_timer(&timer.name);
             actions.extend(self.perform_timed(TimedCall::HandleTimer, requested));
@@ -288,6 +301,7 @@ fn run_trial(incarnations: u64) -> Vec<Update> {
         retention: 3,
         ..Config::default()
     });
+    single.is_trial = true;
     single.behave(2, Answers::Never);
     single.behave(3, Answers::Never);
 

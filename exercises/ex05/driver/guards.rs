@@ -3,13 +3,20 @@
 use super::{Driver, trace_call};
 use ex05::{FencingToken, LockClient};
 use ex05_protocol::{At, GuardToken, Slot, Term, Timed};
+use runner::errors::*;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The time between two ticks of [`tick_while_valid`].
 const TICK_PERIOD: Duration = Duration::from_millis(5);
 
-pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
+pub(super) fn acquire(
+    driver: &mut Driver,
+    g: Slot,
+    lock: String,
+    client: String,
+    term: Term,
+) -> Timed<Result<(), ErrorVariant>> {
     driver.guards.0.remove(&g);
 
     let owner = LockClient::new(client.clone());
@@ -17,8 +24,8 @@ pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String
     let mut guard = None;
     let answer = driver.epoch.timed(|| {
         let result = owner.acquire_with_auto_renew(&mut driver.service, lock.clone(), duration);
-        guard = result.ok();
-        guard.is_some()
+        guard = Some(result.map_err(|error| AnyError(&error).variant())?);
+        Ok(())
     });
 
     driver.guards.0.extend(guard.map(|guard| (g, guard)));

@@ -2,7 +2,8 @@
 
 use super::{Driver, trace_call};
 use ex05::{AcquireResult, LockError};
-use ex05_protocol::{Answer, At, Epoch, Refusal, Slot, Term, Timed, Token};
+use ex05_protocol::{Answer, At, Epoch, Slot, Term, Timed, Token};
+use runner::errors::*;
 use std::collections::BTreeMap;
 use std::collections::HashMap;
 
@@ -20,7 +21,7 @@ fn to_answer(epoch: Epoch, result: Result<AcquireResult, LockError>) -> Answer {
             expires_at: epoch.at(expires_at),
         },
         Ok(_) => Answer::Other,
-        Err(_) => Answer::Error,
+        Err(error) => Answer::Error(AnyError(&error).variant()),
     }
 }
 
@@ -47,12 +48,18 @@ pub(super) fn acquire(
     answer
 }
 
-pub(super) fn release(driver: &mut Driver, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
+pub(super) fn release(
+    driver: &mut Driver,
+    lock: &String,
+    client: &String,
+    token: Token,
+) -> Timed<Result<(), ErrorVariant>> {
     let token = driver.token(token);
     let service = &mut driver.service;
-    let answer = driver
-        .epoch
-        .timed(|| service.release(lock, client, token).map_err(|_| Refusal));
+    let answer = driver.epoch.timed(|| {
+        let released = service.release(lock, client, token);
+        released.map_err(|error| AnyError(&error).variant())
+    });
 
     trace_call(client, "release", lock, &answer);
     answer
@@ -64,12 +71,13 @@ pub(super) fn renew(
     client: &String,
     token: Token,
     term: Term,
-) -> Timed<Result<At, Refusal>> {
+) -> Timed<Result<At, ErrorVariant>> {
     let token = driver.token(token);
     let service = &mut driver.service;
     let answer = driver.epoch.timed(|| {
         let renewed = service.renew(lock, client, token, term.duration());
-        renewed.map(|end| driver.epoch.at(end)).map_err(|_| Refusal)
+        let end = renewed.map(|end| driver.epoch.at(end));
+        end.map_err(|error| AnyError(&error).variant())
     });
 
     driver.record_lease(lock, term);

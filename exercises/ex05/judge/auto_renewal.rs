@@ -94,8 +94,8 @@ fn keeps_the_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
         match (step, response) {
             (Step::guard { g, .. }, Response::guard(answer)) if *g == FIRST.slot => {
                 ensure!(
-                    answer.value,
-                    Violation::new(at, "a guard, because the lock is free", "Err(..)")
+                    answer.value.is_ok(),
+                    Violation::new(at, "a guard, because the lock is free", format!("{answer:?}"))
                 );
             }
             (Step::guard_token { g }, Response::guard_token(answer)) if answer.value.0.is_some() => {

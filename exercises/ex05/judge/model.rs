@@ -100,7 +100,7 @@ impl Model<'_> {
             }
             (Step::guard { g, lock, client, term }, Response::guard(answer)) => {
                 let request = self.request(lock, client, term.for_guard(), answer.window());
-                self.acquire_guard(*g, &request, answer.value);
+                self.acquire_guard(*g, &request, answer.value.is_ok());
             }
             (Step::renew { lock, client, token, term }, Response::renew(answer)) => {
                 let request = self.request(lock, client, *term, answer.window());
@@ -190,8 +190,8 @@ impl Model<'_> {
 /// Describes a wrong instant in whole minutes, because a clock reading would vary between runs.
 fn describe_error(actual: At, expected: At) -> String {
     if actual < expected {
-        format!("an instant that is too early, by {:?}", expected.minus(actual))
+        format!("an instant that is too early, by {}", expected.minus(actual))
     } else {
-        format!("an instant that is too late, by {:?}", actual.minus(expected))
+        format!("an instant that is too late, by {}", actual.minus(expected))
     }
 }

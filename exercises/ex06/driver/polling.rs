@@ -24,7 +24,9 @@ pub(super) fn call_poll(driver: &mut Driver, client: Client, max: usize) -> Resu
 
 /// Polls, and records that `client` holds the messages. Returns them sorted by partition.
 pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
-    let deliveries = match call_poll(driver, client, max) {
+    let result = call_poll(driver, client, max);
+    let is_refused = result.is_err();
+    let deliveries = match result {
         Ok(deliveries) => deliveries,
         // A consumer at its limit may get this error or no message.
         Err(BrokerError::TooManyUnacked) => Vec::new(),
@@ -50,7 +52,9 @@ pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Ve
     // The stable sort keeps the order of delivery within each partition.
     sort_by_key(&mut records, Record::place);
 
-    if trace::is_on() {
+    if trace::is_on() && is_refused {
+        trace::message("broker", node_name(client), format_args!("poll: Err(TooManyUnacked)"));
+    } else if trace::is_on() {
         let ids: Vec<&str> = records.iter().map(|record| record.id.as_str()).collect();
         trace::message("broker", node_name(client), format_args!("poll: [{}]", ids.join(", ")));
     }

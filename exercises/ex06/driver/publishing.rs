@@ -4,6 +4,7 @@ use super::{Driver, topic_refusal};
 use ex06::{BrokerError, Message, PublishResult};
 use ex06_protocol::{Contents, Record, Refusal, Slot, key_bytes, topic_name};
 use runner::collections::VecSet;
+use runner::errors::*;
 use runner::trace;
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 3600);
 fn size_refusal(error: BrokerError) -> Refusal {
     match error {
         BrokerError::MessageTooLarge { .. } => Refusal::MessageTooLarge,
-        _ => Refusal::Other,
+        _ => Refusal::Other(AnyError(&error).variant()),
     }
 }
 

@@ -36,10 +36,11 @@ fn offset_refusal(error: BrokerError, end: u64) -> Refusal {
     Refusal::InvalidOffset { requested, min, max }
 }
 
-/// Records a successful seek, after which `client` holds no message of the partition.
-fn record_seek(driver: &mut Driver, client: Client, place: &Place) {
+/// Records a successful seek, after which `client` holds no message of the partition. `call` names
+/// the seek in the diagram.
+fn record_seek(driver: &mut Driver, client: Client, place: &Place, call: &str) {
     let (topic, partition) = place;
-    trace_request(client, format_args!("seek {topic}:{partition}"));
+    trace_request(client, format_args!("{call} {topic}:{partition}"));
 
     let held = driver.held.entry(client).or_default();
     held.retain(|position| position.place != *place);
@@ -53,7 +54,7 @@ pub(super) fn seek(driver: &mut Driver, client: Client, place: &Place, offset: u
         .seek(&client.group_id(), &client.consumer_id(), topic, *partition, offset);
     result.map_err(|error| offset_refusal(error, end_offset(driver, place)))?;
 
-    record_seek(driver, client, place);
+    record_seek(driver, client, place, &format!("seek({offset})"));
     Ok(())
 }
 
@@ -65,7 +66,7 @@ pub(super) fn seek_to_beginning(driver: &mut Driver, client: Client, place: &Pla
         .seek_to_beginning(&client.group_id(), &client.consumer_id(), topic, *partition);
     result.map_err(place_refusal)?;
 
-    record_seek(driver, client, place);
+    record_seek(driver, client, place, "seek_to_beginning");
     Ok(())
 }
 
@@ -77,6 +78,6 @@ pub(super) fn seek_to_end(driver: &mut Driver, client: Client, place: &Place) ->
         .seek_to_end(&client.group_id(), &client.consumer_id(), topic, *partition);
     result.map_err(place_refusal)?;
 
-    record_seek(driver, client, place);
+    record_seek(driver, client, place, "seek_to_end");
     Ok(())
 }

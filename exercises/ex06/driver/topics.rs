@@ -4,6 +4,7 @@ use super::polling::read_dead_letters;
 use super::{Driver, topic_refusal};
 use ex06::{BrokerError, TopicConfig};
 use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, dead_letter_name, topic_name};
+use runner::errors::*;
 
 /// Returns the configuration of a topic that has the broker's retention and size limit.
 pub(super) fn default_config(name: String, partitions: u16) -> TopicConfig {
@@ -26,7 +27,7 @@ pub(super) fn create_from(driver: &mut Driver, topic: Slot, config: TopicConfig)
     match driver.broker.create_topic(config) {
         Ok(()) => {}
         Err(BrokerError::TopicAlreadyExists(name)) => return Err(Refusal::TopicAlreadyExists(name)),
-        Err(_) => return Err(Refusal::Other),
+        Err(error) => return Err(Refusal::Other(AnyError(&error).variant())),
     }
 
     driver.topics.insert(topic, partitions);

@@ -16,7 +16,7 @@ impl Debug for Refusal {
             Self::InvalidOffset { requested, min, max } => {
                 write!(f, "InvalidOffset {{ requested: {requested}, min: {min}, max: {max} }}")
             }
-            Self::Other => f.write_str("/* another `BrokerError` */"),
+            Self::Other(error) => write!(f, "{error:?}"),
         }
     }
 }

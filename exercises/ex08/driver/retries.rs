@@ -4,6 +4,7 @@ use super::balancing::{client_config, listen};
 use super::{from_tonic, lock};
 use ex08::{ClientError, GrpcClient, GrpcClientConfig, RetryPolicy};
 use ex08_protocol::{Code, Outcome, Policy, RetriedCall};
+use runner::errors::*;
 use runner::trace;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -16,12 +17,15 @@ const DAY_MS: u64 = 86_400_000;
 /// Makes the same call several `times` through one client. Attempts fail with `codes`, then succeed.
 pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
     let (_listeners, endpoints) = listen(1);
-    let Ok(client) = GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await else {
-        return vec![RetriedCall {
-            outcome: Outcome::OtherError,
-            attempts: 0,
-            waits_ms: Vec::new(),
-        }];
+    let client = match GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await {
+        Ok(client) => client,
+        Err(error) => {
+            return vec![RetriedCall {
+                outcome: Outcome::OtherError(AnyError(&error).variant()),
+                attempts: 0,
+                waits_ms: Vec::new(),
+            }];
+        }
     };
 
     tokio::time::pause();
@@ -94,7 +98,7 @@ fn outcome(result: Result<u32, ClientError>) -> Outcome {
         Err(ClientError::GrpcError(status)) => Outcome::GrpcError(from_tonic(status.code())),
         Err(ClientError::RetriesExhausted) => Outcome::RetriesExhausted,
         Err(ClientError::Timeout) => Outcome::Timeout,
-        Err(_) => Outcome::OtherError,
+        Err(error) => Outcome::OtherError(AnyError(&error).variant()),
     }
 }
 

@@ -224,7 +224,7 @@ impl Debug for Outcome {
             Self::GrpcError(code) => write!(f, "Err(GrpcError({code:?}))"),
             Self::RetriesExhausted => f.write_str("Err(RetriesExhausted)"),
             Self::Timeout => f.write_str("Err(Timeout)"),
-            Self::OtherError => f.write_str("Err(/* another error, or `connect` fails */)"),
+            Self::OtherError(error) => write!(f, "Err({error:?} /* from the call or from `connect` */)"),
         }
     }
 }

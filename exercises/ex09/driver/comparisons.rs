@@ -2,6 +2,7 @@
 
 use ex09::{Compare, CompareResult, CompareTarget, Transaction};
 use ex09_protocol::{ErrorKind, Moment, Relation, Slot};
+use runner::errors::*;
 
 use super::transactions::put_operation;
 use super::{Driver, keys};
@@ -33,7 +34,7 @@ fn choose_branch(driver: &Driver, compare: Vec<Compare>) -> Succeeded {
     };
     match driver.wait(driver.registry.txn(transaction)) {
         Ok(answer) => Ok(answer.succeeded),
-        Err(_) => Err(ErrorKind::Other),
+        Err(error) => Err(ErrorKind::Other(AnyError(&error).variant())),
     }
 }
 

@@ -3,12 +3,13 @@
 use super::Driver;
 use ex09::{GetOptions, KeyValue, PutOptions, RegistryError};
 use ex09_protocol::{Entry, ErrorKind, KeyRange, Moment, Slot, sort_entries, sort_pairs};
+use runner::errors::*;
 
 pub(super) fn error_kind(error: RegistryError) -> ErrorKind {
     if let RegistryError::KeyNotFound(_) = error {
         ErrorKind::KeyNotFound
     } else {
-        ErrorKind::Other
+        ErrorKind::Other(AnyError(&error).variant())
     }
 }
 
@@ -46,7 +47,7 @@ pub(super) fn put_with_prev_kv(driver: &Driver, key: &str, value: u8) -> Result<
     };
     match driver.wait(driver.registry.put(key, vec![value], options)) {
         Ok(answer) => Ok(answer.prev_kv.map(|kv| entry(driver, kv))),
-        Err(_) => Err(ErrorKind::Other),
+        Err(error) => Err(ErrorKind::Other(AnyError(&error).variant())),
     }
 }
 

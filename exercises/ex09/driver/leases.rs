@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use ex09::{PutOptions, RegistryConfig, RegistryError, ServiceRegistry};
 use ex09_protocol::{ErrorKind, NO_LEASE, Slot, sort_names};
+use runner::errors::*;
 
 use super::Driver;
 
@@ -12,7 +13,7 @@ pub(super) const SECS_PER_HOUR: u64 = 3600;
 fn error_kind(error: RegistryError) -> ErrorKind {
     match error {
         RegistryError::LeaseNotFound(_) | RegistryError::LeaseExpired(_) => ErrorKind::LeaseNotFound,
-        _ => ErrorKind::Other,
+        _ => ErrorKind::Other(AnyError(&error).variant()),
     }
 }
 

@@ -4,6 +4,7 @@ use std::any::Any;
 
 use ex09::{Compare, CompareTarget, GetOptions, PutOptions, RegistryError, ServiceRegistry, TxnOp, TxnOpResponse};
 use ex09_protocol::{Action, KeyRange, Reply, Service, Slot, Wanted, sort_names};
+use runner::errors::*;
 use runner::schedule::{Raced, Schedule};
 
 use super::comparisons::equals;
@@ -179,7 +180,7 @@ pub(super) fn to_reply(outcome: &Outcome) -> Reply {
     match outcome {
         Ok(Success::Replied(reply)) => reply.clone(),
         Ok(Success::Committed(_) | Success::Watching(_)) => Reply::Done,
-        Err(_) => Reply::Refused,
+        Err(error) => Reply::Refused(AnyError(error).variant()),
     }
 }
 

@@ -6,6 +6,7 @@ use ex09_protocol::{
     ErrorKind, Instance, Probe, Service, Slot, Status, StatusFilter, location, sort_instances, sort_metadata,
     sort_names,
 };
+use runner::errors::*;
 use runner::polling::{INTERVAL, give_up, polls};
 use std::time::Duration;
 
@@ -73,7 +74,7 @@ pub(super) fn deregister(driver: &Driver, id: &str, namespace: &str) -> Result<(
     match driver.wait(driver.registry.deregister_service(id, namespace)) {
         Ok(()) => Ok(()),
         Err(RegistryError::ServiceNotFound(_)) => Err(ErrorKind::ServiceNotFound),
-        Err(_) => Err(ErrorKind::Other),
+        Err(error) => Err(ErrorKind::Other(AnyError(&error).variant())),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use ex09::{Compare, GetOptions, PutOptions, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse};
 use ex09_protocol::{Done, ErrorKind, KeyRange, Operation, specified_operations};
+use runner::errors::*;
 
 use super::prefixes::prefix_options;
 use super::{Driver, keys, leases};
@@ -42,7 +43,8 @@ fn delete_operation(range: KeyRange) -> TxnOp {
 }
 
 fn run(driver: &Driver, transaction: Transaction) -> Result<TxnResponse, ErrorKind> {
-    driver.wait(driver.registry.txn(transaction)).or(Err(ErrorKind::Other))
+    let answer = driver.wait(driver.registry.txn(transaction));
+    answer.map_err(|error| ErrorKind::Other(AnyError(&error).variant()))
 }
 
 /// Converts `operations` to the submission's type, leaving out operations with unspecified results.

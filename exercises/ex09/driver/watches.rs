@@ -2,6 +2,7 @@
 
 use ex09::{RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
 use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted};
+use runner::errors::*;
 use runner::polling::{INTERVAL, give_up, polls};
 
 use super::{Driver, Watch, keys};
@@ -12,7 +13,7 @@ fn error_kind(error: RegistryError) -> ErrorKind {
     if let RegistryError::TooManyWatchers(_) = error {
         ErrorKind::TooManyWatchers
     } else {
-        ErrorKind::Other
+        ErrorKind::Other(AnyError(&error).variant())
     }
 }
 
@@ -51,7 +52,7 @@ pub(super) fn index_of(driver: &Driver, slot: Slot) -> Option<usize> {
 /// Starts a watch, unless `slot` is taken. `wanted` must agree with the filters in `options`.
 fn start(driver: &mut Driver, slot: Slot, range: KeyRange, options: WatchOptions, wanted: Wanted) -> Started {
     if index_of(driver, slot).is_some() {
-        return Err(ErrorKind::Other);
+        return Err(ErrorKind::Other(ErrorVariant::default()));
     }
 
     let answer = driver.wait(driver.registry.watch(&range.key, options));

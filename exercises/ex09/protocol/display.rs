@@ -116,11 +116,11 @@ impl fmt::Debug for ErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::KeyNotFound => write!(f, "KeyNotFound"),
-            Self::LeaseNotFound => write!(f, "LeaseNotFound"),
+            Self::LeaseNotFound => write!(f, "LeaseNotFound | LeaseExpired"),
             Self::TooManyWatchers => write!(f, "TooManyWatchers"),
             Self::ServiceNotFound => write!(f, "ServiceNotFound"),
             Self::NoEntry => write!(f, "/* no error, but kvs is empty */"),
-            Self::Other => write!(f, "_"),
+            Self::Other(error) => write!(f, "{error:?}"),
         }
     }
 }
@@ -212,7 +212,7 @@ impl fmt::Debug for Reply {
             Self::Unchanged => write!(f, "/* no change */"),
             Self::Values(values) => write!(f, "Ok({values:?})"),
             Self::Addresses(addresses) => write!(f, "Ok({addresses:?})"),
-            Self::Refused => write!(f, "Err(_)"),
+            Self::Refused(error) => write!(f, "Err({error:?})"),
         }
     }
 }

@@ -1,11 +1,12 @@
 //! The arguments and results of reads, writes and transactions.
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 use crate::{Moment, Slot};
 
 /// The kind of an error, without its text, which the contract leaves open.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorKind {
     /// `KeyNotFound`.
     KeyNotFound,
@@ -18,7 +19,7 @@ pub enum ErrorKind {
     /// A read of one key has succeeded without an entry.
     NoEntry,
     /// Any other error.
-    Other,
+    Other(ErrorVariant),
 }
 
 /// A `KeyValue`, with commit numbers for revisions and a slot for the lease.

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 use crate::Service;
@@ -90,5 +91,5 @@ pub enum Reply {
     /// The addresses of the discovered services, sorted.
     Addresses(Vec<String>),
     /// An error.
-    Refused,
+    Refused(ErrorVariant),
 }

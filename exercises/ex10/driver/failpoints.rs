@@ -3,6 +3,7 @@
 use super::{Driver, HOUR, millis, probability, whole_millis};
 use ex10::{Failpoint, FailpointAction, FailpointCondition, FailpointError};
 use ex10_protocol::{Action, Condition, Outcome, Window};
+use runner::errors::*;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -80,7 +81,7 @@ pub(super) fn outcome(answer: Result<(), FailpointError>) -> Outcome {
     match answer {
         Ok(()) => Outcome::Passed,
         Err(FailpointError::Triggered(_)) => Outcome::Triggered,
-        Err(_) => Outcome::OtherError,
+        Err(error) => Outcome::OtherError(AnyError(&error).variant()),
     }
 }
 

@@ -6,6 +6,7 @@ use ex10::{
     PartitionType,
 };
 use ex10_protocol::{BlockedLink, Delay, Kind, Lifetime, NODES, Node, Sent};
+use runner::errors::*;
 use runner::trace;
 use std::time::{Duration, Instant};
 
@@ -149,7 +150,7 @@ pub(super) fn send(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sen
                 Err(NetworkError::Partitioned { from, to }) if from == sender && to == receiver => Sent::Partitioned,
                 Err(NetworkError::Dropped) => Sent::Dropped,
                 Err(NetworkError::Corrupted) => Sent::Corrupted,
-                Err(_) => Sent::Other,
+                Err(error) => Sent::Other(AnyError(&error).variant()),
             };
             results.push(result);
         }
@@ -165,7 +166,7 @@ pub(super) fn send(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sen
 fn draw_messages(sender: &str, receiver: &str, results: &[Sent]) {
     for result in results {
         let arrow = trace::send(sender, receiver, format_args!("{result:?}"));
-        if *result == Sent::Arrived {
+        if matches!(result, Sent::Arrived | Sent::Changed) {
             trace::deliver(arrow);
         } else {
             trace::lose(arrow);

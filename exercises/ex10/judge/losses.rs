@@ -25,19 +25,19 @@ pub fn losses_follow_their_rates(property: &mut PropertyRunner<Script>) -> Verdi
             (add_drop_rule(None, None, 0, percent), Sent::Corrupted),
         ];
         for (cause, failure) in causes {
-            verdict = verdict.and_then(|| check_rate(property, cause, failure, probability(percent)));
+            verdict = verdict.and_then(|| check_rate(property, cause, &failure, probability(percent)));
         }
     }
     verdict
 }
 
 /// Sends many messages after `cause`. Requires `failure` at this `rate`, and that the rest arrive.
-fn check_rate(property: &mut PropertyRunner<Script>, cause: Step, failure: Sent, rate: f64) -> Verdict {
+fn check_rate(property: &mut PropertyRunner<Script>, cause: Step, failure: &Sent, rate: f64) -> Verdict {
     property.every(shrink::never([[cause, send(0, 1, MESSAGES)]]), |case| {
         for (at, _, response) in case.steps() {
             let Response::send(results) = response else { continue };
-            for (outcome, probability) in [(failure, rate), (Sent::Arrived, 1.0 - rate)] {
-                let tally = Tally::of(results, |sent| *sent == outcome);
+            for (outcome, probability) in [(failure, rate), (&Sent::Arrived, 1.0 - rate)] {
+                let tally = Tally::of(results, |sent| *sent == *outcome);
                 tally.check(at, &format!("{outcome:?}"), probability)?;
             }
         }

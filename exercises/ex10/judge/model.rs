@@ -72,7 +72,7 @@ impl Model {
         if results.contains(&Sent::Arrived) {
             self.network.check_arrival(at, link)
         } else {
-            self.network.check_failure(at)
+            self.network.check_failure(at, results)
         }
     }
 

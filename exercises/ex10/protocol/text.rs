@@ -178,11 +178,11 @@ impl Debug for Condition {
 
 impl Debug for Outcome {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Passed => "Ok(())",
-            Self::Triggered => "Err(Triggered(_))",
-            Self::OtherError => "Err(/* not Triggered */)",
-        })
+        match self {
+            Self::Passed => f.write_str("Ok(())"),
+            Self::Triggered => f.write_str("Err(Triggered(_))"),
+            Self::OtherError(error) => write!(f, "Err({error:?})"),
+        }
     }
 }
 
@@ -210,14 +210,18 @@ impl Debug for Delay {
 
 impl Debug for Sent {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Arrived => "Ok(message)",
-            Self::Changed => "Ok(/* another message */)",
-            Self::Partitioned => "Err(Partitioned)",
-            Self::Dropped => "Err(Dropped)",
-            Self::Corrupted => "Err(Corrupted)",
-            Self::Other => "Err(/* wrong `from` or `to`, or another error */)",
-        })
+        match self {
+            Self::Arrived => f.write_str("Ok(message)"),
+            Self::Changed => f.write_str("Ok(/* another message */)"),
+            Self::Partitioned => f.write_str("Err(Partitioned)"),
+            Self::Dropped => f.write_str("Err(Dropped)"),
+            Self::Corrupted => f.write_str("Err(Corrupted)"),
+            // The variant alone would look like the right answer.
+            Self::Other(error) if format!("{error:?}") == "Partitioned { .. }" => {
+                write!(f, "Err({error:?} /* wrong `from` or `to` */)")
+            }
+            Self::Other(error) => write!(f, "Err({error:?})"),
+        }
     }
 }
 

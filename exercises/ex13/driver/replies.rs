@@ -2,6 +2,7 @@
 
 use ex13::{RaftError, RaftNode, Request, Response};
 use ex13_protocol::Reply;
+use runner::errors::*;
 use runner::trace;
 use tokio::time::timeout;
 
@@ -24,8 +25,9 @@ fn from_error(error: &RaftError, leader: Option<u64>) -> Reply {
         RaftError::NotLeader(None) => Reply::NotLeaderWithoutId,
         RaftError::NotLeader(named) if *named == leader => Reply::NotLeaderWithLeaderId,
         RaftError::NotLeader(_) => Reply::NotLeaderWithWrongId,
-        RaftError::Storage(_) | RaftError::Network(_) => Reply::Failed,
-        _ => Reply::Failed,
+        // Naming these variants requires the submission to declare them.
+        RaftError::Storage(_) | RaftError::Network(_) => Reply::Failed(AnyError(error).variant()),
+        _ => Reply::Failed(AnyError(error).variant()),
     }
 }
 
@@ -75,7 +77,7 @@ pub(super) fn traced(role: &str, request: &str, reply: Reply) -> Reply {
     if reply.is_success() {
         trace::message(role, "client", format_args!("{reply:?}"));
     } else {
-        trace::local("client", "request failed");
+        trace::local("client", format_args!("{reply:?}"));
     }
     reply
 }

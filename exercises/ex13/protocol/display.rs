@@ -59,7 +59,7 @@ impl fmt::Debug for Reply {
             Self::NotLeaderWithLeaderId => write!(f, "Err(NotLeader(Some(leader)))"),
             Self::NotLeaderWithoutId => write!(f, "Err(NotLeader(None))"),
             Self::NotLeaderWithWrongId => write!(f, "Err(NotLeader(Some(/* not the leader */)))"),
-            Self::Failed => write!(f, "Err(Storage(_) | Network(_))"),
+            Self::Failed(error) => write!(f, "Err({error:?})"),
             Self::TimedOut => write!(f, "no answer"),
             Self::NoSuchNode => write!(f, "no node has this role"),
         }

@@ -2,6 +2,7 @@
 
 use ex14::{DhtError, KademliaMessage, Key, NodeAddr, NodeId};
 use ex14_protocol::{ErrorKind, Id, Message, addresses, node_id};
+use runner::errors::*;
 use runner::sorting::sort;
 
 pub(super) fn contact(id: Id) -> NodeAddr {
@@ -44,7 +45,7 @@ pub(super) fn label(message: &KademliaMessage) -> &'static str {
 pub(super) fn error_kind(error: DhtError) -> ErrorKind {
     match error {
         DhtError::NotFound => ErrorKind::NotFound,
-        _ => ErrorKind::Other,
+        _ => ErrorKind::Other(AnyError(&error).variant()),
     }
 }
 

@@ -94,8 +94,10 @@ impl Manager {
 
 fn to_state(state: &NodeState) -> State {
     match state {
-        NodeState::Joining | NodeState::Healthy => State::Trusted,
-        NodeState::Suspected | NodeState::Unreachable => State::Suspected,
+        NodeState::Joining => State::Joining,
+        NodeState::Healthy => State::Healthy,
+        NodeState::Suspected => State::OnlySuspected,
+        NodeState::Unreachable => State::Unreachable,
         _ => State::Gone,
     }
 }

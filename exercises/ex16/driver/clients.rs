@@ -50,7 +50,8 @@ fn trace_lookup(port: Port, user: UserNumber, answer: &Answer) {
     trace::message(client, server, format_args!("get_user(u{user}.id)"));
     match answer {
         Ok(user) => trace::message(server, client, format_args!("Ok({})", user.email)),
-        Err(code) => trace::message(server, client, format_args!("{:?}", Returned(Err(*code)))),
+        // The client may have made the error itself, for example if no server runs.
+        Err(code) => trace::local(client, format_args!("{:?}", Returned(Err(*code)))),
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
 use ex20_protocol::{CONTENT, Delivery, Tally, Timed};
+use runner::errors::*;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -48,7 +49,7 @@ fn from_error(error: NetworkError) -> Delivery {
         NetworkError::Partitioned => Delivery::Partitioned,
         NetworkError::Timeout => Delivery::Timeout,
         NetworkError::ConnectionRefused => Delivery::ConnectionRefused,
-        _ => Delivery::Other,
+        _ => Delivery::Other(AnyError(&error).variant()),
     }
 }
 
@@ -61,7 +62,7 @@ pub(super) fn tally(outcomes: &[Delivery]) -> Tally {
             Delivery::Arrived(_) => tally.changed += 1,
             Delivery::PacketLost => tally.lost += 1,
             Delivery::Partitioned => tally.partitioned += 1,
-            Delivery::Timeout | Delivery::ConnectionRefused | Delivery::Other => tally.other += 1,
+            Delivery::Timeout | Delivery::ConnectionRefused | Delivery::Other(_) => tally.other += 1,
         }
     }
 

@@ -78,12 +78,12 @@ pub(super) fn send(driver: &mut Driver, from: u16, to: u16, content: u32) -> Tim
         messages::timed(messages::delivery(answer), before)
     });
 
-    trace_message(from, to, sent.outcome);
+    trace_message(from, to, &sent.outcome);
     sent
 }
 
 /// Records a message for the diagram, labelled with its `outcome`.
-fn trace_message(from: u16, to: u16, outcome: Delivery) {
+fn trace_message(from: u16, to: u16, outcome: &Delivery) {
     let id = trace::send(
         format_args!("{:?}", name(from)),
         format_args!("{:?}", name(to)),

@@ -18,7 +18,7 @@ struct Ending {
 }
 
 impl Ending {
-    fn allows(&self, actual: Timed<Delivery>) -> bool {
+    fn allows(&self, actual: &Timed<Delivery>) -> bool {
         let allowed_times = self.earliest_ms..=self.latest_ms + SLACK_MS;
         actual.outcome == self.outcome && allowed_times.contains(&actual.took_ms)
     }
@@ -73,7 +73,7 @@ fn meets_deadlines(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
 
         let endings = allowed_endings(seen.network, outcome, *limit_ms);
-        if !endings.iter().any(|ending| ending.allows(*actual)) {
+        if !endings.iter().any(|ending| ending.allows(actual)) {
             let descriptions = endings.iter().map(Ending::describe);
             let expected = descriptions.reduce(|first, second| format!("either {first}, or else {second}"));
             return Err(Violation::new(

@@ -13,10 +13,10 @@ fn follows_states_and_network(case: &Case<'_, Script>) -> Result<(), Violation> 
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::message { from, to, content }, Response::message(delivery)) => {
-                check_outcome(at, &allowed_outcomes(&model, *from, *to, *content), *delivery)?;
+                check_outcome(at, &allowed_outcomes(&model, *from, *to, *content), delivery)?;
             }
             (Step::timed_message { from, to }, Response::timed_message(timed)) if from != to => {
-                check_outcome(at, &allowed_outcomes(&model, *from, *to, CONTENT), timed.outcome)?;
+                check_outcome(at, &allowed_outcomes(&model, *from, *to, CONTENT), &timed.outcome)?;
                 if matches!(timed.outcome, Delivery::Arrived(_)) {
                     model.network.check_latency(at, timed.took_ms)?;
                 }
@@ -46,8 +46,8 @@ fn allowed_outcomes(model: &Model, from: Node, to: Node, content: u32) -> Vec<De
 }
 
 /// Checks that `actual` is one of the `allowed` outcomes. An empty list allows any outcome.
-fn check_outcome(at: usize, allowed: &[Delivery], actual: Delivery) -> Result<(), Violation> {
-    if allowed.is_empty() || allowed.contains(&actual) {
+fn check_outcome(at: usize, allowed: &[Delivery], actual: &Delivery) -> Result<(), Violation> {
+    if allowed.is_empty() || allowed.contains(actual) {
         return Ok(());
     }
 

@@ -4,6 +4,7 @@ use super::{SETTLING_TIME, wait_for_next_timestamp};
 use chrono::{DateTime, TimeDelta};
 use ex21::{LeaderlessCluster, QuorumNode, VersionedValue};
 use ex21_protocol::{Observed, QuorumCall, Quorums, Returned, Table, Value, variable};
+use runner::errors::*;
 use runner::trace;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -52,8 +53,12 @@ impl Leaderless {
         Self { cluster, nodes }
     }
 
-    pub(super) async fn write(&self, key: &str, value: u16) -> bool {
-        self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
+    pub(super) async fn write(&self, key: &str, value: u16) -> Result<(), ErrorVariant> {
+        self.cluster
+            .write(key.to_owned(), value.to_string())
+            .await
+            .map(|_| ())
+            .map_err(|error| AnyError(&error).variant())
     }
 
     async fn read(&self, key: u8) -> Option<String> {

@@ -4,6 +4,7 @@ use super::wait_for_next_timestamp;
 use chrono::{DateTime, TimeDelta};
 use ex21::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
 use ex21_protocol::{Conflictable, Copies, NodeId, Resolved, Resolver, Round, Value};
+use runner::errors::*;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::RwLock;
@@ -61,11 +62,12 @@ impl MultiLeader {
         Self { cluster, leaders }
     }
 
-    pub(super) async fn write(&self, leader: u8, key: u16, value: u16) -> bool {
+    pub(super) async fn write(&self, leader: u8, key: u16, value: u16) -> Result<(), ErrorVariant> {
         self.cluster
             .write(&leader.to_string(), key.to_string(), value.to_string())
             .await
-            .is_ok()
+            .map(|_| ())
+            .map_err(|error| AnyError(&error).variant())
     }
 
     pub(super) async fn replicate(&self) {
@@ -91,7 +93,7 @@ pub(super) async fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Co
     for round in rounds {
         for (leader, key, value) in round {
             wait_for_next_timestamp();
-            multi.write(leader, key.into(), value).await;
+            let _ = multi.write(leader, key.into(), value).await;
         }
 
         let before = multi.copies().await;
@@ -104,7 +106,7 @@ pub(super) async fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Co
 pub(super) async fn replicate_keys(count: u16) -> Vec<usize> {
     let multi = MultiLeader::new(Resolver::LastWrite).await;
     for key in 0..count {
-        multi.write(0, key, 1).await;
+        let _ = multi.write(0, key, 1).await;
     }
     multi.replicate().await;
 

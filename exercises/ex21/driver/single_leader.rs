@@ -4,6 +4,7 @@ use super::{BUSY_KEY, REFUSAL_TIMEOUT, SETTLING_TIME, run, wait_for_next_timesta
 use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
 use ex21_protocol::{Copies, LeaderCall, Mode, NodeId, Returned, Timing, Value, Written, variable};
 use runner::aio::{Boxed, Runtime};
+use runner::errors::*;
 use runner::trace;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -116,8 +117,12 @@ impl SingleLeader {
         self.copies(key, &[]).await
     }
 
-    pub(super) async fn write(&self, key: &str, value: u16) -> bool {
-        self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
+    pub(super) async fn write(&self, key: &str, value: u16) -> Result<(), ErrorVariant> {
+        self.cluster
+            .write(key.to_owned(), value.to_string())
+            .await
+            .map(|_| ())
+            .map_err(|error| AnyError(&error).variant())
     }
 
     async fn observe_write(&self, key: &str, value: u16, timing: Timing) -> Written {
@@ -128,7 +133,7 @@ impl SingleLeader {
         let mut locks = self.lock_followers(mask).await;
 
         let start = Instant::now();
-        let mut write: Boxed<'_, bool> = Box::pin(self.write(key, value));
+        let mut write: Boxed<'_, Result<(), ErrorVariant>> = Box::pin(self.write(key, value));
         let mut result = timeout(Duration::from_millis(ms), &mut write).await;
         if result.is_err() {
             locks.clear();
@@ -138,8 +143,9 @@ impl SingleLeader {
         drop(write);
 
         Written {
-            is_ok: result == Ok(true),
+            is_ok: matches!(result, Ok(Ok(()))),
             is_pending: result.is_err(),
+            error: result.ok().and_then(Result::err).unwrap_or_default(),
             took_ms: start.elapsed().as_millis() as u64,
             copies: self.copies(key, &locks).await,
         }
@@ -169,6 +175,8 @@ impl SingleLeader {
                 let value = Value(held.value);
                 trace::state(variable('n', id), format!("{}={value:?}", variable('k', key)));
                 copies.insert(NodeId(id.clone()), value);
+            } else if trace::is_on() {
+                trace::state(variable('n', id), format!("{}=None", variable('k', key)));
             }
         }
         copies

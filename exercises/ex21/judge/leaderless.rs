@@ -94,7 +94,7 @@ fn check(
 fn confirms_a_write(quorums: Quorums, calls: &[QuorumCall]) -> Progress<'static, Script> {
     let script = script(quorums, Vec::new(), calls);
     let confirms = |response: &Response| match response {
-        Response::perform(observed) => observed.returned == Returned::Write(true),
+        Response::perform(observed) => observed.returned == Returned::Write(Ok(())),
         _ => false,
     };
     Progress::new(&script, "`write` does not return `Ok`", confirms)

@@ -56,7 +56,7 @@ impl Model {
         }
 
         match call {
-            Write(key, value) if observed.returned == Returned::Write(true) => self.confirm(key, Value::of(value)),
+            Write(key, value) if observed.returned == Returned::Write(Ok(())) => self.confirm(key, Value::of(value)),
             Write(key, value) => {
                 // A refused write may have reached some nodes.
                 if let Some(values) = self.current.get_mut(&key) {
@@ -138,7 +138,7 @@ pub fn writes_to_a_quorum(model: &Model, call: QuorumCall, observed: &Observed) 
     let Quorums { r, w, .. } = model.quorums;
     let available = model.available.len();
 
-    if observed.returned != Returned::Write(true) {
+    if observed.returned != Returned::Write(Ok(())) {
         // A design may need a read quorum to choose the version.
         let may_refuse = available < r.max(w);
         ensure!(may_refuse, Violation::new(model.at, "Ok(())", "Err(..)"));

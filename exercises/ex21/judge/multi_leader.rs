@@ -82,7 +82,10 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
 fn keeps_the_racing_write(case: &Case<'_>) -> Result<(), Violation> {
     let responses: Vec<_> = case.steps().map(|(_, _, response)| response).collect();
     if let [Response::race_replication(raced), Response::replicated_copies(copies)] = responses[..] {
-        let is_refused = raced.results.contains(&Returned::Write(false));
+        let is_refused = raced
+            .results
+            .iter()
+            .any(|result| matches!(result, Returned::Write(Err(_))));
         ensure!(
             is_refused || copies.values().eq([&Value::of(1); 3]),
             Violation::new(1, "{n0: v1, n1: v1, n2: v1}", format!("{copies:?}"))

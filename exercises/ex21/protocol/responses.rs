@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Formatter};
 
+use runner::errors::ErrorVariant;
 use serde::{Deserialize, Serialize};
 
 /// Renders a number as a variable such as `k0`, and any other `text` as a string.
@@ -49,8 +50,8 @@ pub enum Returned {
     /// The call has no result, or the driver ignores the result.
     #[default]
     Nothing,
-    /// Whether `write` has returned `Ok`.
-    Write(bool),
+    /// The result of `write`.
+    Write(Result<(), ErrorVariant>),
     /// The result of `read`.
     Read(Option<Value>),
 }
@@ -59,8 +60,7 @@ impl Debug for Returned {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nothing => formatter.write_str("()"),
-            Self::Write(true) => formatter.write_str("Ok(())"),
-            Self::Write(false) => formatter.write_str("Err(..)"),
+            Self::Write(result) => write!(formatter, "{result:?}"),
             Self::Read(value) => write!(formatter, "{value:?}"),
         }
     }
@@ -71,6 +71,8 @@ impl Debug for Returned {
 pub struct Written {
     /// Whether the result is `Ok`.
     pub is_ok: bool,
+    /// The error, if the result is `Err`.
+    pub error: ErrorVariant,
     /// Whether the driver has given up waiting for a result.
     pub is_pending: bool,
     /// The duration of the call.
@@ -86,7 +88,7 @@ impl Debug for Written {
             return write!(formatter, "/* still waiting after {took_ms} ms: {copies:?} */");
         }
 
-        let result = Returned::Write(self.is_ok);
+        let result = if self.is_ok { Ok(()) } else { Err(&self.error) };
         write!(formatter, "{result:?} /* after {took_ms} ms: {copies:?} */")
     }
 }

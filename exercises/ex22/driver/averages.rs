@@ -46,6 +46,9 @@ impl Averages {
         let node = self.get_or_create(node);
         *node.estimate.write().await = value * weight;
         *node.weight.write().await = weight;
+        if trace::is_on() {
+            self.trace_states();
+        }
     }
 
     pub(super) async fn exchange(&mut self, node: Node, peer: Node) {
@@ -77,6 +80,9 @@ impl Averages {
 
         for task in tasks {
             task.await.expect("an exchange ends");
+        }
+        if trace::is_on() {
+            self.trace_states();
         }
     }
 
@@ -122,7 +128,11 @@ impl Averages {
         }
 
         let averages = &*self;
-        runtime.race(schedule, || averages.perform(first), || averages.perform(second))
+        let raced = runtime.race(schedule, || averages.perform(first), || averages.perform(second));
+        if trace::is_on() {
+            self.trace_states();
+        }
+        raced
     }
 
     /// Makes one call in a race. The nodes must exist.

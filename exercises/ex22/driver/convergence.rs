@@ -69,8 +69,6 @@ pub(super) fn meet(runtime: &Runtime, known_to_a: &[Update], known_to_b: &[Updat
 
         node_a.handle_data(push_of_updates(known_to_a.to_vec())).await;
         node_b.handle_data(push_of_updates(known_to_b.to_vec())).await;
-        trace::state("a", format_args!("{known_to_a:?}"));
-        trace::state("b", format_args!("{known_to_b:?}"));
 
         trace::message("a", "b", "PushPull");
         let reply = node_b

@@ -120,7 +120,11 @@ impl Keys {
         }
 
         let keys = &*self;
-        runtime.race(schedule, || keys.perform(first), || keys.perform(second))
+        let raced = runtime.race(schedule, || keys.perform(first), || keys.perform(second));
+        if trace::is_on() {
+            self.trace_states();
+        }
+        raced
     }
 
     /// Makes one call in a race. The nodes must exist.

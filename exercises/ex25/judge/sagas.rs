@@ -3,25 +3,21 @@
 use ex25_protocol::{Call, PlannedStep, Response, SagaRun, Script, Step, steps::saga};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{bool::weighted, collection::vec, prelude::*};
+use runner::errors::ErrorVariant;
 
 use crate::judge::Case;
 
-/// A rule on a plan, its calls, and whether its result is `Ok`. The error has the expected and
-/// the actual outcome.
-type Rule = fn(&[PlannedStep], &[Call], bool) -> Result<(), [String; 2]>;
+/// A rule on a plan, its calls and its result. The error has the expected and the actual outcome.
+type Rule = fn(&[PlannedStep], &[Call], &Result<(), ErrorVariant>) -> Result<(), [String; 2]>;
 
 /// R7: `execute` runs the actions in order up to the first failure, and returns `Ok` exactly if
 /// none fails.
 pub fn saga_runs_actions_until_one_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_sagas(property, |plan, calls, is_ok| {
+    check_sagas(property, |plan, calls, result| {
         let failed = plan.iter().position(|step| step.action_fails);
-        if is_ok != failed.is_none() {
-            let results = if is_ok {
-                ["Err(..)", "Ok(())"]
-            } else {
-                ["Ok(())", "Err(..)"]
-            };
-            return Err(results.map(str::to_owned));
+        if result.is_ok() != failed.is_none() {
+            let expected = if failed.is_some() { "Err(..)" } else { "Ok(())" };
+            return Err([expected.to_owned(), format!("{result:?}")]);
         }
 
         let count = failed.map_or(plan.len(), |failed| failed + 1);
@@ -60,10 +56,10 @@ pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner
 fn check_sagas(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
     let holds = |case: &Case<'_>| {
         for (at, step, response) in case.steps() {
-            if let (Step::saga { plan }, Response::saga(SagaRun { calls, is_ok })) = (step, response)
+            if let (Step::saga { plan }, Response::saga(SagaRun { calls, result })) = (step, response)
                 && !plan.is_empty()
             {
-                rule(plan, &without_retries(plan, calls), *is_ok)
+                rule(plan, &without_retries(plan, calls), result)
                     .map_err(|[expected, actual]| Violation::new(at, expected, actual))?;
             }
         }

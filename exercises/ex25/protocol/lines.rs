@@ -139,7 +139,7 @@ impl fmt::Debug for Vote {
             Self::Yes => "VoteCommit",
             Self::No => "VoteAbort",
             Self::VotesTimeout => "Ok(Timeout)",
-            Self::Fails => "Err(..)",
+            Self::Fails => "Err(ParticipantFailed)",
             Self::Silent => "pending()",
         })
     }
@@ -162,7 +162,7 @@ impl fmt::Debug for Answer {
         match self {
             Self::Vote(vote) => write!(f, "{vote:?}"),
             Self::Ack => f.write_str("Ok(())"),
-            Self::Error => f.write_str("Err(..)"),
+            Self::Error => f.write_str("Err(ParticipantFailed)"),
         }
     }
 }
@@ -188,7 +188,7 @@ impl fmt::Debug for Call {
 
 impl fmt::Debug for SagaRun {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let result = if self.is_ok { "Ok(())" } else { "Err(..)" };
+        let result = format!("{:?}", self.result);
         write!(f, "{result} after the calls {:?}", self.calls)
     }
 }

@@ -8,6 +8,7 @@
 //!   `{{points TITLE}}` replaces the default title of the cap's row.
 //! - `{{invariants}}`: the invariants and the core operations. Without this placeholder, they follow
 //!   the table of points.
+//! - `{{stages}}`: the order of work. Without this placeholder, it follows the statement.
 //! - `{{completion}}`: the declarations that the course text lacks, with their explanation.
 //!
 //! A statement without a placeholder for requirements gets them all at its end. Each requirement
@@ -50,6 +51,7 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         let mut lines = expand_placeholders(&source, package);
         // A handout's statements are rendered already.
         if course.handout().is_none() {
+            lines.extend(unplaced_stages(&source, package));
             lines.extend(unplaced_requirements(&source, package));
             add_extensions_note(&mut lines, package);
 
@@ -90,6 +92,7 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
                 }
             }
             Line::Invariants => lines.push(describe_invariants(package)),
+            Line::Stages => lines.extend(list_stages(package)),
             Line::Completion => {
                 if let Some(completion) = &package.exercise.completion {
                     let text = completion.text.get(locale::current()).trim();
@@ -98,6 +101,42 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
             }
         }
     }
+    lines
+}
+
+/// Returns the stages as the items of a numbered list.
+fn list_stages(package: &Package) -> Vec<String> {
+    let mut items = Vec::new();
+    for (number, stage) in (1..).zip(&package.exercise.stages) {
+        let mut item = format!(
+            "{number}. {}",
+            unwrap_lines(stage.text.get(locale::current()))
+        );
+        for (message, names) in [
+            ("stage-functions", &stage.functions),
+            ("stage-tests", &stage.tests),
+        ] {
+            if !names.is_empty() {
+                let quoted = format!("`{}`", names.join("`, `"));
+                item += &format!(" {}.", tr!(message, names = quoted));
+            }
+        }
+        items.push(item);
+    }
+    items
+}
+
+/// Returns the lines of a section with the stages, unless the statement `source` places them.
+fn unplaced_stages(source: &str, package: &Package) -> Vec<String> {
+    let is_placed = source
+        .lines()
+        .any(|line| matches!(Line::parse(line, &[]), Line::Stages));
+    if is_placed || package.exercise.stages.is_empty() {
+        return Vec::new();
+    }
+
+    let mut lines = vec![format!("\n## {}\n", tr!("statement-stages"))];
+    lines.extend(list_stages(package));
     lines
 }
 

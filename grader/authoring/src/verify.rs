@@ -38,6 +38,7 @@ pub mod samples;
 pub mod seeds;
 mod selection;
 mod side_functions;
+mod stages;
 mod starter;
 mod steps;
 mod study;
@@ -142,6 +143,7 @@ pub async fn exercise(
 
     // 1. Find the problems that show without running anything.
     let mut problems = files::problems(course, package);
+    problems.extend(stages::problems(course, package));
     if let Some(reason) = grader.unsupported(package) {
         let message = format!("cannot be verified: {reason}");
         problems.push(Problem::new(format!("exercises/{id}"), message));
@@ -359,7 +361,7 @@ impl<'p> Plan<'p> {
         }
 
         // The reference and the starter (template) come first, and then the copies of the reference
-        // in which side functions are unwritten.
+        // in which side functions or later stages are unwritten.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -368,6 +370,7 @@ impl<'p> Plan<'p> {
             cases.push(template);
         }
         cases.extend(side_functions::cases(course, package));
+        cases.extend(stages::cases(course, package));
         cases.retain(|case| selection.matches(&case.location));
 
         // Each mutant must be caught by its checks. A mutant may give a second case, which tests

@@ -18,7 +18,7 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 use moulinette_report::replay::{Before, rejected, render};
-use moulinette_report::{Options, find_checks};
+use moulinette_report::{Options, find_checks, find_shown_check};
 use moulinette_score::scorecard::{Audience, CheckScore, ExerciseScore, Scorecard};
 use moulinette_submission::load::LoadOutcome;
 
@@ -26,16 +26,18 @@ mod sources;
 mod write_test;
 
 /// The arguments of `moulinette replay`.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub struct ReplayArgs {
-    /// A scorecard written by `grade --output` or `cohort` [default: the last grading]
+    /// A scorecard written by `grade --output` or `cohort`, or an exercise of the last grading
+    /// [default: the last grading]
     card: Option<PathBuf>,
     /// The submission, as for `grade` [default: the graded sources for a scorecard in a class
-    /// directory, else the current directory]
+    /// directory, the last grading's folder without `--check`, else the current directory]
     dir: Option<PathBuf>,
     /// The check to run, as in `hidden/merge_is_monotonic`; the part before `/` is optional
+    /// [default: the failure that the report shows]
     #[arg(long, value_name = "ID")]
-    check: String,
+    check: Option<String>,
     /// The exercise, if several have a failed check with that name
     #[arg(long, short, value_name = "ID")]
     exercise: Option<ExerciseId>,
@@ -57,6 +59,7 @@ pub struct ReplayArgs {
 /// Succeeds if the check now passes or, with `--write-test`, if a test was written. Otherwise
 /// returns `Exit::Below`, the status for work that falls short.
 pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> {
+    let args = &args.complete_from_last_grading(common)?;
     let (card_path, dir) = args.card_and_submission();
 
     // Remember the submission's path, for commands that messages advise the user to run.
@@ -171,6 +174,33 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
 }
 
 impl ReplayArgs {
+    /// Returns these arguments with the last grading's submission, if they are empty or only name an
+    /// exercise of that grading.
+    fn complete_from_last_grading(&self, common: &Common) -> Result<Self, CliError> {
+        let mut args = self.clone();
+        if self.dir.is_some() {
+            return Ok(args);
+        }
+
+        let name = self
+            .card
+            .as_deref()
+            .filter(|it| !it.is_file())
+            .and_then(Path::to_str);
+        if let Some(id) = name.and_then(|it| it.parse().ok())
+            && read_scorecard(None, common)?.exercise(&id).is_some()
+        {
+            args.exercise = Some(id);
+            args.card = None;
+        }
+
+        if args.card.is_none() && args.check.is_none() {
+            super::last_card::resume_context(common);
+            args.dir = command_line::context().submission;
+        }
+        Ok(args)
+    }
+
     /// Returns the scorecard, if one is given, and the submission. A folder or an archive that
     /// is the only argument is the submission.
     fn card_and_submission(&self) -> (Option<&Path>, &Path) {
@@ -298,7 +328,14 @@ fn find_check<'c>(
         exercises = vec![exercise];
     }
 
-    let named = find_checks(&exercises, &args.check).map_err(CliError::usage)?;
+    let Some(name) = &args.check else {
+        let shown = exercises
+            .into_iter()
+            .find_map(|it| Some((it, find_shown_check(it)?)));
+        return shown.ok_or_else(|| CliError::Usage(tr!("replay-nothing")));
+    };
+
+    let named = find_checks(&exercises, name).map_err(CliError::usage)?;
     let mut failed = named.clone();
     failed.retain(|(_, check)| !matches!(check.verdict, Verdict::Passed | Verdict::NotRun));
     let candidates = if failed.is_empty() { named } else { failed };

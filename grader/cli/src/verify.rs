@@ -33,7 +33,7 @@ pub struct VerifyArgs {
     #[arg(long, value_name = "N", conflicts_with = "mutants", value_parser = clap::value_parser!(u16).range(1..))]
     seeds: Option<u16>,
     /// Run only the mutants and samples whose name contains TEXT, or the case `reference`,
-    /// `template`, `core` or `lazy`. Can be repeated
+    /// `template`, `core`, `stages` or `lazy`. Can be repeated
     #[arg(long = "case", value_name = "TEXT", conflicts_with = "mutants")]
     patterns: Vec<String>,
     /// Ignore cached results

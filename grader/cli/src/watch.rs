@@ -28,6 +28,7 @@ use moulinette_score::scorecard::Audience;
 
 mod keyboard;
 mod pager;
+mod tools;
 
 use keyboard::{Key, Keyboard};
 
@@ -112,6 +113,20 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
                 Ok(Some(Key::Char(b's'))) => {
                     long_text = render_statement(&lock_log(), &grader.env.course, &published)
                 }
+                Ok(Some(Key::Char(b'r'))) => {
+                    // Grading goes on during the replay, so the log must not stay locked.
+                    let command = lock_log().replay_command(&Options::default());
+                    match command {
+                        Some(command) => {
+                            status.set(Some(tr!("watch-replaying")));
+                            long_text = Some(
+                                tools::replay(&command, common).unwrap_or_else(|it| it.to_string()),
+                            );
+                        }
+                        None => print_answer(&tr!("replay-nothing"), &lock_log(), &status),
+                    }
+                }
+                Ok(Some(Key::Char(b'd'))) => show_diagram(&lock_log(), &status, common),
                 Ok(Some(Key::Char(b'n'))) => next.notify_one(),
                 Ok(Some(Key::Char(b'q'))) | Err(_) => stop.cancel(),
                 Ok(_) => {}
@@ -212,6 +227,24 @@ fn show_hint(log: &mut Log, status: &Status) -> Option<String> {
     // If the terminal is gone, the next update reports that.
     let _ = status.print(&answer);
     None
+}
+
+fn show_diagram(log: &Log, status: &Status, common: &Common) {
+    let answer = match log.render_diagram() {
+        Some((page, anchor)) => {
+            tools::open_diagram(&page, &anchor, common).unwrap_or_else(|it| it.to_string())
+        }
+        None => tr!("watch-no-diagram"),
+    };
+    print_answer(&answer, log, status);
+}
+
+/// Prints one line in answer to a key.
+fn print_answer(line: &str, log: &Log, status: &Status) {
+    let answer = log.render_answer(&sanitize(line), &report::for_stdout(Options::default()));
+
+    // If the terminal is gone, the next update reports that.
+    let _ = status.print(&answer);
 }
 
 fn render_statement(log: &Log, course: &Course, catalog: &Catalog) -> Option<String> {

@@ -13,7 +13,8 @@ const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tes
 
 /// The settings of exercise.toml that no kit is built from. Where a verdict depends on such a
 /// setting, the catalog adds the setting to the cache key of the results.
-const UNCOMPILED_KEYS: [&str; 13] = [
+const UNCOMPILED_KEYS: [&str; 14] = [
+    "stage",
     "lint",
     "side",
     "core_steps",

@@ -16,6 +16,7 @@ use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
 use super::lint::Lint;
 use super::run_results::CompileError;
+use super::stage::WorkStage;
 use super::starter::Starter;
 use super::timeouts::TimeoutTable;
 
@@ -113,6 +114,9 @@ pub struct Exercise {
     /// The declarations that the course text lacks, and that the checks of the main subject need.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub completion: Option<Completion>,
+    /// The order of work.
+    #[serde(default, rename = "stage", skip_serializing_if = "Vec::is_empty")]
+    pub stages: Vec<WorkStage>,
     /// The requirements, in statement order.
     #[serde(default, rename = "requirement")]
     pub requirements: Vec<Requirement>,
@@ -480,6 +484,9 @@ pub struct Requirement {
     pub text: Text,
     /// The usual mistakes behind a failure, in a sentence or two. Never the solution.
     pub hint: Option<Text>,
+    /// The IDs of the requirements to meet first. Reports start with the failures of those requirements.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub builds_on: Vec<String>,
     /// The codes of the concepts that the requirement covers, such as `5.4.4.k`.
     #[serde(default)]
     pub concepts: Vec<String>,

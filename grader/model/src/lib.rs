@@ -45,6 +45,7 @@ pub mod run_results;
 pub mod scale;
 pub mod scope;
 pub mod shim;
+pub mod stage;
 pub mod starter;
 pub mod text;
 pub mod timeouts;

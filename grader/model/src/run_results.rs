@@ -50,13 +50,16 @@ pub enum RunResults {
     },
 }
 
-/// A function whose whole body is a placeholder: `todo!()` or `unimplemented!()`.
+/// A placeholder in a function: `todo!()` or `unimplemented!()`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UnwrittenFunction {
     /// The name, as `Type::method` or `function`.
     pub name: String,
     /// The line of the placeholder.
     pub location: Location,
+    /// Whether the function has other code too. Such a function has an entry for each placeholder.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_partial: bool,
 }
 
 impl RunResults {

@@ -7,9 +7,10 @@ use moulinette_model::verdict::{FindingKind, Verdict};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
 
 use super::failures::{self, Failure, Section};
+use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::terminal::{Diagnostic, unwritten};
-use super::{Options, completion, gates, hand_marks, overall, replay, view};
+use super::terminal::{Diagnostic, write_functions};
+use super::{Options, completion, gates, hand_marks, overall, replay, stages, view};
 
 /// The most rows of calls in each failure of an exercise but the first.
 const MAX_CALL_ROWS: usize = 8;
@@ -157,23 +158,32 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     write_errors(page, card, exercise);
 
-    let functions = unwritten::list(exercise);
-    if !functions.is_empty() {
-        page.blank();
-        page.text(
-            0,
-            BOLD,
-            &tr!(
-                "labelled",
-                label = exercise.id,
-                text = tr!("unwritten-heading")
-            ),
-        );
-        unwritten::write(page, &functions, usize::MAX);
+    if let Some(stage) = stages::describe_current(exercise) {
+        page.text(0, PLAIN, &stage);
     }
 
-    let sections = failures::sections(exercise);
-    write_sections(page, card, exercise, &sections, options);
+    // The list of functions stands for the failures that only further work can mend.
+    let mut sections = failures::sections(exercise);
+    let functions = next_step::list_unfinished(exercise);
+    if !functions.is_empty() {
+        for section in &mut sections {
+            section.failures.retain(|it| {
+                !failures::must_wait(exercise, it.first()) && it.first().verdict != Verdict::NotRun
+            });
+        }
+        sections.retain(|section| !section.failures.is_empty());
+    }
+
+    if let Some(NextStep::Write(_)) = next_step::choose(exercise) {
+        write_unfinished(page, exercise, &functions);
+        for line in view::stage_requirements(exercise) {
+            page.text(2, PLAIN, &line);
+        }
+        write_sections(page, card, exercise, &sections, options);
+    } else {
+        write_sections(page, card, exercise, &sections, options);
+        write_unfinished(page, exercise, &functions);
+    }
 
     page.blank();
     for line in view::lost_points(exercise) {
@@ -187,8 +197,24 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         let example = section.failures[0].first();
         let command = view::explain_command(exercise, options).value(&example.id);
         page.text(0, DIM, &tr!("one-check-in-full", command = command));
+        replay::write_advice(page, card, exercise, options);
         page.blank();
     }
+}
+
+fn write_unfinished(page: &mut Page, exercise: &ExerciseScore, functions: &[String]) {
+    if functions.is_empty() {
+        return;
+    }
+
+    let heading = tr!(
+        "labelled",
+        label = exercise.id,
+        text = tr!("unwritten-heading")
+    );
+    page.blank();
+    page.text(0, BOLD, &heading);
+    write_functions(page, exercise, functions, usize::MAX);
 }
 
 /// Writes one failure for each broken requirement, with the whole requirement and its hint, and
@@ -308,7 +334,7 @@ fn write_check(
     // Suggest the command `replay` for a failed check, and the cargo command for a public test.
     if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
         page.text(4, DIM, &label);
-        page.code(6, PLAIN, &command);
+        page.code(6, PLAIN, &command.to_string());
     }
     if let Some(command) = &check.command {
         page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));

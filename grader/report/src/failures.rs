@@ -11,6 +11,7 @@ use moulinette_score::scorecard::{
 
 use super::excerpts::{self, Excerpt};
 use super::reason::message;
+use super::stages;
 
 mod order;
 mod requirements;
@@ -103,9 +104,11 @@ fn is_todo(check: &CheckScore) -> bool {
 }
 
 /// Returns whether `check` panicked at the placeholder of an unwritten function.
-pub(crate) fn reaches_unwritten(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+fn reaches_unwritten(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     let mut functions = exercise.unwritten.iter();
-    functions.any(|it| Some(&it.location) == location(check))
+
+    // A line with a placeholder in a branch may also panic for another reason.
+    functions.any(|it| !it.is_partial && Some(&it.location) == location(check))
 }
 
 /// Returns whether `check` did not pass because the student has yet to write some code.
@@ -113,6 +116,27 @@ pub(crate) fn lacks_code(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     let is_unimplemented = message(check).contains("panicked: not implemented");
     let reaches_placeholder = is_todo(check) || is_unimplemented;
     check.verdict == Verdict::Unwritten || reaches_placeholder || reaches_unwritten(exercise, check)
+}
+
+/// Returns whether `check` shows a mistake in written code, which the student can mend now.
+pub(crate) fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let shows_mistake = match check.verdict {
+        Verdict::Failed | Verdict::TimedOut | Verdict::Crashed | Verdict::Exhausted => true,
+        // A wrong signature has a place, and an absent function has none.
+        Verdict::NotCompiled => location(check).is_some(),
+        Verdict::Passed | Verdict::Unwritten | Verdict::NotRun | Verdict::Inconclusive => false,
+    };
+    let is_urgent = check.id.kind().is_functional() || check.triggers_cap();
+    shows_mistake
+        && is_urgent
+        && !check.secret
+        && !must_wait(exercise, check)
+        && !requirements::awaits_requirement(exercise, check)
+}
+
+/// Returns whether other work comes before the failure of `check`.
+pub(crate) fn must_wait(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    lacks_code(exercise, check) || stages::awaits_stage(exercise, check)
 }
 
 /// Returns whether a check of unrelated requirements panics at the same line as `check`. The panic

@@ -11,9 +11,10 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
 use super::markup::prose;
-use super::{Heading, Options, completion, escape, gates, overall, view};
+use super::next_step::{self, NextStep};
+use super::{Heading, Options, completion, escape, gates, overall, stages, view};
 
-mod failure;
+pub(crate) mod failure;
 mod lanes;
 mod listing;
 mod marked;
@@ -181,13 +182,15 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     }
 }
 
-/// Renders the first thing to fix in `exercise`: its first compiler error, or else the first of
-/// `failures`, or else a finding that costs points.
+/// Renders the first thing to fix in `exercise`: its first compiler error, or else the next step,
+/// or else a finding that costs points.
 fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
     let mut findings = exercise.findings.iter();
     html! {
         @if let Some(error) = exercise.errors.first() {
             (prose(&error.message))
+        } @else if let Some(NextStep::Write(_)) = next_step::choose(exercise) {
+            a href={ "#" (exercise.id) } { (prose(&stages::describe_current(exercise).unwrap_or(tr!("unwritten-heading")))) }
         } @else if let Some(first) = failures.first() {
             a href={ "#" (failure::anchor(exercise, first)) } { (escape::line(&first.title())) }
             @if !first.is_todo() { div.faint { (prose(&view::on_one_line(&view::rule(exercise, first.first())))) } }
@@ -209,13 +212,16 @@ fn details(
         .into_iter()
         .map(view::finding)
         .collect();
+    let starts_with_failure = next_step::find_shown_check(exercise).is_some();
+
     html! {
         details.exercise id=(exercise.id) open[view::has_details(exercise)] {
             summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }
             @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
             @if let Some(note) = view::compiler_note(card, exercise) { p.faint { (prose(&note)) } }
+            @for line in view::stage_lines(exercise) { p { (prose(&line)) } }
             @for (at, failure) in failures.iter().enumerate() {
-                details.failure id=(failure::anchor(exercise, failure)) open[at == 0] {
+                details.failure id=(failure::anchor(exercise, failure)) open[at == 0 && starts_with_failure] {
                     (failure::render(card, exercise, failure, max_rows, options))
                 }
             }

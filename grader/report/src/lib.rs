@@ -42,12 +42,14 @@ mod junit;
 mod lints;
 mod markdown;
 pub mod markup;
+mod next_step;
 pub mod notes;
 mod overall;
 mod page;
 mod reason;
 pub mod replay;
 pub mod results;
+mod stages;
 mod terminal;
 mod values;
 mod view;
@@ -57,6 +59,7 @@ pub mod watch;
 mod tests;
 
 pub use explain::{explain, find_checks};
+pub use next_step::find_shown_check;
 pub use view::{count, id_and_title};
 
 /// The output format of a report.

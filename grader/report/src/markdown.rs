@@ -114,6 +114,7 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
     blocks.extend(view::compiler_note(card, exercise).map(list_item));
+    blocks.extend(view::stage_lines(exercise).into_iter().map(list_item));
 
     // A section must not repeat the hint of a requirement that has its own section.
     let sections = failures::sections(exercise);

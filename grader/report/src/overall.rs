@@ -120,6 +120,24 @@ pub(crate) fn submitted_mean(card: &Scorecard) -> Option<String> {
     ))
 }
 
+/// Gives the weight of each exercise in the mean, unless all weights are equal.
+fn describe_weights(card: &Scorecard) -> Option<String> {
+    let first = card.exercises.first()?;
+    if card.exercises.iter().all(|it| it.weight == first.weight) {
+        return None;
+    }
+
+    let mut parts = Vec::new();
+    for exercise in &card.exercises {
+        parts.push(format!(
+            "{} ×{}",
+            exercise.id,
+            tr!("number", value = exercise.weight.number())
+        ));
+    }
+    Some(tr!("weights-notice", weights = parts.join(", ")))
+}
+
 /// Names the exercises that could not be graded, with one line per reason.
 pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();
@@ -188,6 +206,7 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
         let text = escape::truncate(&translate_stored(note), MAX_NOTE_CHARS);
         lines.push(tr!("note", text = text));
     }
+    lines.extend(describe_weights(card));
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));
     }

@@ -5,8 +5,9 @@ use std::path::Path;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::{self, Facts};
 use super::terminal::{Diagnostic, Trace};
-use super::{Options, escape, view};
+use super::{Options, escape, find_shown_check, view};
 use moulinette_model::check::CheckInfo;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::{self, TextKind, Translator, tr};
@@ -28,7 +29,7 @@ pub(super) fn suggestion(
     exercise: &ExerciseScore,
     check: &CheckScore,
     options: &Options,
-) -> Option<(String, String)> {
+) -> Option<(String, CommandLine)> {
     let has_no_result = matches!(
         check.verdict,
         Verdict::NotRun | Verdict::NotCompiled | Verdict::Unwritten | Verdict::Inconclusive
@@ -65,7 +66,27 @@ pub(super) fn suggestion(
     {
         command = command.value(submission.display());
     }
-    Some((label, command.to_string()))
+    Some((label, command))
+}
+
+/// Names the command that replays the failure which a report on `exercise` starts with, if any.
+pub(crate) fn write_advice(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    options: &Options,
+) {
+    let shown = find_shown_check(exercise);
+    let Some((_, mut command)) = shown.and_then(|it| suggestion(card, exercise, it, options))
+    else {
+        return;
+    };
+
+    // The last grading has the check and the submission.
+    if options.card_file.is_none() {
+        command = advise!("replay {}", exercise.id);
+    }
+    page.text(0, DIM, &tr!("replay-advice", command = command));
 }
 
 /// The facts about a check's earlier result that the command `replay` takes from a scorecard. They

@@ -11,6 +11,8 @@ use moulinette_model::points::{Points, Weight};
 use moulinette_score::scorecard::{ConceptScore, ExerciseScore, Scorecard, State};
 
 use super::{Options, escape, failures};
+use crate::next_step::{self, NextStep};
+use crate::stages;
 
 mod check;
 mod deductions;
@@ -19,7 +21,7 @@ pub use check::{
     failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
     subject,
 };
-pub(crate) use check::{measurement, rows, rule};
+pub(crate) use check::{measurement, rows, rule, stage_requirements};
 pub use deductions::{
     cap, compile_error, compiler_note, costs_points, deductions, finding, findings, lateness,
     lost_points, penalty_cause,
@@ -135,6 +137,18 @@ pub(crate) fn has_details(exercise: &ExerciseScore) -> bool {
         && (exercise.passed() < exercise.checks.len()
             || !exercise.findings.is_empty()
             || exercise.late.is_some())
+}
+
+/// Returns the current stage, and the functions to write if they are the next step.
+pub(crate) fn stage_lines(exercise: &ExerciseScore) -> Vec<String> {
+    let mut lines = Vec::from_iter(stages::describe_current(exercise));
+    if let Some(NextStep::Write(functions)) = next_step::choose(exercise) {
+        lines.push(tr!(
+            "stage-unfinished-functions",
+            names = functions.join(", ")
+        ));
+    }
+    lines
 }
 
 /// Returns the command that shows the details of an exercise.

@@ -1,6 +1,7 @@
-//! The output of watch mode. It only appends lines, so it reads the same in a terminal and a log.
+//! The output of watch mode. In a terminal, each grading redraws the screen. A log only grows.
 //! The summary of a grading and the prompt below the summary fit a screen of 80 by 24.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anstyle::Style;
@@ -8,11 +9,12 @@ use anstyle::Style;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
 use super::terminal::{self, Diagnostic};
-use super::{Options, view};
+use super::{Format, Options, failures, find_shown_check, html, replay, stages, view};
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::run_results::CheckRecord;
-use moulinette_score::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{Audience, ExerciseScore, Scorecard, State};
 
 mod prompt;
 mod update;
@@ -25,6 +27,9 @@ pub use update::{Change, Overview, Update};
 const MAX_LISTED: usize = 4;
 /// The most rows of a failure that is shown while other checks are still running.
 const MAX_PREVIEW_ROWS: usize = 10;
+
+/// The control sequence that empties a terminal's screen.
+const CLEAR_SCREEN: &str = "\x1b[H\x1b[2J";
 
 /// Renders the events of the command `watch` as lines of output, and tracks the current grading of
 /// an exercise.
@@ -47,6 +52,10 @@ pub struct Log {
     is_hint_awaited: bool,
     /// Whether the first thing to fix is on the screen already, so that only the mark is missing.
     has_shown_failure: bool,
+    /// The student's scorecard, once the current grading has ended.
+    card: Option<Scorecard>,
+    /// The index of the current stage of each exercise, when its checks last ran.
+    earlier_stages: BTreeMap<ExerciseId, Option<usize>>,
 }
 
 impl Log {
@@ -73,6 +82,31 @@ impl Log {
         }
         self.write_hint(&mut page);
         page.finish()
+    }
+
+    /// Returns the command that replays the failure on the screen, if there is such a failure.
+    pub fn replay_command(&self, options: &Options) -> Option<CommandLine> {
+        let card = self.card.as_ref()?;
+        let exercise = card.exercise(self.current()?)?;
+        let (_, command) =
+            replay::suggestion(card, exercise, find_shown_check(exercise)?, options)?;
+        Some(command)
+    }
+
+    /// Returns the HTML report, and the anchor of its first wrong result that has a diagram, if any.
+    pub fn render_diagram(&self) -> Option<(String, String)> {
+        let card = self.card.as_ref()?;
+        let exercise = card.exercise(self.current()?)?;
+
+        let failure = failures::by_priority(exercise)
+            .into_iter()
+            .find(|failure| {
+                let example = failure.first().counterexample.as_ref();
+                example.is_some_and(|it| it.diagram.is_some())
+                    && !failures::must_wait(exercise, failure.first())
+            })?;
+        let page = crate::render(card, Format::Html, &Options::default());
+        Some((page, html::failure::anchor(exercise, &failure)))
     }
 
     /// Returns `answer`, the output for a key, as a paragraph. The list of keys follows, unless a
@@ -102,6 +136,7 @@ impl Log {
                     total: Some(total),
                     current: Some(id.clone()),
                     is_hint_awaited: self.is_hint_awaited,
+                    earlier_stages: std::mem::take(&mut self.earlier_stages),
                     ..Self::new(self.has_keys)
                 };
                 write_title(&mut page, &tr!("watch-started", exercise = id));
@@ -134,10 +169,16 @@ impl Log {
                 }
             }
             Update::Finished(id, card) => {
+                self.card = Some(card.clone().for_audience(Audience::Student));
+
                 let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id) {
                     self.write_summary(&mut page, &card, exercise, options);
                     self.hint = prompt::hint(&card, exercise);
+                    if exercise.state == State::Graded {
+                        self.earlier_stages
+                            .insert(id.clone(), stages::find_current(exercise));
+                    }
                 }
             }
             Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
@@ -164,11 +205,13 @@ impl Log {
         let is_empty = text == "\n";
         let starts_paragraph = match update {
             Update::Started(..) | Update::BeforeBudgets(..) => true,
-            Update::Finished(..) => !self.has_shown_failure,
+            Update::Finished(..) => self.has_keys || !self.has_shown_failure,
             _ => false,
         };
         if is_empty {
             String::new()
+        } else if starts_paragraph && self.has_keys {
+            format!("{CLEAR_SCREEN}{text}")
         } else if starts_paragraph {
             format!("\n{text}")
         } else {
@@ -226,7 +269,7 @@ impl Log {
         options: &Options,
     ) {
         let footer = self.draft_footer(page, card, exercise, options);
-        if self.has_shown_failure {
+        if self.has_shown_failure && !self.has_keys {
             return page.append(&footer);
         }
 
@@ -262,14 +305,41 @@ impl Log {
         }
 
         let mut footer = page.draft();
+        if let Some(number) = self.find_finished_stage(exercise) {
+            footer.text(
+                0,
+                PASSED.bold(),
+                &tr!("watch-stage-finished", number = number),
+            );
+        }
         footer.text(0, DIM, &sentences.join(" "));
+        if !self.has_keys {
+            replay::write_advice(&mut footer, card, exercise, options);
+        }
         write_mark(&mut footer, card, exercise);
         footer
+    }
+
+    /// Returns the number of the stage that was current before this grading, if its tests now pass.
+    fn find_finished_stage(&self, exercise: &ExerciseScore) -> Option<usize> {
+        let earlier = (*self.earlier_stages.get(&exercise.id)?)?;
+        let has_moved_on = stages::find_current(exercise).is_none_or(|it| it > earlier);
+        (has_moved_on && exercise.state == State::Graded).then_some(earlier + 1)
     }
 }
 
 /// Writes the mark of `exercise`, with its cap and the number of passed checks.
 fn write_mark(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    // `grade` may give points for the part that compiles.
+    if exercise.state == State::BuildFailed {
+        let line = tr!(
+            "labelled",
+            label = view::name(exercise),
+            text = view::state(exercise)
+        );
+        return page.text(0, FAILED.bold(), &line);
+    }
+
     if let Some(remark) = view::cap_remark(exercise) {
         let mark = tr!(
             "mark",

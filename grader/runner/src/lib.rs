@@ -86,6 +86,7 @@ mod caught;
 mod channel;
 pub mod collections;
 mod debugging;
+pub mod errors;
 pub mod network;
 pub mod os_error;
 pub mod panics;

@@ -42,6 +42,7 @@ fn adjust_exercises(card: &mut Scorecard, adjustments: &[Adjustment], scale: Sca
             }
         }
         exercise.set_percentage(percentage.lower, percentage.upper);
+        exercise.update_mark(scale);
     }
 }
 

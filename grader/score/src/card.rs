@@ -28,7 +28,8 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
     let mut provisional = false;
     let mut automatic_only = false;
     for result in &sorted {
-        let exercise = score_in_course(result, rules, session);
+        let mut exercise = score_in_course(result, rules, session);
+        exercise.update_mark(rules.scale);
         if exercise.late.is_some() {
             late.push(exercise.id.clone());
         }

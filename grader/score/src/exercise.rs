@@ -117,7 +117,14 @@ pub(crate) fn score(
         _ => Text::default(),
     };
 
-    // The caller fills in the exercise's weight and lateness, which depend on the course's rules.
+    let has_work_left = state == State::Graded && checks.iter().any(|it| !it.verdict.is_pass());
+    let stages = if has_work_left {
+        result.exercise.stages.clone()
+    } else {
+        Vec::new()
+    };
+
+    // The caller fills in the exercise's mark, weight and lateness, which depend on the course's rules.
     ExerciseScore {
         id: result.exercise.id.clone(),
         title: result.exercise.title.default_wording().to_owned(),
@@ -134,6 +141,7 @@ pub(crate) fn score(
             | RunResults::BuildFailed { .. }
             | RunResults::Graded { .. } => None,
         },
+        mark: None,
         percentage: exact.round(),
         percentage_at_most: exact_at_most.as_ref().map(Exact::round),
         exact,
@@ -147,6 +155,7 @@ pub(crate) fn score(
             RunResults::Graded { unwritten, .. } => unwritten.clone(),
             _ => Vec::new(),
         },
+        stages,
         requested_crates: requests.iter().map(ToString::to_string).collect(),
         extra_crates,
         criteria,

@@ -62,6 +62,7 @@ pub(crate) fn count_by_requirement(
             only_lists_api,
             hint: hint.default_wording().to_owned(),
             hint_translations: hint.translations(),
+            builds_on: requirement.builds_on.clone(),
             concepts: requirement.concepts.clone(),
             passed,
             total,

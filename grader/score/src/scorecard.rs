@@ -25,6 +25,7 @@ use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
 use moulinette_model::rubric::Rule;
 use moulinette_model::run_results::{CompileError, Counterexample, UnwrittenFunction};
 use moulinette_model::scale::Scale;
+use moulinette_model::stage::WorkStage;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod compile_errors;
@@ -177,6 +178,9 @@ pub struct ExerciseScore {
     /// Why the exercise was not graded, and the remedy. Present in the state `unfinished`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Message>,
+    /// The exercise's mark on the course's scale. Absent if grading is unfinished.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mark: Option<Points>,
     /// The exercise's result in percent: the points of the criteria, limited to `cap`, minus
     /// penalties and the late deduction. It is from 0 to 100, plus any bonus. Inconclusive checks
     /// count as failed.
@@ -200,9 +204,12 @@ pub struct ExerciseScore {
     /// The declarations that the submission must add to those of the course text, if it lacks them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_completion: Option<MissingCompletion>,
-    /// The submission's first 500 unwritten functions, whether or not a check needs them.
+    /// The submission's first 500 placeholders, whether or not a check reaches them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unwritten: Vec<UnwrittenFunction>,
+    /// The order of work, if the exercise has stages and a check did not pass.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stages: Vec<WorkStage>,
     /// The crates that the submission lacks, as `NAME@VERSION+FEATURE`, without the refused crates.
     /// The version may be `folder`, `other-source`, `excluded` or `edition`. Each entry makes the mark
     /// provisional, except a later release such as `either@1.15.0`.
@@ -449,6 +456,9 @@ pub struct RequirementScore {
     /// The `hint` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hint_translations: Translations,
+    /// The IDs of the requirements to meet first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub builds_on: Vec<String>,
     /// The concepts of the course that the requirement is about.
     pub concepts: Vec<String>,
     /// The number of passed checks.
@@ -575,6 +585,11 @@ impl ExerciseScore {
         self.percentage_at_most = at_most.as_ref().map(Exact::round);
         self.exact = exact;
         self.exact_at_most = at_most;
+    }
+
+    /// Derives `mark` from the percentage.
+    pub(crate) fn update_mark(&mut self, scale: Scale) {
+        self.mark = (self.state != State::Unfinished).then(|| scale.mark(&self.exact));
     }
 
     /// Returns the checks that did not pass, including inconclusive ones.

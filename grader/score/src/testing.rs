@@ -116,6 +116,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         side: Default::default(),
         timeouts: Default::default(),
         core_steps: Default::default(),
+        stages: Vec::new(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

@@ -51,27 +51,11 @@ fn every_statement_teaches_before_it_grades() {
             headings.retain(|heading| expected.contains(heading));
             assert_eq!(headings, expected, "{path}");
 
-            let order_of_work = bodies[2];
-            let steps = order_of_work
-                .lines()
-                .filter(|it| it.starts_with(char::is_numeric));
-            assert!(
-                (3..=6).contains(&steps.count()),
-                "{path}: write 3 to 6 steps"
-            );
-
-            let tests = Vec::from_iter(
-                order_of_work
-                    .split('`')
-                    .filter(|it| it.starts_with("test_")),
-            );
-            assert!(!tests.is_empty(), "{path}: the steps name no test");
-            for name in tests {
-                let mut public = package.checks.iter().filter(|it| !it.is_hidden());
-                let exists = public.any(|it| it.id.name().rsplit("::").next() == Some(name));
-                assert!(exists, "{path}: `{name}` is no public test");
-            }
+            assert!(bodies[2].contains("{{stages}}"), "{path}");
         }
+
+        let stages = &package.exercise.stages;
+        assert!((3..=6).contains(&stages.len()), "{id}: write 3 to 6 stages");
     }
 }
 

@@ -45,6 +45,7 @@ mod restructuring;
 mod secrets;
 mod settings;
 mod skipped;
+mod stages;
 mod timeouts;
 mod toolchains;
 mod units;

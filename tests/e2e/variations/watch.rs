@@ -160,6 +160,7 @@ fn keys_lead_through_the_unfinished_exercises() {
     watcher.expect(&["Exemptions"]);
     for (key, answer) in [
         (b"h", "no hint"),
+        (b"d", "No wrong result has a diagram"),
         (b"n", "Checking lab3"),
         (b"n", "Checking lab2"),
     ] {

@@ -34,7 +34,7 @@ impl Model<'_> {
                 lease.set_end(*expires_at);
             }
             Answer::AlreadyHeld { holder, expires_at } => self.check_already_held(request, holder, *expires_at),
-            Answer::Other | Answer::Error => self.refuse(request),
+            Answer::Other | Answer::Error(_) => self.refuse(request),
         }
         self.last_change = request.window.to;
     }

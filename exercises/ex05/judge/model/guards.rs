@@ -14,8 +14,7 @@ impl Model<'_> {
         self.drop_guard(g);
 
         if !is_granted && !request.is_too_long && self.is_free(request) {
-            self.report
-                .fail(Rule::Guard, "a guard, because the lock is free", "Err(..)");
+            self.report.reject(Rule::Guard, "a guard, because the lock is free");
         }
         if is_granted && let Some(holder) = self.other_holder(request) {
             let expected = format!("an error, because {holder:?} holds the lock");

@@ -94,7 +94,7 @@ impl Model<'_> {
         }
         let has_right_end = lease.is_given_up || lease.may_end_at(info.expires_at);
         if !has_right_end {
-            let expected = format!("expires_at: {:?}", lease.expires_at);
+            let expected = "expires_at at the end of the holder's lease";
             self.report
                 .fail(Rule::End, expected, describe_error(info.expires_at, lease.expires_at));
         }

@@ -1,13 +1,14 @@
 //! The model of `release`.
 
-use ex05_protocol::{Refusal, Timed, Window};
+use ex05_protocol::{Timed, Window};
+use runner::errors::ErrorVariant;
 
 use super::lease::{Ending, Phase};
 use super::{Model, Rule};
 
 impl Model<'_> {
     /// Checks and records a call of `release`.
-    pub(super) fn release(&mut self, lock: &str, client: &str, token: u64, answer: &Timed<Result<(), Refusal>>) {
+    pub(super) fn release(&mut self, lock: &str, client: &str, token: u64, answer: &Timed<Result<(), ErrorVariant>>) {
         self.check_release(lock, client, token, answer);
 
         if let Some(index) = self.lease_of_token(lock, token)
@@ -18,7 +19,7 @@ impl Model<'_> {
         self.last_change = answer.to;
     }
 
-    fn check_release(&mut self, lock: &str, client: &str, token: u64, answer: &Timed<Result<(), Refusal>>) {
+    fn check_release(&mut self, lock: &str, client: &str, token: u64, answer: &Timed<Result<(), ErrorVariant>>) {
         let Some(index) = self.last_lease(lock) else {
             return;
         };

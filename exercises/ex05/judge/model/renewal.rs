@@ -1,14 +1,15 @@
 //! The model of `renew`.
 
-use ex05_protocol::{At, Refusal};
+use ex05_protocol::At;
 use judge::Violation;
+use runner::errors::ErrorVariant;
 
 use super::lease::{Phase, Request};
 use super::{Model, Rule, describe_error};
 
 impl Model<'_> {
     /// Checks and records a call of `renew` with `token`.
-    pub(super) fn renew(&mut self, request: &Request<'_>, token: u64, answer: &Result<At, Refusal>) {
+    pub(super) fn renew(&mut self, request: &Request<'_>, token: u64, answer: &Result<At, ErrorVariant>) {
         if let Some(index) = self.last_lease(request.lock)
             && self.leases[index].phase(request.window) == Phase::Held
             && self.leases[index].belongs_to(request.client, token)

@@ -121,7 +121,7 @@ fn reported_success(response: &Response) -> Option<bool> {
         | Response::if_modified(result)
         | Response::if_value(result)
         | Response::if_lease(result)
-        | Response::if_all(result) => result.ok(),
+        | Response::if_all(result) => result.as_ref().ok().copied(),
         _ => None,
     }
 }

@@ -1,6 +1,6 @@
 //! The partitions and loss rules that a script adds directly to the network.
 
-use ex10_protocol::{Kind, Lifetime, Node, Op, Step};
+use ex10_protocol::{Kind, Lifetime, Node, Op, Sent, Step};
 use judge::{Violation, ensure};
 
 use super::separates;
@@ -110,11 +110,12 @@ impl Network {
     }
 
     /// Accepts that a message has not arrived, unless the network is healed and has no losses.
-    pub fn check_failure(&self, at: usize) -> Result<(), Violation> {
+    pub fn check_failure(&self, at: usize, results: &[Sent]) -> Result<(), Violation> {
         let must_arrive = self.is_healed && self.base_loss == 0 && self.losses.is_empty();
+        let actual = results.first().map(|sent| format!("{sent:?}")).unwrap_or_default();
         ensure!(
             !must_arrive,
-            Violation::new(at, "Ok(message)", "Err(_)").rule(HEALING_RULE)
+            Violation::new(at, "Ok(message)", actual).rule(HEALING_RULE)
         );
         Ok(())
     }

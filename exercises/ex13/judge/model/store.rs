@@ -96,11 +96,13 @@ impl Store {
     /// leader may refuse an unusual write, an absent key and a change of voters, but must answer.
     fn check_leader_serves(&self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
         match (step, response) {
-            (Step::set { key, value }, Response::set(Reply::Error | Reply::Failed)) if is_unusual_write(key, value) => {
+            (Step::set { key, value }, Response::set(Reply::Error | Reply::Failed(_)))
+                if is_unusual_write(key, value) =>
+            {
                 Ok(())
             }
-            (Step::get { key }, Response::get(Reply::Failed)) if self.may_refuse_key(key) => Ok(()),
-            (Step::delete { key }, Response::delete(Reply::Error | Reply::Failed)) if self.may_refuse_key(key) => {
+            (Step::get { key }, Response::get(Reply::Failed(_))) if self.may_refuse_key(key) => Ok(()),
+            (Step::delete { key }, Response::delete(Reply::Error | Reply::Failed(_))) if self.may_refuse_key(key) => {
                 Ok(())
             }
 

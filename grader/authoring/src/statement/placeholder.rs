@@ -13,6 +13,8 @@ pub(super) enum Line<'a> {
     Points(String),
     /// `{{invariants}}`.
     Invariants,
+    /// `{{stages}}`.
+    Stages,
     /// `{{completion}}`.
     Completion,
     /// An unknown placeholder, or an invalid range of requirements.
@@ -33,6 +35,7 @@ impl<'a> Line<'a> {
         let words: Vec<&str> = placeholder.split_whitespace().collect();
         match words.as_slice() {
             ["invariants"] => Self::Invariants,
+            ["stages"] => Self::Stages,
             ["completion"] => Self::Completion,
             ["points"] => Self::Points(tr!("cap-row")),
             ["points", title @ ..] => Self::Points(title.join(" ")),

@@ -22,9 +22,9 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         match Line::parse(line, requirements) {
             Line::Requirements(selected) => placeholders.extend(selected.iter().map(placeholder_of)),
             Line::Points(_) => placeholders.push(POINTS.to_owned()),
-            Line::Invariants | Line::Completion => {}
+            Line::Invariants | Line::Stages | Line::Completion => {}
             Line::Invalid => problems.push(format!(
-                "line {number}: invalid placeholder `{line}`; use `points`, `invariants`, `completion`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
+                "line {number}: invalid placeholder `{line}`; use `points`, `invariants`, `stages`, `completion`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
             )),
             // Words such as `R3` are not taken for requirement IDs in a code block, or if the
             // exercise has no requirements.

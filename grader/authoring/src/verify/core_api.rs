@@ -9,7 +9,7 @@ use moulinette_course::rust::items::{self, Item};
 use moulinette_course::rust::tokens::words;
 use moulinette_submission::load::Sources;
 
-/// A public function, a method of a trait implementation or a provided method of a trait.
+/// A function with a body.
 struct Function {
     /// The function's name, as `Type::method` or `function`.
     name: String,
@@ -17,6 +17,8 @@ struct Function {
     name_in_trait: Option<String>,
     /// The byte range of the body, braces included.
     body: Range<usize>,
+    /// Whether the function is public or belongs to a trait.
+    is_api: bool,
     returns_impl_trait: bool,
 }
 
@@ -95,7 +97,7 @@ pub fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
     let mut stubbed = sources.clone();
     for text in stubbed.files.values_mut() {
         // From the end, so that an edit does not move the bodies that are still to come.
-        for function in functions(text).into_iter().rev() {
+        for function in all_functions(text).into_iter().rev() {
             if function.names().any(|name| unwritten.contains(name)) {
                 let stub = function.stub(text);
                 text.replace_range(function.body, &stub);
@@ -107,11 +109,18 @@ pub fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
 
 /// Returns the functions of the API in one file, in order.
 fn functions(text: &str) -> Vec<Function> {
+    let mut functions = all_functions(text);
+    functions.retain(|function| function.is_api);
+    functions
+}
+
+/// Like [`functions`], with the private functions too.
+fn all_functions(text: &str) -> Vec<Function> {
     let mut functions = Vec::new();
     for (item, parent) in items::walk(&items::read(text, Cfg::host())) {
         let of_trait = parent.and_then(|block| block.trait_name.clone());
-        let is_api = item.keyword == "fn" && (item.visibility == "pub" || of_trait.is_some());
-        let Some(body) = item.body.clone().filter(|_| is_api) else {
+        let is_api = item.visibility == "pub" || of_trait.is_some();
+        let Some(body) = item.body.clone().filter(|_| item.keyword == "fn") else {
             continue;
         };
 
@@ -125,6 +134,7 @@ fn functions(text: &str) -> Vec<Function> {
             name,
             name_in_trait: of_trait.map(|owner| join(&owner, &item.name)),
             body,
+            is_api,
             returns_impl_trait: words(output).any(|word| word == "impl"),
         });
     }

@@ -111,6 +111,9 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
     if let Some(completion) = &exercise.completion {
         checker.check("completion", "text", &completion.text);
     }
+    for (number, stage) in (1..).zip(&exercise.stages) {
+        checker.check(&format!("stage {number}"), "text", &stage.text);
+    }
     for invariant in &exercise.invariants {
         checker.check(&invariant.id, "text", &invariant.text);
     }

@@ -23,8 +23,10 @@ const MAX_NAME_CHARS: usize = 100;
 struct Definition {
     /// The name with the type, and then the name with the trait, if there is a trait.
     names: Vec<String>,
-    /// The line of the placeholder, or `None` if the function is written.
-    placeholder: Option<Location>,
+    /// The lines of the placeholders in the body.
+    placeholders: Vec<Location>,
+    /// Whether the body is nothing but a placeholder.
+    is_stub: bool,
 }
 
 /// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. The
@@ -37,21 +39,26 @@ pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
     let mut unwritten = BTreeSet::new();
     let mut written = BTreeSet::new();
     for definition in list_definitions(files) {
-        match definition.placeholder {
-            Some(_) => unwritten.extend(definition.names),
-            None => written.extend(definition.names),
+        if definition.is_stub {
+            unwritten.extend(definition.names);
+        } else {
+            written.extend(definition.names);
         }
     }
     &unwritten - &written
 }
 
-/// Returns the definitions in `files` that are placeholders, in the order of the source.
+/// Returns the placeholders in the functions of `files`, in the order of the source.
 pub fn locate(files: &BTreeMap<String, String>) -> Vec<UnwrittenFunction> {
     let mut functions = Vec::new();
     for definition in list_definitions(files) {
-        if let Some(location) = definition.placeholder {
+        for location in definition.placeholders {
             let name = plain(&definition.names[0], MAX_NAME_CHARS);
-            functions.push(UnwrittenFunction { name, location });
+            functions.push(UnwrittenFunction {
+                name,
+                location,
+                is_partial: !definition.is_stub,
+            });
         }
     }
     functions.truncate(MAX_LOCATED);
@@ -106,10 +113,11 @@ fn add_definitions(
         {
             let body = &text[bytes.clone()];
             let is_stub = is_placeholder(&Tokens::read(body)) || is_placeholder_iterator(body);
-            let first_call = calls.range(bytes).next().map(|(_, location)| location);
+            let locations = calls.range(bytes).map(|(_, location)| location.clone());
             definitions.push(Definition {
                 names: owners.iter().map(|owner| join(owner, &item.name)).collect(),
-                placeholder: first_call.filter(|_| is_stub).cloned(),
+                placeholders: locations.collect(),
+                is_stub,
             });
         }
     }

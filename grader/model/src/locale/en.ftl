@@ -452,6 +452,11 @@ other-findings =
 other-undocumented = and { $count } more without documentation; `#![warn(missing_docs)]` lists them all
 earlier-steps = earlier steps: see `explain`
 unwritten-heading = functions left to write
+stage-current = Stage { $number } of { $total }. { $text }
+stage-functions = Functions: { $names }
+stage-tests = Tests: { $names }
+stage-unfinished-functions = Functions left to write: { $names }
+weights-notice = Weights in the mean: { $weights }
 same-cause = Same cause: { $names }
 one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }
@@ -521,6 +526,8 @@ gradescope-regrade = Grading is incomplete: regrade before publishing
 ## Replay
 
 replay-offer = Run it again on your current code:
+replay-advice = Run it again, with your prints: { $command }
+replay-nothing = the last report shows no wrong result, so there is nothing to replay
 replay-offer-test = Run it again on your current code (add `--write-test` to get it as a Rust test):
 replay-whole-check = No counterexample is stored for this check, so the whole check was run.
 replay-without-seed = a student's scorecard has no seed, so the check runs on other inputs than it was graded on
@@ -575,8 +582,14 @@ watch-cancelled = Cancelled, because a file changed.
 watch-waiting = Waiting for you to save an exercise. Press Ctrl-C to stop.
 watch-keys = Waiting for a save.
 watch-key-hint = hint
+watch-key-replay = replay
+watch-key-diagram = diagram
+watch-replaying = Running the failure again
+watch-diagram = Diagram: { $address }
+watch-no-diagram = No wrong result has a diagram.
+watch-stage-finished = ✓ The tests of stage { $number } pass.
 watch-key-statement = statement
-watch-key-next = next exercise
+watch-key-next = next
 watch-key-quit = quit
 watch-overview = Exercises finished: { $done } of { $total }
 watch-pager = Line { $last } of { $total }   ↑ ↓ scroll   Space next page   q back
@@ -590,6 +603,7 @@ watch-hint-none = The course has no hint for this failure. Press s for the state
 ## Statements, list and show
 
 statement-requirements = Requirements
+statement-stages = Order of work
 statement-extensions-counted = The extensions count towards your mark.
 statement-extensions-uncounted = The extensions do not count towards your mark. You may leave them unwritten.
 statement-uncounted = does not count

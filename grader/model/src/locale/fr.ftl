@@ -281,7 +281,7 @@ runtime-phrases =
     .todo = panique : un `todo!()` reste à remplacer{ $text }
     .unwrap = panique : `unwrap()` appelé sur `None`{ $place }
     .unwrap-error = panique : `unwrap()` appelé sur une erreur : { $text }
-    .index = panique : indice hors limites : la longueur est { $length }, mais l'indice est { $index }
+    .index = panique : index hors limites : la longueur est { $length }, mais l'index est { $index }
     .overflow = panique : dépassement de capacité d'un entier ({ $operation }){ $place }
     .division = panique : division par zéro{ $place }
     .not-equal-because = les deux valeurs diffèrent : { $message }
@@ -372,9 +372,9 @@ runtime-phrases =
     .model-panic = la vérification n'a pas pu juger ces réponses, ce qui est un défaut de la vérification : { $text }
     .progress = une progression, puisqu'il n'y a aucune panne
     .no-progress = Une implémentation qui ne progresse pas échoue à cette propriété.
-    .one-leader = au plus un leader par mandat
-    .two-leaders = { $first } et { $second } sont tous deux leaders du mandat { $term }
-    .equal-logs = des journaux égaux jusqu'à l'indice { $index }, où tous deux ont le mandat { $term }
+    .one-leader = au plus un leader par terme
+    .two-leaders = { $first } et { $second } sont tous deux leaders du terme { $term }
+    .equal-logs = des journaux égaux jusqu'à l'index { $index }, où tous deux ont le terme { $term }
     .first-replica = { $value }, comme sur la réplique lue en premier
     .elements = un résultat conforme aux éléments { $values }
     .winner = l'écriture qui l'a emporté lors d'une lecture précédente
@@ -454,8 +454,13 @@ other-findings =
        *[other] { $count } autres remarques
     }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
-earlier-steps = étapes précédentes : voir `explain`
+earlier-steps = appels précédents : voir `explain`
 unwritten-heading = fonctions à écrire
+stage-current = Étape { $number } sur { $total }. { $text }
+stage-functions = Fonctions : { $names }
+stage-tests = Tests : { $names }
+stage-unfinished-functions = Fonctions à écrire : { $names }
+weights-notice = Coefficients de la moyenne : { $weights }
 same-cause = Même cause : { $names }
 one-check-in-full = Le détail d'une vérification : { $command }
 run-public-test = À lancer dans votre crate : { $command }
@@ -525,6 +530,8 @@ gradescope-regrade = La correction est incomplète : relancez-la avant de publie
 ## Replay
 
 replay-offer = Pour rejouer ce cas sur votre code actuel :
+replay-advice = Pour rejouer ce cas, avec vos affichages : { $command }
+replay-nothing = le dernier rapport ne montre aucun résultat faux : il n'y a rien à rejouer
 replay-offer-test = Pour rejouer ce cas sur votre code actuel (`--write-test` en fait un test Rust) :
 replay-whole-check = Aucun contre-exemple n'est enregistré : toute la vérification a été relancée.
 replay-without-seed = le relevé d'un étudiant ne contient pas la graine : la vérification reçoit d'autres entrées que lors de la notation
@@ -567,20 +574,26 @@ watch-progress = { $done ->
     [0] Compilation
    *[other] Vérifications effectuées : { $done } sur { $total }
 }
-watch-fixed = corrigé
+watch-fixed = réparé
 watch-broke = cassé
 watch-failing = échoue
 watch-stopped = Arrêt anticipé, car plusieurs vérifications ont dépassé leur délai. Vérifications non exécutées : { $count }. La notation les exécute toutes.
 watch-public = Tests publics réussis : { $passed } sur { $total }.
-watch-replayed = Contre-exemples précédents corrigés : { $passed } sur { $total }.
-watch-all-fixed = Corrections : { $count }.
+watch-replayed = Contre-exemples précédents réparés : { $passed } sur { $total }.
+watch-all-fixed = Réparations : { $count }.
 watch-all-broke = Régressions : { $count }.
 watch-cancelled = Annulé, car un fichier a changé.
 watch-waiting = Enregistrez un exercice pour le vérifier. Ctrl-C pour quitter.
-watch-keys = Enregistrez, ou tapez :
+watch-keys = En attente.
 watch-key-hint = indice
+watch-key-replay = rejouer
+watch-key-diagram = schéma
+watch-replaying = Le cas est rejoué
+watch-diagram = Schéma : { $address }
+watch-no-diagram = Aucun résultat faux n'a de schéma.
+watch-stage-finished = ✓ Les tests de l'étape { $number } réussissent.
 watch-key-statement = énoncé
-watch-key-next = exercice suivant
+watch-key-next = suivant
 watch-key-quit = quitter
 watch-overview = Exercices terminés : { $done } sur { $total }
 watch-pager = Ligne { $last } sur { $total }   ↑ ↓ défiler   Espace page suivante   q retour
@@ -594,6 +607,7 @@ watch-hint-none = Le cours n'a pas d'indice pour cet échec. Appuyez sur s pour 
 ## Statements, list and show
 
 statement-requirements = Exigences
+statement-stages = Ordre de travail
 statement-extensions-counted = Les extensions comptent dans votre note.
 statement-extensions-uncounted = Les extensions ne comptent pas dans votre note. Vous pouvez ne pas les écrire.
 statement-uncounted = ne compte pas
@@ -830,7 +844,7 @@ files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pa
 signature-own-type = `{ $item }` donne aux tests `{ $found }` au lieu de `{ $expected }`, si bien que votre propre type décide de leurs comparaisons ; gardez la signature que donne le cours
 policy-other-line = { $finding } (voir aussi ligne { $lines })
 policy-other-lines = { $finding } (voir aussi lignes { $lines })
-policy-unsafe = { $subject } : le code unsafe est interdit dans ce cours ; utilisez des indices, `Arc`, `Cell` ou des types atomiques
+policy-unsafe = { $subject } : le code unsafe est interdit dans ce cours ; utilisez des index, `Arc`, `Cell` ou des types atomiques
 policy-unsafe-attribute = un attribut `unsafe`
 policy-unsafe-macro = `{ $word }` dans une macro exportée
 policy-inclusion = { $subject } : seuls les fichiers de l'exercice peuvent être inclus ; déplacez le fichier dans son dossier

@@ -8,7 +8,8 @@ use moulinette_model::run_results::Counterexample;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
-use super::{Failure, group, lacks_code, possible_requirements};
+use super::{Failure, group, is_wrong_result, lacks_code, possible_requirements};
+use crate::stages;
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -23,6 +24,9 @@ pub struct Section<'c> {
 /// and the fields are ordered from the strongest reason to the weakest.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
+    is_no_wrong_result: bool,
+    /// Whether the check is neither a wrong result nor a test of the current stage.
+    is_outside_stage: bool,
     is_inconclusive: bool,
     is_not_run: bool,
     /// Whether the check is secret, so that the report can say nothing about the failure.
@@ -52,7 +56,14 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
     let has_threads = reason.is_some_and(|it| !it.turns.is_empty());
     let is_race = reason.is_some_and(|it| it.is_race);
 
+    let is_wrong = is_wrong_result(exercise, check);
+    let is_of_stage = stages::list_open_tests(exercise)
+        .iter()
+        .any(|it| it.id == check.id);
+
     Rank {
+        is_no_wrong_result: !is_wrong,
+        is_outside_stage: !is_wrong && !is_of_stage,
         is_inconclusive: check.verdict == Verdict::Inconclusive,
         is_not_run: check.verdict == Verdict::NotRun,
         is_secret: check.secret,

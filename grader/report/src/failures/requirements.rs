@@ -74,6 +74,20 @@ pub(crate) fn likely_requirements<'c>(
     if likely.is_empty() { all } else { likely }
 }
 
+/// Returns whether the failure of `check` may follow from another failure: its requirement builds on
+/// a requirement that is not met.
+pub(super) fn awaits_requirement(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let tested = possible_requirements(exercise, check);
+    let awaits_other = |requirement: &&RequirementScore| {
+        let others = exercise
+            .open()
+            .filter(|it| !it.requirements.contains(&requirement.id));
+        let mut unmet = others.filter_map(|it| it.requirements.first());
+        unmet.any(|id| requirement.builds_on.contains(id))
+    };
+    tested.iter().any(awaits_other)
+}
+
 /// Returns whether the judge named `requirement` as the violated rule, as in `R2: keys are
 /// sorted`.
 fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool {

@@ -71,7 +71,7 @@ pub(super) fn render(
         @for hint in hints { p.hint { (prose(&hint)) } }
         @if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
             p { (prose(&label)) }
-            pre { (escape::line(&command)) }
+            pre { (escape::line(&command.to_string())) }
         }
         @if let Some(command) = &check.command {
             p { (prose(&tr!("run-public-test", command = format!("`{command}`")))) }

@@ -4,11 +4,12 @@ use moulinette_model::locale::tr;
 use moulinette_model::verdict::{FindingKind, MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
-use super::{Diagnostic, unwritten};
+use super::Diagnostic;
 use crate::failures::{self, Failure};
+use crate::next_step::{self, NextStep};
 use crate::page::{BOLD, DIM, PLAIN, Page, WARNING};
 use crate::reason::Facts;
-use crate::{completion, lints, view};
+use crate::{completion, lints, stages, view};
 
 /// The most rows of a heading.
 const MAX_HEADING_ROWS: usize = 2;
@@ -24,14 +25,14 @@ const MANIFEST: &str = "Cargo.toml";
 
 /// Writes the ID of `exercise`, and names the first thing to fix.
 pub(super) fn write_heading(page: &mut Page, exercise: &ExerciseScore) {
-    let problem = heading(exercise, &failures::by_priority(exercise));
+    let problem = heading(exercise);
     let title = tr!("labelled", label = exercise.id, text = problem);
     page.excerpt(0, BOLD, &title, MAX_HEADING_ROWS);
 }
 
-/// Names a missing completion, or else the first compiler error, or else the first of `failures`,
-/// or else the penalties.
-fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
+/// Names a missing completion, or else the first compiler error, or else the next step, or else the
+/// penalties.
+fn heading(exercise: &ExerciseScore) -> String {
     if exercise.missing_completion.is_some() {
         return tr!("completion-missing");
     }
@@ -42,15 +43,16 @@ fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
         };
         return tr!("labelled", label = tr!("state-build-failed"), text = text);
     }
-    if starts_with_unwritten(exercise, failures) {
-        return tr!("unwritten-heading");
-    }
-    if let Some(failure) = failures.first() {
-        return tr!(
-            "failure-title",
-            checks = failure.first().id,
-            outcome = failure.outcome()
-        );
+    match next_step::choose(exercise) {
+        Some(NextStep::Write(_)) => return tr!("unwritten-heading"),
+        Some(NextStep::Fix(failure)) => {
+            return tr!(
+                "failure-title",
+                checks = failure.first().id,
+                outcome = failure.outcome()
+            );
+        }
+        None => {}
     }
     if exercise.penalties.is_empty() {
         return view::summary(exercise);
@@ -66,11 +68,6 @@ fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     )
 }
 
-fn starts_with_unwritten(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> bool {
-    let first = failures.first();
-    first.is_some_and(|it| failures::reaches_unwritten(exercise, it.first()))
-}
-
 /// Writes the first thing to fix in `exercise`, with a heading and a remark on other problems, in
 /// at most `max_rows` rows. Only a compiler error may take more rows, since its help comes last.
 pub(crate) fn write_first_fix(
@@ -81,6 +78,10 @@ pub(crate) fn write_first_fix(
 ) {
     let mut draft = page.draft();
     let mut remark = page.draft();
+    let has_built = exercise.errors.is_empty() && exercise.missing_completion.is_none();
+    if has_built && let Some(stage) = stages::describe_current(exercise) {
+        draft.excerpt(0, PLAIN, &stage, MAX_REMARK_ROWS);
+    }
     write_heading(&mut draft, exercise);
 
     if let Some(missing) = &exercise.missing_completion {
@@ -182,7 +183,7 @@ fn write_compile_error(page: &mut Page, card: &Scorecard, exercise: &ExerciseSco
     }
 }
 
-/// Writes the first of `failures`, or else the first finding.
+/// Writes the next step, or else the first finding. The lints among `failures` follow.
 fn write_problem(
     page: &mut Page,
     card: &Scorecard,
@@ -191,9 +192,10 @@ fn write_problem(
     max_rows: usize,
 ) {
     let mut draft = page.draft();
-    if starts_with_unwritten(exercise, failures) {
-        unwritten::write(&mut draft, &unwritten::list(exercise), max_rows);
-    } else if let Some(failure) = failures.first() {
+    let next_step = next_step::choose(exercise);
+    if let Some(NextStep::Write(functions)) = &next_step {
+        write_functions(&mut draft, exercise, functions, max_rows);
+    } else if let Some(NextStep::Fix(failure)) = &next_step {
         let check = failure.first();
         let rule = view::rule(exercise, check);
         let rows = Facts::of_score(check, &rule, view::measurement(card, exercise, check)).rows();
@@ -204,8 +206,9 @@ fn write_problem(
     page.append_start(&draft, max_rows);
 
     // Findings of lints are quick to fix, and need not wait until all tests pass.
+    let shown_failures = usize::from(matches!(next_step, Some(NextStep::Fix(_))));
     let mut of_lints = page.draft();
-    for failure in failures.iter().skip(1) {
+    for failure in failures.iter().skip(shown_failures) {
         let check = failure.first();
         if !check.findings.is_empty() && check.verdict != Verdict::NotRun {
             of_lints.text(2, BOLD, &failure.title());
@@ -215,17 +218,49 @@ fn write_problem(
     page.append_start(&of_lints, max_rows.saturating_sub(draft.height()));
 }
 
+/// Writes the `functions` to write, and the open tests of the current stage, in `max_rows` rows.
+pub(crate) fn write_functions(
+    page: &mut Page,
+    exercise: &ExerciseScore,
+    functions: &[String],
+    max_rows: usize,
+) {
+    let mut tests = page.draft();
+    let names = Vec::from_iter(
+        stages::list_open_tests(exercise)
+            .iter()
+            .map(|it| it.id.name()),
+    );
+    if !names.is_empty() {
+        tests.excerpt(
+            2,
+            DIM,
+            &tr!("stage-tests", names = names.join(", ")),
+            MAX_REMARK_ROWS,
+        );
+    }
+
+    let room = max_rows.saturating_sub(tests.height());
+    let shown = if functions.len() > room {
+        room.saturating_sub(1)
+    } else {
+        functions.len()
+    };
+    for function in &functions[..shown] {
+        page.text(2, PLAIN, function);
+    }
+    if shown < functions.len() {
+        let count = functions.len() - shown;
+        page.text(2, DIM, &tr!("and-more", names = "...", count = count));
+    }
+    page.append(&tests);
+}
+
 /// Returns phrases about the problems of `exercise` that the number of passed checks does not
-/// tell: other findings, deductions, and unwritten functions.
+/// tell: other findings, and deductions.
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
     if !failures.is_empty() {
-        let mut remarks = view::deductions(exercise);
-        let functions = unwritten::list(exercise);
-        if !functions.is_empty() && !starts_with_unwritten(exercise, failures) {
-            let label = tr!("unwritten-heading");
-            remarks.push(tr!("labelled", label = label, text = functions.join(", ")));
-        }
-        return remarks;
+        return view::deductions(exercise);
     }
 
     let findings = exercise.findings.iter();

@@ -167,6 +167,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         side: Default::default(),
         timeouts: Default::default(),
         core_steps: Default::default(),
+        stages: Vec::new(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

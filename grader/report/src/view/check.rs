@@ -8,7 +8,7 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, S
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, likely_requirements, possible_requirements, shares_panic};
 use crate::reason::{self, Facts, Row};
-use crate::{escape, lints};
+use crate::{escape, lints, stages};
 
 /// The most requirements whose hints are shown for one failure. A failure that may be about more
 /// requirements gets no hint, because most of the hints would mislead.
@@ -95,6 +95,22 @@ pub fn likely_hints(
         }
     }
     hints
+}
+
+/// Formats the requirements of the current stage's open tests.
+pub(crate) fn stage_requirements(exercise: &ExerciseScore) -> Vec<String> {
+    let tests = stages::list_open_tests(exercise);
+    let is_tested = |it: &&RequirementScore| {
+        tests
+            .iter()
+            .any(|test| test.requirements.first() == Some(&it.id))
+    };
+    exercise
+        .requirements
+        .iter()
+        .filter(is_tested)
+        .map(requirement)
+        .collect()
 }
 
 /// Formats a requirement with its ID.

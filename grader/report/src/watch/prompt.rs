@@ -5,6 +5,7 @@ use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::update::Overview;
+use crate::next_step::{self, NextStep};
 use crate::page::{self, BOLD, DIM, PASSED, PLAIN, Page};
 use crate::{failures, view};
 
@@ -46,11 +47,15 @@ pub(super) fn write_keys(page: &mut Page) {
         (DIM, &tr!("watch-keys")),
         (BOLD, "  h "),
         (PLAIN, &tr!("watch-key-hint")),
-        (BOLD, "   s "),
+        (BOLD, "  r "),
+        (PLAIN, &tr!("watch-key-replay")),
+        (BOLD, "  d "),
+        (PLAIN, &tr!("watch-key-diagram")),
+        (BOLD, "  s "),
         (PLAIN, &tr!("watch-key-statement")),
-        (BOLD, "   n "),
+        (BOLD, "  n "),
         (PLAIN, &tr!("watch-key-next")),
-        (BOLD, "   q "),
+        (BOLD, "  q "),
         (PLAIN, &tr!("watch-key-quit")),
     ]);
 }
@@ -60,9 +65,16 @@ pub(super) fn hint(card: &Scorecard, exercise: &ExerciseScore) -> Vec<String> {
     if exercise.state != State::Graded {
         return vec![tr!("watch-hint-errors")];
     }
-    let failures = failures::by_priority(exercise);
-    let Some(failure) = failures.first() else {
-        return vec![tr!("watch-hint-solved")];
+    let failure = match next_step::choose(exercise) {
+        Some(NextStep::Fix(failure)) => failure,
+        Some(NextStep::Write(_)) => {
+            return [
+                view::stage_lines(exercise),
+                view::stage_requirements(exercise),
+            ]
+            .concat();
+        }
+        None => return vec![tr!("watch-hint-solved")],
     };
 
     let mut lines = Vec::new();

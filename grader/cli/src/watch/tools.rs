@@ -1,0 +1,45 @@
+//! The keys of `watch` that help to debug the failure on the screen.
+
+use std::process::{Command, Stdio};
+use std::{env, io, thread};
+
+use crate::Common;
+use moulinette_host::cache;
+use moulinette_model::command_line::{self, CommandLine};
+use moulinette_model::locale::tr;
+
+/// Runs the `command` of a replay, and returns all that it has printed.
+pub(super) fn replay(command: &CommandLine, common: &Common) -> io::Result<String> {
+    let output = Command::new(env::current_exe()?)
+        .args(command.arguments(&command_line::context()))
+        .args(["--quiet", "--lang", common.language().code()])
+        .stdin(Stdio::null())
+        .output()?;
+    Ok(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+}
+
+/// Stores the HTML `page`, and asks a browser to show its `anchor`. Returns a line with the address,
+/// since there may be no browser.
+pub(super) fn open_diagram(page: &str, anchor: &str, common: &Common) -> io::Result<String> {
+    let root = cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?;
+    let path = root.join(format!("last-scorecard-{}.html", nix::unistd::geteuid()));
+    cache::write_atomically(&path, page.as_bytes())?;
+
+    let path = std::path::absolute(path)?;
+    let address = format!("file://{}#{anchor}", path.display());
+
+    // Without a desktop, `xdg-open` would start a text browser in this terminal.
+    if env::var_os("DISPLAY")
+        .or(env::var_os("WAYLAND_DISPLAY"))
+        .is_some()
+    {
+        let mut browser = Command::new("xdg-open");
+        browser
+            .arg(&address)
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null());
+        thread::spawn(move || browser.status());
+    }
+    Ok(tr!("watch-diagram", address = address))
+}

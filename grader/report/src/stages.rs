@@ -1,0 +1,101 @@
+//! Finds out how far the work has come in the order of work, and which failures must wait.
+
+use moulinette_model::language::unwrap_lines;
+use moulinette_model::locale::{self, tr};
+use moulinette_model::stage::{WorkStage, selects_function};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore};
+
+/// Returns the index of the *current* stage: the first stage whose public tests do not all pass.
+pub(crate) fn find_current(exercise: &ExerciseScore) -> Option<usize> {
+    let mut stages = exercise.stages.iter();
+    stages.position(|stage| tests_of(exercise, stage).any(|it| !it.verdict.is_pass()))
+}
+
+/// Returns the number and the sentence of the current stage, if there is such a stage.
+pub(crate) fn describe_current(exercise: &ExerciseScore) -> Option<String> {
+    let index = find_current(exercise)?;
+    let text = unwrap_lines(exercise.stages[index].text.get(locale::current()));
+    Some(tr!(
+        "stage-current",
+        number = index + 1,
+        total = exercise.stages.len(),
+        text = text
+    ))
+}
+
+/// Returns the tests of the current stage that do not pass.
+pub(crate) fn list_open_tests(exercise: &ExerciseScore) -> Vec<&CheckScore> {
+    let Some(index) = find_current(exercise) else {
+        return Vec::new();
+    };
+    let tests = tests_of(exercise, &exercise.stages[index]);
+    tests.filter(|it| !it.verdict.is_pass()).collect()
+}
+
+/// Returns the index of the first stage that lists the function `name`.
+pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usize> {
+    let mut stages = exercise.stages.iter();
+    stages.position(|stage| {
+        stage
+            .functions
+            .iter()
+            .any(|entry| selects_function(entry, name))
+    })
+}
+
+/// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.
+///
+/// A hidden check may be about several stages. Such a check waits if none of these stages has begun,
+/// or if a stage that has not begun is to extend a written function.
+pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let Some(current) = find_current(exercise) else {
+        return false;
+    };
+
+    let (begun, awaited): (Vec<usize>, Vec<usize>) = (0..exercise.stages.len())
+        .filter(|index| is_about(exercise, check, &exercise.stages[*index]))
+        .partition(|index| has_begun(exercise, *index, current));
+
+    let extends_function = |index: usize| {
+        let mut entries = exercise.stages[index].functions.iter();
+        entries.any(|entry| find_stage_of(exercise, entry) < Some(index))
+    };
+    awaited
+        .into_iter()
+        .any(|index| begun.is_empty() || extends_function(index))
+}
+
+/// Returns whether `check` is a test of `stage`, or a hidden check of such a test's requirement.
+fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
+    if check.id.kind().is_test() {
+        return stage.has_test(&check.id);
+    }
+
+    let mut requirements = tests_of(exercise, stage).filter_map(|it| it.requirements.first());
+    requirements.any(|id| check.requirements.contains(id))
+}
+
+/// Returns whether the student has worked on the stage `index`. Students may skip ahead.
+fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
+    let stage = &exercise.stages[index];
+    let mut new_entries = Vec::from_iter(&stage.functions);
+    new_entries.retain(|entry| find_stage_of(exercise, entry) == Some(index));
+
+    // One unwritten method says nothing about the other methods of `Type::*`.
+    let stubs = || exercise.unwritten.iter().filter(|it| !it.is_partial);
+    let is_stub = |entry: &&String| stubs().any(|it| it.name == **entry);
+    let is_untouched = !new_entries.is_empty() && new_entries.iter().all(is_stub);
+
+    let passes_a_test = tests_of(exercise, stage).any(|it| it.verdict.is_pass());
+    !is_untouched && (index <= current || passes_a_test)
+}
+
+fn tests_of<'c>(
+    exercise: &'c ExerciseScore,
+    stage: &'c WorkStage,
+) -> impl Iterator<Item = &'c CheckScore> {
+    exercise
+        .checks
+        .iter()
+        .filter(|check| stage.has_test(&check.id))
+}
