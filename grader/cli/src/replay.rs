@@ -268,7 +268,10 @@ fn load_sources(
         sources::read_exercise(dir, catalog, &exercise.id)?
     };
 
-    if matches!(loaded, LoadOutcome::Received(_)) && !is_as_graded(&loaded, exercise) {
+    // The scorecard of `watch` has no digest.
+    let has_digest = !exercise.digests.submission.is_empty();
+    if has_digest && matches!(loaded, LoadOutcome::Received(_)) && !is_as_graded(&loaded, exercise)
+    {
         output::print(&tr!("replay-other-sources"))?;
     }
     Ok((loaded, folder))

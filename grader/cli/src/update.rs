@@ -8,6 +8,7 @@ use clap::Args;
 use super::export::{ExportArgs, Exports};
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::statement;
+use moulinette_cohort::Concern;
 use moulinette_cohort::{
     AttentionList, Class, FolderLink, Materials, Roster, RosterFiles, Row, Student, Update,
 };
@@ -257,8 +258,17 @@ pub(super) fn attention(attention: &AttentionList<'_>) -> String {
 /// starts with a line break.
 pub(super) fn list(attention: &AttentionList<'_>) -> String {
     let mut text = String::new();
+    let mut previous = None;
     for (item, students) in attention {
-        text += &format!("\n  {}: ", item.concern);
+        // Nearly each upload has an error of its own, so these items share one heading.
+        let continues_group = item.concern == Concern::Uncompiled && previous == Some(item.concern);
+        previous = Some(item.concern);
+        if continues_group {
+            text += "\n  and: ";
+        } else {
+            text += &format!("\n  {}: ", item.concern);
+        }
+
         if !students.is_empty() {
             let labels: Vec<String> = students.iter().map(|student| label(student)).collect();
             text += &format!("{}\n    ", escape::line(&labels.join(", ")));

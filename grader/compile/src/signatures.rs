@@ -31,6 +31,8 @@ const MAX_SHOWN_CHARS: usize = 300;
 pub struct WrongSignature {
     /// The function's name, without its type.
     name: String,
+    /// The name of the function's type, if any.
+    owner: String,
     location: Location,
     actual: String,
     required: String,
@@ -73,7 +75,11 @@ pub(crate) fn find_wrong(
     let mut required = list_declarations(&solution);
     let to_change = interface::changed_signatures(course, package);
     required.extend(list_declarations(&starter));
-    required.retain(|name, _| !to_change.iter().any(|it| it.ends_with(name)));
+    required.retain(|name, _| {
+        !to_change
+            .iter()
+            .any(|it| it == name || it.ends_with(&format!("::{name}")))
+    });
 
     // Code that lacks an item says nothing about the other functions that it calls.
     let absent = &list_defined_names(&starter) - &list_defined_names(&files);
@@ -101,6 +107,7 @@ pub(crate) fn find_wrong(
         if has_failed_call && actual.normalize() != expected.normalize() {
             wrong.push(WrongSignature {
                 name: actual.name.clone(),
+                owner: actual.owner.clone(),
                 location: Location {
                     file: actual.file.to_owned(),
                     line: line_at(&files[actual.file], actual.offset) as u32,
@@ -115,7 +122,7 @@ pub(crate) fn find_wrong(
     wrong
 }
 
-/// Gives each of `checks` that a wrong signature kept from running that reason. Returns a note for
+/// Shows both signatures in each of `checks` that a wrong signature kept from running. Returns a note for
 /// each of the `signatures` that has cost a check or has needed a fix.
 pub(crate) fn explain(
     checks: &mut [CheckRecord],
@@ -142,8 +149,11 @@ fn explain_check<'s>(
 
     let is_cause =
         |it: &&WrongSignature| it.errors.iter().any(|error| check.detail.contains(error));
-    let is_named = |it: &&WrongSignature| words(&check.detail).any(|word| word == it.name);
-    let wrong = signatures.iter().filter(is_cause).max_by_key(is_named)?;
+
+    // Of several candidates, prefer the function and then the type that the error names.
+    let is_named = |name: &str| words(&check.detail).any(|word| word == name);
+    let candidates = signatures.iter().filter(is_cause);
+    let wrong = candidates.max_by_key(|it| (is_named(&it.name), is_named(&it.owner)))?;
 
     check.verdict = Verdict::NotCompiled;
     check.reason = Some(Box::new(Reason {

@@ -6,12 +6,12 @@
 //!
 //! Code that needs the types in a course's own item gets them from [`items::Item::parse`].
 
-pub mod brackets;
 pub mod cfg;
 pub mod fields;
 pub mod imports;
 pub mod item_path;
 pub mod items;
+pub mod lexical_errors;
 pub mod module_files;
 pub mod modules;
 pub mod placeholders;

@@ -15,10 +15,13 @@ use super::ids::{CheckId, CheckKind, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
 use super::lint::Lint;
-use super::run_results::CompileError;
 use super::stage::WorkStage;
 use super::starter::Starter;
 use super::timeouts::TimeoutTable;
+
+mod completion;
+
+pub use completion::Completion;
 
 /// One exercise of the course.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -514,37 +517,6 @@ impl Requirement {
         match &self.title {
             Some(title) => format!("{}. {text}", title.get(language)),
             None => text,
-        }
-    }
-}
-
-/// The table `[completion]`: declarations that students must add to the course text. Work without
-/// these declarations gets a provisional mark.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(deny_unknown_fields)]
-pub struct Completion {
-    /// What the declarations are for and what they must do, in Markdown.
-    pub text: Text,
-    /// The declarations, as code blocks of Markdown.
-    pub declarations: String,
-    /// A public test that compiles exactly if the submission has the declarations.
-    pub check: Option<CheckId>,
-    /// The files that the grader replaces or ignores, such as `build.rs`. Work whose build fails
-    /// because of such a file lacks the completion.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub files: Vec<String>,
-    /// The crates whose versions the declarations fix.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub crates: Vec<String>,
-}
-
-impl Completion {
-    /// Returns whether `error` says that the submission has another version of a crate or of a file
-    /// than this completion fixes.
-    pub fn is_contradicted_by(&self, error: &CompileError) -> bool {
-        match &error.incompatible_crate {
-            Some(name) => self.crates.iter().any(|it| it.replace('-', "_") == *name),
-            None => self.files.contains(&error.file),
         }
     }
 }

@@ -10,7 +10,7 @@ use super::failures::{self, Failure, Section};
 use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
-use super::{Options, completion, gates, hand_marks, overall, replay, stages, view};
+use super::{Options, completion, gates, hand_marks, overall, replay, view};
 
 /// The most rows of calls in each failure of an exercise but the first.
 const MAX_CALL_ROWS: usize = 8;
@@ -158,7 +158,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     write_errors(page, card, exercise);
 
-    if let Some(stage) = stages::describe_current(exercise) {
+    if let Some(stage) = next_step::describe_stage(exercise) {
         page.text(0, PLAIN, &stage);
     }
 

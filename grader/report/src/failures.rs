@@ -19,6 +19,9 @@ mod requirements;
 pub(crate) use order::{Section, by_priority, sections};
 pub(crate) use requirements::{likely_requirements, possible_requirements};
 
+/// The start of the message with which `todo!()` panics.
+pub(crate) const TODO_MESSAGE: &str = "not yet implemented";
+
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
     /// The checks; never empty. The most informative check comes first.
@@ -100,7 +103,7 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
 }
 
 fn is_todo(check: &CheckScore) -> bool {
-    message(check).contains("not yet implemented")
+    message(check).contains(TODO_MESSAGE)
 }
 
 /// Returns whether `check` panicked at the placeholder of an unwritten function.

@@ -12,7 +12,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::next_step::{self, NextStep};
-use super::{Heading, Options, completion, escape, gates, overall, stages, view};
+use super::{Heading, Options, completion, escape, gates, overall, view};
 
 pub(crate) mod failure;
 mod lanes;
@@ -190,7 +190,7 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
         @if let Some(error) = exercise.errors.first() {
             (prose(&error.message))
         } @else if let Some(NextStep::Write(_)) = next_step::choose(exercise) {
-            a href={ "#" (exercise.id) } { (prose(&stages::describe_current(exercise).unwrap_or(tr!("unwritten-heading")))) }
+            a href={ "#" (exercise.id) } { (prose(&next_step::describe_stage(exercise).unwrap_or(tr!("unwritten-heading")))) }
         } @else if let Some(first) = failures.first() {
             a href={ "#" (failure::anchor(exercise, first)) } { (escape::line(&first.title())) }
             @if !first.is_todo() { div.faint { (prose(&view::on_one_line(&view::rule(exercise, first.first())))) } }

@@ -1,7 +1,5 @@
 //! Finds out how far the work has come in the order of work, and which failures must wait.
 
-use moulinette_model::language::unwrap_lines;
-use moulinette_model::locale::{self, tr};
 use moulinette_model::stage::{WorkStage, selects_function};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
@@ -9,18 +7,6 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 pub(crate) fn find_current(exercise: &ExerciseScore) -> Option<usize> {
     let mut stages = exercise.stages.iter();
     stages.position(|stage| tests_of(exercise, stage).any(|it| !it.verdict.is_pass()))
-}
-
-/// Returns the number and the sentence of the current stage, if there is such a stage.
-pub(crate) fn describe_current(exercise: &ExerciseScore) -> Option<String> {
-    let index = find_current(exercise)?;
-    let text = unwrap_lines(exercise.stages[index].text.get(locale::current()));
-    Some(tr!(
-        "stage-current",
-        number = index + 1,
-        total = exercise.stages.len(),
-        text = text
-    ))
 }
 
 /// Returns the tests of the current stage that do not pass.
@@ -58,19 +44,19 @@ pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool
 
     let extends_function = |index: usize| {
         let mut entries = exercise.stages[index].functions.iter();
-        entries.any(|entry| find_stage_of(exercise, entry) < Some(index))
+        entries.any(|entry| find_stage_of(exercise, entry).is_some_and(|first| first < index))
     };
-    awaited
-        .into_iter()
-        .any(|index| begun.is_empty() || extends_function(index))
+    let has_only_awaited_stages = begun.is_empty() && !awaited.is_empty();
+    has_only_awaited_stages || awaited.into_iter().any(extends_function)
 }
 
 /// Returns whether `check` is a test of `stage`, or a hidden check of such a test's requirement.
-fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
+pub(crate) fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
     if check.id.kind().is_test() {
         return stage.has_test(&check.id);
     }
 
+    // A test's first requirement is its subject. The test only uses the other requirements.
     let mut requirements = tests_of(exercise, stage).filter_map(|it| it.requirements.first());
     requirements.any(|id| check.requirements.contains(id))
 }
@@ -81,7 +67,7 @@ fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
     let mut new_entries = Vec::from_iter(&stage.functions);
     new_entries.retain(|entry| find_stage_of(exercise, entry) == Some(index));
 
-    // One unwritten method says nothing about the other methods of `Type::*`.
+    // An entry `Type::*` never counts as unwritten, since the written methods are not known here.
     let stubs = || exercise.unwritten.iter().filter(|it| !it.is_partial);
     let is_stub = |entry: &&String| stubs().any(|it| it.name == **entry);
     let is_untouched = !new_entries.is_empty() && new_entries.iter().all(is_stub);

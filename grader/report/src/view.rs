@@ -12,7 +12,6 @@ use moulinette_score::scorecard::{ConceptScore, ExerciseScore, Scorecard, State}
 
 use super::{Options, escape, failures};
 use crate::next_step::{self, NextStep};
-use crate::stages;
 
 mod check;
 mod deductions;
@@ -141,7 +140,7 @@ pub(crate) fn has_details(exercise: &ExerciseScore) -> bool {
 
 /// Returns the current stage, and the functions to write if they are the next step.
 pub(crate) fn stage_lines(exercise: &ExerciseScore) -> Vec<String> {
-    let mut lines = Vec::from_iter(stages::describe_current(exercise));
+    let mut lines = Vec::from_iter(next_step::describe_stage(exercise));
     if let Some(NextStep::Write(functions)) = next_step::choose(exercise) {
         lines.push(tr!(
             "stage-unfinished-functions",

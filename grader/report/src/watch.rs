@@ -14,6 +14,7 @@ use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{Audience, ExerciseScore, Scorecard, State};
 
 mod prompt;
@@ -229,6 +230,13 @@ impl Log {
     /// is the first that still fails. After a few checks with the same kind of `change`, an
     /// ellipsis stands for the rest.
     fn write_check(&mut self, page: &mut Page, record: &CheckRecord, change: Change) {
+        // Unwritten code is no news, and probably belongs to a later stage.
+        let is_unwritten =
+            record.verdict == Verdict::Unwritten || record.detail.contains(failures::TODO_MESSAGE);
+        if change == Change::Failing && is_unwritten {
+            return self.checked.push(Change::None);
+        }
+
         // A grading has two phases: the public checks and stored counterexamples, and then the
         // other checks. Count the results of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];

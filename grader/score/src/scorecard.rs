@@ -34,12 +34,14 @@ mod display;
 mod mean;
 mod provisional;
 mod redaction;
+mod requirements;
 mod secret;
 mod timing;
 mod translation;
 
 pub(crate) use critical::triggers_cap;
 pub(crate) use redaction::Visibility;
+pub use requirements::{InvariantScore, RequirementScore};
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
 
 /// The version of the scorecard's format. A reader refuses any other version.
@@ -434,51 +436,6 @@ pub struct VoidedCheck {
     pub(crate) reason_translations: Translations,
     /// The check and its outcome.
     pub check: CheckScore,
-}
-
-/// The results for one requirement.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct RequirementScore {
-    /// The requirement ID, such as `R1`.
-    pub id: String,
-    /// The requirement's title and wording.
-    pub text: String,
-    /// The title and the full wording in other languages, where they differ.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub text_translations: Translations,
-    /// Whether the requirement only lists items that the checks of other requirements call. Such a
-    /// requirement is unmet only if one of its checks does not compile.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub only_lists_api: bool,
-    /// The course's hint on the usual mistakes behind a failure. Absent if the requirement is met.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub hint: String,
-    /// The `hint` in other languages, where it differs.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub hint_translations: Translations,
-    /// The IDs of the requirements to meet first.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub builds_on: Vec<String>,
-    /// The concepts of the course that the requirement is about.
-    pub concepts: Vec<String>,
-    /// The number of passed checks.
-    pub(crate) passed: u32,
-    /// The number of checks.
-    pub(crate) total: u32,
-}
-
-/// An invariant that the checks did not confirm.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct InvariantScore {
-    /// The invariant ID, such as `I1`.
-    pub id: String,
-    /// The invariant's wording.
-    pub text: String,
-    /// The `text` in other languages, where it differs.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub text_translations: Translations,
-    /// The invariant's critical checks that did not pass.
-    pub checks: Vec<CheckId>,
 }
 
 /// The results of the checks that cover one concept of the course.

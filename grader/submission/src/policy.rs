@@ -16,7 +16,7 @@ use super::student_manifest::{self, ActiveDependency, StudentManifest};
 use super::targets::Targets;
 use super::tokens::{Tokens, has_any_word, with_lexer};
 use moulinette_course::manifest::BUILD_SCRIPT;
-use moulinette_course::rust::brackets;
+use moulinette_course::rust::lexical_errors;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
@@ -172,7 +172,7 @@ impl Admitted {
                 }
 
                 let all = match self.unedited.get(path) {
-                    Some(original) => Tokens::read(&brackets::balance(original).text),
+                    Some(original) => Tokens::read(&lexical_errors::mask(original).text),
                     None => Tokens::read(text),
                 };
                 let enabled = cfg.strip(all.clone());

@@ -206,9 +206,9 @@ fn excerpts_are_bounded() {
     let many = "error: x\n".repeat(1000);
     let text = excerpt::trim(&many, Path::new("/sub"));
 
-    assert_eq!(text.lines().count(), 41);
+    assert_eq!(text.lines().count(), 81);
     assert!(text.ends_with("..."));
-    assert!(excerpt::trim(&"x".repeat(1 << 16), Path::new("/sub")).len() <= 4096 + 4);
+    assert!(excerpt::trim(&"x".repeat(1 << 16), Path::new("/sub")).len() <= 8192 + 4);
 }
 
 #[test]
@@ -240,8 +240,8 @@ fn errors_name_the_students_file() {
         ]
     );
 
-    let many = vec![messages[0].clone(); 100];
-    assert_eq!(super::errors(&many, Path::new("/")).len(), 8);
+    let many = vec![messages[0].clone(); 300];
+    assert_eq!(super::errors(&many, Path::new("/")).len(), 256);
 }
 
 #[test]

@@ -9,21 +9,21 @@ use std::ops::Range;
 
 use super::imports::find_branch;
 use crate::rustc::to_compiled_text;
-use moulinette_course::rust::brackets::balance;
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::items::{self, Item, shorten};
+use moulinette_course::rust::lexical_errors;
 use moulinette_course::rust::source_edit::{Patch, instead, line_at, patch};
 use moulinette_course::rust::tokens::{has_any_word, with_lexer, words};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::run_results::CompileError;
 use moulinette_submission::policy::{Admitted, RemovedCode};
 
-/// The most unmatched brackets of one file that a round looks at.
-const MAX_BRACKETS: usize = 256;
+/// The most lexical errors of one file that a round looks at.
+const MAX_LEXICAL_ERRORS: usize = 256;
 
-/// The kind of an error. An error of an earlier kind can cause false errors in other functions, so a
-/// round handles only the earliest kind.
+/// The phase of the compiler that finds an error. An error of an earlier phase can cause false errors
+/// in other functions, so a round handles only the earliest phase.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Phase {
     /// An error without a code, as most syntax errors are.
@@ -88,17 +88,17 @@ fn plan_file(
     mut places: Vec<(usize, Phase)>,
     exercise: &Exercise,
 ) -> Vec<Removal> {
-    let submitted = balance(text).text;
-    let compiled = balance(&to_compiled_text(text, exercise));
+    let submitted = lexical_errors::mask(text).text;
+    let compiled = lexical_errors::mask(&to_compiled_text(text, exercise));
 
-    // After an unmatched bracket, the compiler also reports brackets that are right.
-    if !compiled.unmatched.is_empty() {
-        let offsets = compiled.unmatched.iter().take(MAX_BRACKETS);
+    // After a lexical error, the compiler also reports code that is right.
+    if !compiled.errors.is_empty() {
+        let offsets = compiled.errors.iter().take(MAX_LEXICAL_ERRORS);
         places = offsets.map(|it| (*it, Phase::Syntax)).collect();
     }
     places.sort_by_key(|(_, phase)| *phase);
 
-    // Both texts have the same items, at other offsets.
+    // The compiler's copy has other lint attributes. So its items are the same, but at other offsets.
     let submitted_items = items::read(&submitted, Cfg::host());
     let compiled_items = items::read(&compiled.text, Cfg::host());
     let pairs = items::walk(&submitted_items).zip(items::walk(&compiled_items));
@@ -108,21 +108,28 @@ fn plan_file(
         let mut own_places = places
             .iter()
             .filter(|(offset, _)| as_compiled.bytes.contains(offset));
-        let mut add = |phase, patch, function| {
-            let code = describe(path, text, item, function);
+        let mut add = |phase, patch: Patch, function| {
+            let code = describe(path, text, item.keyword_start..patch.0.end, function);
             removals.push(Removal { phase, patch, code });
         };
 
         if item.keyword == "use" {
-            for (offset, _) in own_places {
-                let distance = offset.saturating_sub(as_compiled.keyword_start);
-                let patch = remove_import(text, item, item.keyword_start + distance);
-                add(Phase::Import, patch, None);
+            for (offset, phase) in own_places {
+                let offset = item.keyword_start + offset.saturating_sub(as_compiled.keyword_start);
+                if *phase != Phase::Syntax {
+                    add(Phase::Import, remove_import(text, item, offset), None);
+                    continue;
+                }
+
+                if let Some(patch) = remove_invalid_import(text, item, offset) {
+                    add(Phase::Syntax, patch, None);
+                }
+                break;
             }
         } else if item.keyword == "fn"
             && let Some((_, phase)) = own_places.next()
             && let Some(patch) = replace_body(&submitted, item, exercise)
-            && text[patch.0.clone()] != patch.1
+            && changes_text(&patch, text)
         {
             // An error in the signature counts too, since an empty body is reported there. If the
             // body was not at fault, the error remains.
@@ -133,9 +140,14 @@ fn plan_file(
     removals
 }
 
-fn describe(path: &str, text: &str, item: &Item, function: Option<String>) -> RemovedCode {
-    let first_line = line_at(text, item.keyword_start) as u32;
-    let last_line = line_at(text, item.bytes.end) as u32;
+/// Returns `false` for the patch of a function that an earlier round has replaced.
+fn changes_text((bytes, replacement): &Patch, text: &str) -> bool {
+    text[bytes.clone()] != *replacement
+}
+
+fn describe(path: &str, text: &str, bytes: Range<usize>, function: Option<String>) -> RemovedCode {
+    let first_line = line_at(text, bytes.start) as u32;
+    let last_line = line_at(text, bytes.end) as u32;
     RemovedCode {
         function,
         file: path.to_owned(),
@@ -153,6 +165,22 @@ fn remove_import(text: &str, import: &Item, offset: usize) -> Patch {
         branch = import.bytes.clone();
     }
     (branch.clone(), instead(&text[branch], "", ""))
+}
+
+/// Returns the patch that removes an `import` with a syntax error at `offset`, if the import's end is
+/// certain. Without its semicolon, an import seems to include the items that follow.
+fn remove_invalid_import(text: &str, import: &Item, offset: usize) -> Option<Patch> {
+    let rest_of_line = text.get(offset..)?.lines().next().unwrap_or_default();
+    let lacks_semicolon = rest_of_line.trim().is_empty();
+    let end = if lacks_semicolon {
+        offset
+    } else {
+        import.bytes.end
+    };
+
+    let is_one_line = !text.get(import.keyword_start..end)?.contains('\n');
+    let bytes = import.bytes.start..end;
+    is_one_line.then(|| (bytes.clone(), instead(&text[bytes], "", "")))
 }
 
 /// Returns the patch that makes `function` a placeholder. Returns `None` if the function has no

@@ -57,8 +57,8 @@ impl Editor {
     }
 }
 
-/// Returns whether a fix of `error` can keep the meaning of the call. A copy of a receiver or of a
-/// `&mut` argument would take the call's effect with it.
+/// Returns whether a fix of `error` can keep the meaning of the call. With a copy of a receiver or of a
+/// `&mut` argument, the call would change only the copy.
 fn is_fixable(error: &Message) -> bool {
     let labels = Vec::from_iter(error.spans.iter().map(|span| &span.label));
     let is_about_mutable_argument = labels.iter().any(|it| it.contains("found `&mut"));

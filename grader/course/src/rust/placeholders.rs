@@ -226,14 +226,18 @@ mod tests {
     }
 
     #[test]
-    fn only_a_whole_placeholder_is_located() {
+    fn placeholder_in_a_branch_is_located_as_partial() {
         let code = "impl Store for Disk { fn cut() { if full() { todo!() } } }
             impl Store for Log { fn cut() {
                 unimplemented!() } }";
         let found = locate(&[("src/lib.rs".to_owned(), code.to_owned())].into());
 
-        let lines = Vec::from_iter(found.iter().map(|it| (&*it.name, it.location.line)));
-        assert_eq!(lines, [("Log::cut", 3)]);
+        let lines = Vec::from_iter(
+            found
+                .iter()
+                .map(|it| (&*it.name, it.location.line, it.is_partial)),
+        );
+        assert_eq!(lines, [("Disk::cut", 1, true), ("Log::cut", 3, false)]);
     }
 
     #[test]

@@ -40,6 +40,7 @@ impl BuildStage<'_> {
             return Ok((result, submitted));
         }
 
+        // `result` stays the best build so far. A program may remain broken after its library builds.
         let mut result_sources = submitted.clone();
         let mut edited = submitted;
         let mut requests = list_requests(&mut result);
@@ -67,6 +68,9 @@ impl BuildStage<'_> {
                 }
                 _ => {}
             }
+            if errors.is_empty() {
+                break;
+            }
         }
 
         let has_failed = result.is_err();
@@ -84,13 +88,13 @@ impl BuildStage<'_> {
     async fn may_defer(&self, errors: &[CompileError]) -> Result<bool, RunError> {
         let package = self.package;
         let mut tests = package.suite.tests.iter();
-        let is_compiling_a_check = tests.any(|it| it.program.is_none() && it.name == COMPILES);
+        let tests_only_compilation = tests.any(|it| it.program.is_none() && it.name == COMPILES);
 
-        // The mark of work that lacks a completion waits for the instructor.
+        // Work that contradicts the declarations of `[completion]` gets a provisional mark instead.
         let completion = package.exercise.completion.as_ref();
         let lacks_completion =
             completion.is_some_and(|it| errors.iter().any(|error| it.is_contradicted_by(error)));
-        if !self.defers_errors || is_compiling_a_check || lacks_completion {
+        if !self.defers_errors || tests_only_compilation || lacks_completion {
             return Ok(false);
         }
 

@@ -79,7 +79,7 @@ pub(crate) fn write_first_fix(
     let mut draft = page.draft();
     let mut remark = page.draft();
     let has_built = exercise.errors.is_empty() && exercise.missing_completion.is_none();
-    if has_built && let Some(stage) = stages::describe_current(exercise) {
+    if has_built && let Some(stage) = next_step::describe_stage(exercise) {
         draft.excerpt(0, PLAIN, &stage, MAX_REMARK_ROWS);
     }
     write_heading(&mut draft, exercise);

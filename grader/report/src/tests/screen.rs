@@ -147,9 +147,18 @@ fn every_shape_of_failure_fits_and_keeps_its_parts_in_order() {
 }
 
 #[test]
+fn a_long_compiler_error_keeps_its_help() {
+    let mut card = one_exercise();
+    card.exercises = vec![student().exercises[2].clone()];
+
+    let help = format!("{:90}help: remove this", "");
+    card.exercises[0].errors[0].rendered = "  | a long error\n".repeat(40) + &help;
+    assert!(render(&card, Format::Terminal).contains(&help));
+}
+
+#[test]
 fn budgets_limits_errors_and_refusals_fit() {
     let mut exercises = student().exercises[..4].to_vec();
-    exercises[2].errors[0].rendered = "  | a long error\n".repeat(90);
     for check in exercises[0].checks.clone() {
         let mut alone = exercises[0].clone();
         alone.checks = vec![check];

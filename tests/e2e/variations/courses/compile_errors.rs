@@ -67,6 +67,8 @@ fn removed_code_gains_nothing_and_other_errors_give_zero() {
     let example = deferring_course("");
     for (code, mark) in [
         (BROKEN_TWO, 40.0),
+        ("use std::fmt\npub fn two() -> u8 { 2 }", 90.0),
+        ("pub fn two() -> u8 { 'two' × 1 }", 40.0),
         ("pub fn two() -> u8 { std::process::exit(0; }", 35.0),
         ("pub fn two() -> u8 { unsafe { let } }", 0.0),
         ("pub fn two() -> Absent { 2 }", 0.0),
