@@ -29,6 +29,14 @@ pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usiz
     })
 }
 
+/// Returns the index of the last stage that `check` is about, unless all stages are finished.
+pub(crate) fn find_last_stage(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
+    find_current(exercise)?;
+
+    let mut stages = exercise.stages.iter();
+    stages.rposition(|stage| is_about(exercise, check, stage))
+}
+
 /// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.
 ///
 /// A hidden check may be about several stages. Such a check waits if none of these stages has begun,

@@ -94,6 +94,11 @@ fn assert_extends(old: &Value, new: &Value, path: &str) {
                 "{path}: {old} became {new}"
             );
         }
+        // A new version may have more reasons to ask for attention.
+        (Value::String(old), Value::String(new)) if path.ends_with(".attention") => {
+            let keeps_reasons = old.split_whitespace().all(|reason| new.contains(reason));
+            assert!(keeps_reasons, "{path}: `{old}` became `{new}`");
+        }
         _ => assert_eq!(old, new, "{path}"),
     }
 }

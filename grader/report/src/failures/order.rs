@@ -35,6 +35,8 @@ pub(super) struct Rank {
     is_lint: bool,
     /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
+    /// The last stage that the check is about. Later stages build on earlier stages.
+    stage: usize,
     /// Whether the check needs an unwritten function, which is no news to the student.
     is_unwritten: bool,
     /// Whether the code ran out of time or of another resource. A wrong answer is a better clue.
@@ -70,6 +72,7 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
         does_not_cap: !check.triggers_cap(),
         is_lint: check.id.kind() == CheckKind::Lint,
         is_budget: check.id.kind() == CheckKind::Budget,
+        stage: stages::find_last_stage(exercise, check).unwrap_or(usize::MAX),
         is_unwritten: lacks_code(exercise, check),
         gives_no_answer: matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted),
         has_needless_threads: has_threads && !is_race,

@@ -11,10 +11,10 @@ use crate::support::{
 
 #[test]
 fn fail_under_exits_1_only_below_the_threshold() {
-    let sample = Sample::named("ex00", "does-not-compile");
+    let sample = Sample::named("ex00", "does-nothing");
     grade(&sample, "--fail-under 0").run().expect(0);
     grade(&sample, "--fail-under 0.8").run().expect(2);
-    let below = grade(&sample, "--fail-under 0.01%").run().expect(1);
+    let below = grade(&sample, "--fail-under 50%").run().expect(1);
     assert!(!below.stdout.is_empty(), "the report is shown all the same");
     grade(&sample, "--quiet").run().expect(0);
 }

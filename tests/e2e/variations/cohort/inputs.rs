@@ -333,7 +333,7 @@ fn work_beside_src_needs_attention() {
     );
     assert_eq!(
         site.grades("out", "id mark attention"),
-        ["ada|0.00|ignored"]
+        ["ada|0.00|uncompiled ignored"]
     );
     let report = site.run("grade in/ada -e ex26").expect(0).stdout;
     assert!(report.contains("`lib.rs` was not"), "{report}");
@@ -359,10 +359,10 @@ fn work_that_no_folder_names_needs_attention() {
     assert_eq!(
         site.grades("out", "id attention"),
         [
-            "archive|ignored",
-            "folder|ignored",
-            "loose|ignored",
-            "none|"
+            "archive|uncompiled ignored",
+            "folder|uncompiled ignored",
+            "loose|uncompiled ignored",
+            "none|uncompiled"
         ]
     );
 }

@@ -30,7 +30,9 @@ fn submit(example: &Example, code: &str) -> Graded {
 
 /// Returns the argument `name` of each finding with this `rule`.
 fn list_names<'g>(graded: &'g Graded, rule: &str) -> Vec<&'g str> {
-    let findings = graded.0["exercises"][0]["findings"].as_array().unwrap();
+    let findings = graded.0["exercises"][0]["findings"]
+        .as_array()
+        .expect("the findings are a list");
     let selected = findings.iter().filter(|it| it["rule"] == rule);
     selected
         .filter_map(|it| it["message"]["args"]["name"]["text"].as_str())

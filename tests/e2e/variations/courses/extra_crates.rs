@@ -232,7 +232,8 @@ fn other_versions_features_and_library_names_are_asked_about() {
     let cache = "--cache-dir=cache";
     let report = grade_class(&example, cache, "cargo").stdout;
     assert_has(&report, &["arithmetic@1", "own@2", "general@1+more"]);
-    assert!(!report.contains("wrong"), "{report}");
+    let (requests, _) = report.split_once("uncompiled:").unwrap();
+    assert!(!requests.contains("wrong"), "{report}");
 
     let options =
         format!("{cache} --allow-crate own --allow-crate general --allow-crate arithmetic");
@@ -440,10 +441,7 @@ fn later_release_keeps_its_mark_and_can_be_allowed() {
         "cargo",
     )
     .stdout;
-    assert_has(
-        &unlocked,
-        &["the grader uses `own` 1.0.0", "Mark 0.00 / 100"],
-    );
+    assert_has(&unlocked, &["and `own@1.0.0`", "Mark 0.00 / 100"]);
     assert!(!unlocked.contains("--allow-crate"), "{unlocked}");
 
     example.write("uploads/lockfile/lists", &[("Cargo.lock", &lock("1.5.0"))]);
@@ -454,20 +452,20 @@ fn later_release_keeps_its_mark_and_can_be_allowed() {
         "cargo",
     )
     .stdout;
-    assert_has(
-        &alone,
-        &["`own` 1.5.0, and the grader has 1.0.0", "Mark 0.00 / 100"],
-    );
+    assert_has(&alone, &["`--allow-crate own@1.5.0`", "Mark 0.00 / 100"]);
 
     let report = grade_class(&example, "--cache-dir=cache", "cargo")
         .expect(0)
         .stdout;
-    assert_has(&report, &["mean 25.0", "release: lockfile, manifest, typo"]);
+    assert_has(
+        &report,
+        &["mean 25.0", "uncompiled: lockfile, manifest", "and: typo"],
+    );
     assert!(!report.contains("provisional"), "{report}");
 
     let report = grade_class(&example, "--cache-dir=cache --allow-crate own", "cargo");
     assert_has(
         &report.expect(0).stdout,
-        &["mean 75.0", "Nothing needs attention"],
+        &["mean 75.0", "uncompiled: typo\n"],
     );
 }
