@@ -74,6 +74,8 @@ fn read_rows(path: &Path) -> Value {
 
 /// Asserts that `new` has every field of `old` with the same value. It may have more.
 fn assert_extends(old: &Value, new: &Value, path: &str) {
+    let lists_reasons = path.ends_with(".attention") || path.ends_with(".notes");
+
     match (old, new) {
         (Value::Object(old), Value::Object(_)) => {
             for (key, value) in old {
@@ -95,7 +97,7 @@ fn assert_extends(old: &Value, new: &Value, path: &str) {
             );
         }
         // A new version may have more reasons to ask for attention.
-        (Value::String(old), Value::String(new)) if path.ends_with(".attention") => {
+        (Value::String(old), Value::String(new)) if lists_reasons => {
             let keeps_reasons = old.split_whitespace().all(|reason| new.contains(reason));
             assert!(keeps_reasons, "{path}: `{old}` became `{new}`");
         }

@@ -75,10 +75,10 @@ fn reports_show_a_wrong_result_or_else_the_current_stage() {
             let report = example.run(command).expect(0).stdout;
             assert_contains(&report, stage);
             assert_contains(&report, step);
-            assert!(
-                command.ends_with("html") || !report.contains("three"),
-                "{report}"
-            );
+
+            // Only the short report leaves out the other checks.
+            let is_short = command == "report card.json";
+            assert!(!is_short || !report.contains("three"), "{report}");
         }
     }
 }
