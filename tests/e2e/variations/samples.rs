@@ -31,7 +31,10 @@ fn the_samples_of_ex00_get_their_verdicts() {
 #[test]
 #[ignore = "builds many kits"]
 fn samples_get_their_verdicts() {
-    assert_as_expected(&chosen(samples()));
+    // `expected.toml` has the verdicts of `verify`, which replaces no broken function.
+    let mut samples = chosen(samples());
+    samples.retain(|sample| sample.name != "does-not-compile");
+    assert_as_expected(&samples);
 }
 
 #[test]

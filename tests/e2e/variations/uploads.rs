@@ -109,17 +109,17 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
         "{summary}"
     );
 
-    // Each of the starter's functions has a line.
+    // Each function of the first stage has a line.
     let functions = summary.matches(" (src/lib.rs:").count();
-    assert_eq!(functions, 12, "{summary}");
+    assert_eq!(functions, 3, "{summary}");
 
     // The warning depends on the host, and not on the work.
     let warning = summary
         .lines()
         .skip_while(|line| !line.starts_with("Warning: the sandbox was not complete"))
-        .take_while(|line| !line.starts_with("ex00: "));
+        .take_while(|line| !line.starts_with("Stage 1 of "));
     let lines = summary.lines().count() - warning.count();
-    assert!(lines <= functions + 6, "{summary}");
+    assert!(lines <= functions + 8, "{summary}");
 
     let details = run(
         root.path(),

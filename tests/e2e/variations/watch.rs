@@ -159,7 +159,7 @@ fn keys_lead_through_the_unfinished_exercises() {
     keyboard.write_all(b"s\x1b[6~Gq").unwrap();
     watcher.expect(&["Exemptions"]);
     for (key, answer) in [
-        (b"h", "no hint"),
+        (b"h", "Functions left to write: two"),
         (b"d", "No wrong result has a diagram"),
         (b"n", "Checking lab3"),
         (b"n", "Checking lab2"),
