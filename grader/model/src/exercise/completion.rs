@@ -12,7 +12,7 @@ use crate::run_results::CompileError;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub struct Completion {
-    /// What the declarations are for and what they must do, in Markdown.
+    /// The purpose and required behaviour of the declarations, in Markdown.
     pub text: Text,
     /// The declarations, as code blocks of Markdown.
     pub declarations: String,
