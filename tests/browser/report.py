@@ -114,8 +114,13 @@ class Report(unittest.TestCase):
         self.assertGreater(page.locator("#ex26 .arrow").count(), 0)
 
     def test_the_keyboard_steps_through_a_raft_failure(self):
-        page = self.open(viewport={"width": 1200, "height": 2400})
+        page = self.open(viewport={"width": 1200, "height": 750})
         failure = self.expand(page, RAFT)
+        failure.locator("li.violates").first.evaluate("""async row => {
+            await new Promise(requestAnimationFrame);
+            const view = row.closest(".scroll");
+            view.scrollTop += row.getBoundingClientRect().top - view.getBoundingClientRect().top - 32;
+        }""")
         self.screenshot(failure.locator("figure"), "raft-failure")
         self.assertTrue(failure.locator("figure .notation").is_visible())
         states = failure.locator(".states dd").all_text_contents

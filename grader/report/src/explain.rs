@@ -10,7 +10,7 @@ use super::failures::{self, Failure, Section};
 use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
-use super::{Options, completion, gates, hand_marks, overall, replay, view};
+use super::{Options, completion, gates, hand_marks, overall, replay, stages, view};
 
 /// The most rows of calls in each failure of an exercise but the first.
 const MAX_CALL_ROWS: usize = 8;
@@ -162,13 +162,17 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         page.text(0, PLAIN, &stage);
     }
 
-    // The list of functions stands for the failures that only further work can mend.
+    // The stage and the list of functions stand for the failures that only further work can mend.
     let mut sections = failures::sections(exercise);
     let functions = next_step::list_unfinished(exercise);
-    if !functions.is_empty() {
+    if !functions.is_empty() || stages::find_current(exercise).is_some() {
+        let shown = next_step::find_shown_check(exercise).map(|it| &it.id);
         for section in &mut sections {
-            section.failures.retain(|it| {
-                !failures::must_wait(exercise, it.first()) && it.first().verdict != Verdict::NotRun
+            section.failures.retain(|failure| {
+                let check = failure.first();
+                let waits =
+                    failures::must_wait(exercise, check) || check.verdict == Verdict::NotRun;
+                !waits || shown == Some(&check.id)
             });
         }
         sections.retain(|section| !section.failures.is_empty());

@@ -454,6 +454,7 @@ earlier-steps = earlier steps: see `explain`
 unwritten-heading = functions left to write
 stage-current = Stage { $number } of { $total }. { $text }
 stage-fix-first = Before you go on, make this check pass.
+stage-fix-other = Before you go on, fix this failure in stage { $number }.
 stage-functions = Functions: { $names }
 stage-tests = Tests: { $names }
 stage-unfinished-functions = Functions left to write: { $names }

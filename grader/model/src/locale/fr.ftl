@@ -458,6 +458,7 @@ earlier-steps = appels précédents : voir `explain`
 unwritten-heading = fonctions à écrire
 stage-current = Étape { $number } sur { $total }. { $text }
 stage-fix-first = Avant de continuer, corrigez cet échec.
+stage-fix-other = Avant de continuer, corrigez cet échec de l'étape { $number }.
 stage-functions = Fonctions : { $names }
 stage-tests = Tests : { $names }
 stage-unfinished-functions = Fonctions à écrire : { $names }

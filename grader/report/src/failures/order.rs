@@ -31,7 +31,10 @@ pub(super) struct Rank {
     is_not_run: bool,
     /// Whether the check is secret, so that the report can say nothing about the failure.
     is_secret: bool,
-    does_not_cap: bool,
+    /// Whether the check is about a stage after the current stage.
+    is_ahead: bool,
+    /// Whether the check neither caps the mark nor has the subject of a check that does.
+    is_side_part: bool,
     is_lint: bool,
     /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
@@ -63,16 +66,19 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
         .iter()
         .any(|it| it.id == check.id);
 
+    let stage = stages::find_last_stage(exercise, check);
+
     Rank {
         is_no_wrong_result: !is_wrong,
         is_outside_stage: !is_wrong && !is_of_stage,
         is_inconclusive: check.verdict == Verdict::Inconclusive,
         is_not_run: check.verdict == Verdict::NotRun,
         is_secret: check.secret,
-        does_not_cap: !check.triggers_cap(),
+        is_ahead: stage > stages::find_current(exercise),
+        is_side_part: !is_about_cap(exercise, check),
         is_lint: check.id.kind() == CheckKind::Lint,
         is_budget: check.id.kind() == CheckKind::Budget,
-        stage: stages::find_last_stage(exercise, check).unwrap_or(usize::MAX),
+        stage: stage.unwrap_or(usize::MAX),
         is_unwritten: lacks_code(exercise, check),
         gives_no_answer: matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted),
         has_needless_threads: has_threads && !is_race,
@@ -83,6 +89,16 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
             .as_ref()
             .map_or((usize::MAX, 0), extent),
     }
+}
+
+/// Returns whether `check` caps the mark, or tests the same requirements as a check that does. The
+/// ordinary check of a requirement often shows the same bug in fewer calls.
+fn is_about_cap(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let mut capping = exercise.checks.iter().filter(|it| it.triggers_cap());
+    let has_requirements = !check.requirements.is_empty();
+
+    check.triggers_cap()
+        || (has_requirements && capping.any(|it| it.requirements == check.requirements))
 }
 
 /// Counts the things that the reader of `example` must examine: its steps and the different

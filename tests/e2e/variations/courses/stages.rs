@@ -76,9 +76,9 @@ fn reports_show_a_wrong_result_or_else_the_current_stage() {
             assert_contains(&report, stage);
             assert_contains(&report, step);
 
-            // Only the short report leaves out the other checks.
-            let is_short = command == "report card.json";
-            assert!(!is_short || !report.contains("three"), "{report}");
+            // The page has a table of all checks.
+            let is_page = command.ends_with("html");
+            assert!(is_page || !report.contains("three"), "{report}");
         }
     }
 }
