@@ -61,14 +61,14 @@ pub async fn run(
     context.job(Stage::Build, job).await
 }
 
-/// Takes away the points of a lint, because the student has code in the path crate `name`. Lints
-/// read only the exercise's own crate, and moving code elsewhere must not avoid a rule or its cap.
+/// Leaves a lint undecided, because the student has code in the path crate `name`. Lints read only
+/// the exercise's own crate, and moving code elsewhere must neither avoid a rule nor cost points.
 fn note_unread_crate(linted: &mut Linted, name: &str) {
     let message = msg!("lint-unread-crate", name = name);
     linted
         .findings
         .insert(0, note_on_file("Cargo.toml", "path-crate", message));
-    linted.verdict = Verdict::NotRun;
+    linted.verdict = Verdict::Inconclusive;
 }
 
 fn note_on_file(file: &str, rule: &str, message: Message) -> LintFinding {

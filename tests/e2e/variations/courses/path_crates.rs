@@ -225,7 +225,7 @@ fn unused_path_crate_only_adds_its_features() {
 }
 
 #[test]
-fn path_crate_does_not_avoid_a_lint() {
+fn path_crate_leaves_a_lint_undecided() {
     let example = example("[[lint]]\nid = 'loops'\nforbid = ['loop']", "../common");
     write_crate(
         &example,
@@ -236,4 +236,8 @@ fn path_crate_does_not_avoid_a_lint() {
 
     let report = example.run("grade work --fail-under 90").expect(1).stdout;
     assert_contains(&report, "lints cannot read your crate `common`");
+
+    let exercise = &grade(&example)["exercises"][0];
+    assert_eq!(exercise["provisional"], true);
+    assert_eq!(exercise["percentage_at_most"], 100.0);
 }
