@@ -5,6 +5,7 @@
 
 use std::fmt;
 
+use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +53,7 @@ impl fmt::Debug for UserView {
 }
 
 /// The code of an error status.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorCode {
     /// `InvalidArgument`.
     InvalidArgument,
@@ -63,7 +64,7 @@ pub enum ErrorCode {
     /// `Unimplemented`.
     Unimplemented,
     /// Another code.
-    Other,
+    Other(ErrorVariant),
     /// No error status: the call returned `Ok` with `user: None`.
     ResponseWithoutUser,
 }
@@ -79,7 +80,7 @@ impl fmt::Debug for Returned {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
             Err(ErrorCode::ResponseWithoutUser) => f.write_str("Ok(GetUserResponse { user: None })"),
-            Err(ErrorCode::Other) => f.write_str("Err(/* another code */)"),
+            Err(ErrorCode::Other(code)) => write!(f, "Err({code:?})"),
             answer => write!(f, "{answer:?}"),
         }
     }
@@ -203,4 +204,6 @@ runner::protocol! {
         fn compile_missing(path: String) -> bool => "build::compile_protos({path:?}).is_ok()";
     }
     setup = describe_unknown_users;
+    // The start of an ID can be another user's ID for the reference, and unknown to the submission.
+    refusal = |_, responses| matches!(responses.last()?, Response::get_truncated(_)).then_some(true);
 }

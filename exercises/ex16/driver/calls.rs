@@ -5,6 +5,7 @@ use ex16::{
 };
 use ex16_protocol::{Answer, ErrorCode, UserNumber, UserView, email, name};
 use runner::collections::VecMap;
+use runner::errors::AnyError;
 
 /// The ID of each created user.
 #[derive(Default)]
@@ -66,6 +67,6 @@ fn error_code(status: Status) -> ErrorCode {
         Code::NotFound => ErrorCode::NotFound,
         Code::Unavailable => ErrorCode::Unavailable,
         Code::Unimplemented => ErrorCode::Unimplemented,
-        _ => ErrorCode::Other,
+        other => ErrorCode::Other(AnyError(&other).variant()),
     }
 }
