@@ -14,6 +14,7 @@ use ex10_protocol::{
     Reading, Report, Sent, Symptom,
 };
 use runner::aio::{Flavor, Runtime};
+use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
 use runner::{real_time, trace};
 use std::any::Any;
@@ -330,7 +331,7 @@ impl Chaos for Driver {
             .block_on(self.clock().set_clock_skew(&network::name(node), millis));
     }
 
-    fn run_built(&mut self, plan: Vec<Plan>) -> Option<Report> {
+    fn run_built(&mut self, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
         scenarios::run_built(self, plan)
     }
 
@@ -365,15 +366,15 @@ impl Chaos for Driver {
         waited >= millis(time) / 2
     }
 
-    fn run_watched(&mut self, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>> {
+    fn run_watched(&mut self, symptom: Symptom, plan: Vec<Plan>) -> Result<Vec<Vec<AffectedPair>>, ErrorVariant> {
         symptoms::run_watched(self, symptom, plan)
     }
 
-    fn run(&mut self, plan: Vec<Plan>) -> Option<Report> {
+    fn run(&mut self, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
         scenarios::run(self, plan)
     }
 
-    fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Option<Report> {
+    fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
         self.runner = OnceCell::from(self.create_runner(runner_config(seed)));
         scenarios::run(self, plan)
     }

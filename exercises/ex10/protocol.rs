@@ -415,20 +415,20 @@ runner::protocol! {
             => "let runner = ChaosRunner::new(ChaosConfig {{ mode: RealTime, .. }}, ..); \
                 runner.run(steps: [Wait({millis}ms)]).await // has that time passed?";
         /// Runs a scenario. Returns the pairs that have `symptom` at each check of [`WATCH`].
-        fn run_watched(symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>>
+        fn run_watched(symptom: Symptom, plan: Vec<Plan>) -> Result<Vec<Vec<AffectedPair>>, ErrorVariant>
             => { text::watched_run(*symptom, plan) };
         /// Builds a scenario with `ScenarioBuilder` and runs it.
-        fn run_built(plan: Vec<Plan>) -> Option<Report>
-            => { format!("runner.run(ScenarioBuilder::new(..){}.build()).await.ok()", text::builder_calls(plan)) };
+        fn run_built(plan: Vec<Plan>) -> Result<Report, ErrorVariant>
+            => { format!("runner.run(ScenarioBuilder::new(..){}.build()).await", text::builder_calls(plan)) };
 
         /// Registers an invariant that gives `answers` in order and then repeats the last.
         fn register_invariant(name: String, answers: Vec<bool>) => { text::invariant(name, answers) };
         /// Checks all invariants.
         fn check_all() -> bool => "runner.check_all_invariants().await.is_ok()";
         /// Runs a scenario.
-        fn run(plan: Vec<Plan>) -> Option<Report> => { text::run(plan) };
+        fn run(plan: Vec<Plan>) -> Result<Report, ErrorVariant> => { text::run(plan) };
         /// Runs a scenario on a new runner with this seed.
-        fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report>
+        fn run_seeded(seed: u64, plan: Vec<Plan>) -> Result<Report, ErrorVariant>
             => { format!("let runner = ChaosRunner::new(ChaosConfig {{ seed: Some({seed}), .. }}, ..); {}", text::run(plan)) };
         /// Returns the runner's log.
         fn event_log() -> Vec<Event> => "runner.event_log().await";

@@ -348,7 +348,7 @@ runner::protocol! {
         /// Appends entries.
         fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "storage.append({ops:?}, ..).await.is_ok() /* from node {node}, term {term} or later */";
         /// Removes the last `count` entries.
-        fn truncate(count: u8) -> bool => "storage.truncate(/* drops the last {count} entries */).await.is_ok()";
+        fn truncate(count: u8) -> bool => "storage.truncate(/* entries to drop from the end: {count} */).await.is_ok()";
         /// Purges the first `count` entries.
         fn purge(count: u8) -> bool => "storage.purge(/* drops the first {count} entries */).await.is_ok()";
         /// The ends of the log.

@@ -354,7 +354,7 @@ runner::protocol! {
         fn change_address(node: Node, port: u16) -> bool => "n{node}.announce(\"127.0.0.1:{port}\") // known to all within 100 rounds?";
         /// Runs rounds until all member tables agree. Returns a member on which they still differ
         /// after [`SETTLING_ROUNDS`].
-        fn settle() -> Option<Id> => "// up to 100 rounds; a member that is still not up to date everywhere";
+        fn settle() -> Option<Id> => "// runs up to 100 rounds, then returns a member whose news has not reached all nodes";
 
         /// Creates an `AggregateGossip`.
         fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\", {value:?});";

@@ -43,7 +43,7 @@ fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
             holders.len() == expected && distinct == expected,
             Violation::new(
                 query.at,
-                format!("distinct nodes, {expected} with the primary"),
+                format!("distinct nodes: {expected}, counting the primary"),
                 format!("{ids:?}")
             )
         );
@@ -123,7 +123,7 @@ fn positions_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violatio
             are_members && ids.len() >= needed,
             Violation::new(
                 query.at,
-                format!("distinct current members, {needed} with the primary"),
+                format!("distinct current members: {needed}, counting the primary"),
                 format!("{ids:?}")
             )
             .rule(ENOUGH_HOLDERS)
@@ -184,7 +184,7 @@ fn sufficient_holders(query: &Query<'_>) -> Result<BTreeSet<String>, Violation> 
         ids.len() >= needed,
         Violation::new(
             query.at,
-            format!("distinct current members, {needed} with the primary"),
+            format!("distinct current members: {needed}, counting the primary"),
             format!("{ids:?}")
         )
         .rule(ENOUGH_HOLDERS)

@@ -18,7 +18,8 @@ pub fn refutation_raises_the_incarnation(property: &mut PropertyRunner<Script>) 
     check_announcements(property, event())
 }
 
-/// R5: after `update_metadata`, a member gossips `Alive` with a higher incarnation than ever before.
+/// R5: after a suspicion of itself or `update_metadata`, a member gossips `Alive` with a higher
+/// incarnation than ever before.
 pub fn update_metadata_raises_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let metadata_change = (select(vec!["a", "b"]), 0..9_u8).prop_map(|(key, value)| publish(key, &value.to_string()));
     check_announcements(property, prop_oneof![2 => event(), 1 => metadata_change])

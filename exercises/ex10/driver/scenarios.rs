@@ -2,6 +2,7 @@
 
 use ex10::{ChaosEvent, ChaosEventType, ChaosScenario, ChaosStep, ScenarioBuilder};
 use ex10_protocol::{Event, EventKind, Plan, Report};
+use runner::errors::*;
 use std::time::Duration;
 
 use super::{Driver, faults};
@@ -24,29 +25,29 @@ fn convert_event(event: &ChaosEvent) -> Event {
     Event { kind, fault }
 }
 
-pub(super) fn run(driver: &Driver, plan: Vec<Plan>) -> Option<Report> {
+pub(super) fn run(driver: &Driver, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
     run_steps(driver, faults::steps(plan))
 }
 
 pub(super) fn wait(driver: &Driver, time: Duration) {
-    run_steps(driver, vec![ChaosStep::Wait(time)]);
+    let _ = run_steps(driver, vec![ChaosStep::Wait(time)]);
 }
 
-pub(super) fn run_steps(driver: &Driver, steps: Vec<ChaosStep>) -> Option<Report> {
+pub(super) fn run_steps(driver: &Driver, steps: Vec<ChaosStep>) -> Result<Report, ErrorVariant> {
     let name = NAME.to_owned();
     run_scenario(driver, ChaosScenario { name, steps })
 }
 
-pub(super) fn run_built(driver: &Driver, plan: Vec<Plan>) -> Option<Report> {
+pub(super) fn run_built(driver: &Driver, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
     let builder = add_steps(ScenarioBuilder::new(NAME), plan);
     run_scenario(driver, builder.build())
 }
 
-/// Runs `scenario`, and returns its report, or `None` if `run` returns an error.
-fn run_scenario(driver: &Driver, scenario: ChaosScenario) -> Option<Report> {
-    let report = driver.runtime.block_on(driver.runner().run(scenario)).ok()?;
+fn run_scenario(driver: &Driver, scenario: ChaosScenario) -> Result<Report, ErrorVariant> {
+    let result = driver.runtime.block_on(driver.runner().run(scenario));
+    let report = result.map_err(|error| AnyError(&error).variant())?;
 
-    Some(Report {
+    Ok(Report {
         name: report.scenario_name,
         events: report.events.iter().map(convert_event).collect(),
         violations: report

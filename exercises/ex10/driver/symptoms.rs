@@ -8,6 +8,7 @@ use ex10::{
 };
 use ex10_protocol::{AffectedPair, PAIRS, Pair, Plan, Symptom, WATCH};
 use runner::aio::{Flavor, Runtime};
+use runner::errors::ErrorVariant;
 
 use super::{Driver, HOUR, faults, network, scenarios};
 
@@ -105,7 +106,11 @@ fn name_every_node() -> Vec<ChaosStep> {
 }
 
 /// Runs `plan`, and returns the pairs that have `symptom` at each check of [`WATCH`].
-pub(super) fn run_watched(driver: &Driver, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<AffectedPair>>> {
+pub(super) fn run_watched(
+    driver: &Driver,
+    symptom: Symptom,
+    plan: Vec<Plan>,
+) -> Result<Vec<Vec<AffectedPair>>, ErrorVariant> {
     let observations = Arc::default();
     let watcher = Watcher {
         symptom,
@@ -124,5 +129,5 @@ pub(super) fn run_watched(driver: &Driver, symptom: Symptom, plan: Vec<Plan>) ->
         .runtime
         .block_on(driver.runner().register_invariant(WATCH, watcher));
     scenarios::run_steps(driver, steps)?;
-    Some(observations.lock().expect("no holder panics").clone())
+    Ok(observations.lock().expect("no holder panics").clone())
 }

@@ -62,7 +62,7 @@ fn has_same_draws(first: &Response, second: &Response) -> bool {
 
 /// Returns the sorted injections of a run, or `None` if `response` is no report.
 fn injected_faults(response: &Response) -> Option<Vec<Option<u32>>> {
-    let (Response::run(Some(report)) | Response::run_seeded(Some(report))) = response else {
+    let (Response::run(Ok(report)) | Response::run_seeded(Ok(report))) = response else {
         return None;
     };
 

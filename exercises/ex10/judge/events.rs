@@ -32,14 +32,14 @@ fn records(kinds: &'static [EventKind]) -> impl Fn(&Case<'_>) -> Result<(), Viol
     move |case| {
         for (at, step, response) in case.steps() {
             match (step, response) {
-                (Step::run_seeded { seed, .. }, Response::run_seeded(Some(report))) => {
+                (Step::run_seeded { seed, .. }, Response::run_seeded(Ok(report))) => {
                     let shown = |name: &str, seed: u64| format!("scenario_name: {name:?}, seed: {seed}");
                     let expected = shown("scenario", *seed);
                     let actual = shown(&report.name, report.seed);
                     ensure!(actual == expected, Violation::new(at, expected, actual));
                     check_events(at, &report.events, kinds)?;
                 }
-                (_, Response::run(Some(report))) => check_events(at, &report.events, kinds)?,
+                (_, Response::run(Ok(report))) => check_events(at, &report.events, kinds)?,
                 (_, Response::event_log(events)) => check_events(at, events, kinds)?,
                 _ => {}
             }

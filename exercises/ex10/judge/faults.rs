@@ -8,6 +8,7 @@ use ex10_protocol::{
 };
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
+use runner::Protocol;
 
 use crate::judge::comparison::is_subsequence;
 use crate::judge::plans::{check_invariant, inject_by_chance, injections, loss};
@@ -128,8 +129,8 @@ fn symptoms_follow_the_faults(case: &Case<'_>) -> Result<(), Violation> {
         }
     }
 
-    let Some(observed) = observed else {
-        return Err(Violation::new(at, "Ok(ChaosReport { .. })", "Err(_)"));
+    let Ok(observed) = observed else {
+        return Err(Violation::new(at, "Ok(ChaosReport { .. })", format!("{observed:?}")));
     };
     ensure!(
         is_subsequence(&expected, observed),
@@ -244,8 +245,8 @@ fn check_injection_rate(property: &mut PropertyRunner<Script>, percent: u8) -> V
     let plan = (0..ATTEMPTS).map(|id| inject_by_chance(id, percent)).collect();
     property.every(shrink::never([[run(plan)]]), |case| {
         for (at, _, response) in case.steps() {
-            let Response::run(Some(report)) = response else {
-                return Err(Violation::new(at, "Ok(ChaosReport { .. })", "Err(_)"));
+            let Response::run(Ok(report)) = response else {
+                return Err(Violation::new(at, "Ok(ChaosReport { .. })", Script::show(response)));
             };
 
             let tally = Tally {

@@ -3,6 +3,7 @@
 use ex10_protocol::{Plan, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*};
+use runner::Protocol;
 
 use crate::judge::Case;
 use crate::judge::comparison::{check_each, same_view};
@@ -12,14 +13,14 @@ use crate::judge::plans::{FAILS, HOLDS, brief_fault, failing, holding, injection
 /// Compares the number of injections with the reference's, which shows how often steps have run.
 fn injects_as_often(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
-        Response::run(Some(report)) | Response::run_built(Some(report)) => {
+        Response::run(Ok(report)) | Response::run_built(Ok(report)) => {
             format!(
                 "`FaultInjected` events: {}, success: {}",
                 injections(report).len(),
                 report.success
             )
         }
-        _ => "Err(_)".to_owned(),
+        other => Script::show(other),
     })
 }
 

@@ -55,7 +55,7 @@ fn registers_both(steps: &[&Step]) -> bool {
 /// Compares the outcomes of runs with the reference's. An error from `run` reports a violation too.
 fn has_the_same_outcomes(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
-        Response::run(Some(report)) if report.success || report.violations.is_empty() => {
+        Response::run(Ok(report)) if report.success || report.violations.is_empty() => {
             format!(
                 "success: {}, invariant_violations: {:?}",
                 report.success, report.violations

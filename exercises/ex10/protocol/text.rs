@@ -96,7 +96,7 @@ fn step_list(plan: &[Plan]) -> String {
 
 pub(crate) fn run(plan: &[Plan]) -> String {
     format!(
-        "let steps = {}; runner.run(ChaosScenario {{ name: \"scenario\", steps }}).await.ok()",
+        "let steps = {}; runner.run(ChaosScenario {{ name: \"scenario\", steps }}).await",
         step_list(plan)
     )
 }
@@ -123,7 +123,7 @@ pub(crate) fn watched_run(symptom: Symptom, plan: &[Plan]) -> String {
         Symptom::SkewedClock => "// at each `watch`, the pairs whose first node is ahead in `now_for_node`",
         Symptom::FailpointError => "// at each `watch`, the pairs of nodes whose fault's ID makes `maybe_fail` fail",
     };
-    format!("{code}runner.run(steps).await.ok() {observation}")
+    format!("{code}runner.run(steps).await {observation}")
 }
 
 /// Shows the calls of `ScenarioBuilder` that add `plan`. The builder has no method for `If`.

@@ -141,7 +141,8 @@ pub fn writes_to_a_quorum(model: &Model, call: QuorumCall, observed: &Observed) 
     if observed.returned != Returned::Write(Ok(())) {
         // A design may need a read quorum to choose the version.
         let may_refuse = available < r.max(w);
-        ensure!(may_refuse, Violation::new(model.at, "Ok(())", "Err(..)"));
+        let actual = format!("{:?}", observed.returned);
+        ensure!(may_refuse, Violation::new(model.at, "Ok(())", actual));
         return Ok(());
     }
     if available == 0 {

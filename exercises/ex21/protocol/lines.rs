@@ -7,7 +7,7 @@ pub fn setup(script: &[Step]) -> Vec<String> {
     if let [Step::accepts_quorums { .. }] = script {
         return Vec::new();
     }
-    vec!["// Nodes (n), keys (k) and values (v) are strings: only their digits.".to_owned()]
+    vec!["// The node n1, the key k1 and the value v1 are each the string `1`.".to_owned()]
 }
 
 /// Renders the creation of a single-leader cluster.
