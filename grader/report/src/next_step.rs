@@ -41,12 +41,7 @@ pub(crate) fn describe_stage(exercise: &ExerciseScore) -> Option<String> {
     let stage = &exercise.stages[index];
 
     let text = match find_shown_check(exercise) {
-        Some(check) if !stages::is_about(exercise, check, stage) => {
-            match stages::find_last_stage(exercise, check) {
-                Some(other) => tr!("stage-fix-other", number = other + 1),
-                None => tr!("stage-fix-first"),
-            }
-        }
+        Some(check) if !stages::is_about(exercise, check, stage) => tr!("stage-fix-first"),
         _ => unwrap_lines(stage.text.get(locale::current())),
     };
     Some(tr!(

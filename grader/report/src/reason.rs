@@ -8,6 +8,7 @@
 //! rule:     any list is handled.
 //! ```
 
+use moulinette_model::locale::phrases::split_requirements;
 use moulinette_model::locale::{tr, translate_phrase, translate_stored};
 use moulinette_model::message::Message;
 use moulinette_model::reason::{Compared, Reason};
@@ -146,12 +147,21 @@ impl<'c> Facts<'c> {
 
         // A lint's rule would repeat the row `expected`, so it is left out.
         if self.findings == 0 {
-            add(&mut rows, Label::Rule, self.rule);
+            add(&mut rows, Label::Rule, &punctuate_rule(self.rule));
         }
         if let Some(reason) = self.reason {
             add_race(&mut rows, reason);
         }
         rows
+    }
+}
+
+/// Writes a prefix of `rule`, such as `R4: `, with the punctuation of the current language.
+fn punctuate_rule(rule: &str) -> String {
+    let (prefix, sentence) = split_requirements(rule);
+    match prefix.strip_suffix(": ") {
+        Some(ids) => tr!("labelled", label = ids, text = sentence),
+        None => rule.to_owned(),
     }
 }
 

@@ -19,7 +19,7 @@ pub(super) fn replay(command: &CommandLine, common: &Common) -> io::Result<Strin
 }
 
 /// Stores the HTML `page`, and asks a browser to show its `anchor`. Returns a line with the address,
-/// since there may be no browser.
+/// since there may be no browser. The line names the check, which may not be the check on the screen.
 pub(super) fn open_diagram(page: &str, anchor: &str, common: &Common) -> io::Result<String> {
     let root = cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?;
     let path = root.join(format!("last-scorecard-{}.html", nix::unistd::geteuid()));
@@ -41,5 +41,5 @@ pub(super) fn open_diagram(page: &str, anchor: &str, common: &Common) -> io::Res
             .stderr(Stdio::null());
         thread::spawn(move || browser.status());
     }
-    Ok(tr!("watch-diagram", address = address))
+    Ok(tr!("watch-diagram", check = anchor, address = address))
 }

@@ -33,13 +33,11 @@ pub(super) struct Rank {
     is_secret: bool,
     /// Whether the check is about a stage after the current stage.
     is_ahead: bool,
-    /// Whether the check neither caps the mark nor has the subject of a check that does.
+    /// Whether the check is not [about the main subject](is_about_main_subject).
     is_side_part: bool,
     is_lint: bool,
     /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
-    /// The last stage that the check is about. Later stages build on earlier stages.
-    stage: usize,
     /// Whether the check needs an unwritten function, which is no news to the student.
     is_unwritten: bool,
     /// Whether the code ran out of time or of another resource. A wrong answer is a better clue.
@@ -51,6 +49,9 @@ pub(super) struct Rank {
     /// The number of requirements that the failure can be about. The fewer requirements and the
     /// smaller the extent, the more *local* the failure is.
     requirements: usize,
+    /// In unfinished work, the place of the failure's requirement in the statement. A fault often
+    /// shows in the checks of later requirements too.
+    position: Option<usize>,
     /// The [`extent`] of the counterexample. A failure without a counterexample sorts last.
     extent: (usize, usize),
 }
@@ -66,7 +67,10 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
         .iter()
         .any(|it| it.id == check.id);
 
-    let stage = stages::find_last_stage(exercise, check);
+    let current_stage = stages::find_current(exercise);
+    let requirements = possible_requirements(exercise, check);
+    let mut stated = exercise.requirements.iter();
+    let position = stated.position(|it| requirements.contains(&it));
 
     Rank {
         is_no_wrong_result: !is_wrong,
@@ -74,16 +78,16 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
         is_inconclusive: check.verdict == Verdict::Inconclusive,
         is_not_run: check.verdict == Verdict::NotRun,
         is_secret: check.secret,
-        is_ahead: stage > stages::find_current(exercise),
-        is_side_part: !is_about_cap(exercise, check),
+        is_ahead: stages::find_last_stage(exercise, check) > current_stage,
+        is_side_part: !is_about_main_subject(exercise, check),
         is_lint: check.id.kind() == CheckKind::Lint,
         is_budget: check.id.kind() == CheckKind::Budget,
-        stage: stage.unwrap_or(usize::MAX),
         is_unwritten: lacks_code(exercise, check),
         gives_no_answer: matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted),
         has_needless_threads: has_threads && !is_race,
         is_race,
-        requirements: possible_requirements(exercise, check).len().max(1),
+        requirements: requirements.len().max(1),
+        position: current_stage.map(|_| position.unwrap_or(usize::MAX)),
         extent: check
             .counterexample
             .as_ref()
@@ -91,14 +95,21 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
     }
 }
 
-/// Returns whether `check` caps the mark, or tests the same requirements as a check that does. The
-/// ordinary check of a requirement often shows the same bug in fewer calls.
-fn is_about_cap(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let mut capping = exercise.checks.iter().filter(|it| it.triggers_cap());
-    let has_requirements = !check.requirements.is_empty();
+/// Returns whether `check` caps the mark, or shares a requirement with a wrong result that caps the
+/// mark or fails a stage. An ordinary check often shows the same bug in fewer calls.
+fn is_about_main_subject(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let requirements = possible_requirements(exercise, check);
+    let shares_requirement = |other: &CheckScore| {
+        let of_other = possible_requirements(exercise, other);
+        of_other.iter().any(|it| requirements.contains(it))
+    };
 
-    check.triggers_cap()
-        || (has_requirements && capping.any(|it| it.requirements == check.requirements))
+    let is_in_stage = |it: &CheckScore| exercise.stages.iter().any(|stage| stage.has_test(&it.id));
+    let mut main_failures = exercise
+        .open()
+        .filter(|it| it.triggers_cap() || is_in_stage(it))
+        .filter(|it| !lacks_code(exercise, it));
+    check.triggers_cap() || main_failures.any(shares_requirement)
 }
 
 /// Counts the things that the reader of `example` must examine: its steps and the different

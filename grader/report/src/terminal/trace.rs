@@ -1,6 +1,6 @@
 //! Lays out the calls that lead to a failure, with their responses. `>` marks the failing call.
 
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{msg, tr};
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep};
 
@@ -19,6 +19,8 @@ pub(crate) struct Trace {
     steps: Vec<CounterexampleStep>,
     /// The index of the failing step.
     failing: usize,
+    /// The number of earlier steps that are marked too, because the fault may be in any of them.
+    suspects: usize,
 }
 
 impl Trace {
@@ -40,7 +42,13 @@ impl Trace {
                 step.actual.clear();
                 step.expected = None;
             }
-            return Self { steps, failing };
+
+            let suspects = count_suspects(&steps[..=failing], reason);
+            return Self {
+                steps,
+                failing,
+                suspects,
+            };
         }
 
         let mut fields = rows.chunk_by(|_, next| next.label == Label::Continued);
@@ -53,13 +61,21 @@ impl Trace {
             });
         }
         let failing = steps.len().saturating_sub(1);
-        Self { steps, failing }
+        Self {
+            steps,
+            failing,
+            suspects: 0,
+        }
+    }
+
+    fn is_marked(&self, index: usize) -> bool {
+        (self.failing - self.suspects..=self.failing).contains(&index)
     }
 
     /// Writes every step, and how its response differs from the reference's. No line is wrapped.
     pub(crate) fn write_all(&self, page: &mut Page, indent: usize) {
         for (index, step) in self.steps.iter().enumerate() {
-            write_step(page, indent, &view::step(step), index == self.failing);
+            write_step(page, indent, &view::step(step), self.is_marked(index));
         }
     }
 
@@ -90,7 +106,7 @@ impl Trace {
         }
 
         for (index, lines) in steps.iter().enumerate().skip(omitted) {
-            write_step(page, indent, lines, index == self.failing);
+            write_step(page, indent, lines, self.is_marked(index));
         }
     }
 
@@ -136,6 +152,26 @@ fn find_failing(steps: &[CounterexampleStep], reason: &Reason) -> Option<usize> 
 
     let candidates = (0..steps.len()).filter(is_call);
     candidates.max_by_key(|&index| has_actual_outcome(&steps[index], reason))
+}
+
+/// Counts the statements of a hanging call that precede the last of `steps`. The judge does not know
+/// which statement hangs, so the later statements may never have run.
+fn count_suspects(steps: &[CounterexampleStep], reason: &Reason) -> usize {
+    if reason.expected != Some(msg!("returns-normally")) {
+        return 0;
+    }
+
+    let call = view::on_one_line(&reason.call);
+    let mut rest = call.as_str();
+    let mut statements: usize = 0;
+    for step in steps.iter().rev() {
+        let Some(earlier) = rest.strip_suffix(&view::on_one_line(&step.call)) else {
+            break;
+        };
+        rest = earlier.trim_end();
+        statements += 1;
+    }
+    statements.saturating_sub(1)
 }
 
 /// Returns whether the response of `step` is the actual outcome of `reason`.

@@ -8,7 +8,7 @@ use textwrap::core::display_width;
 use super::requirements::{cap_by, fail, solved};
 use super::{Format, Options, render, student};
 use crate::watch::{Log, Overview, Update};
-use moulinette_model::locale::{self, Language, tr};
+use moulinette_model::locale::{self, Language, msg, tr};
 use moulinette_model::reason::{Location, Reason};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, UnwrittenFunction};
 use moulinette_model::stage::WorkStage;
@@ -289,16 +289,69 @@ fn a_requirement_waits_for_the_requirements_that_it_builds_on() {
     }
 }
 
-#[test]
-fn watch_redraws_the_screen_and_marks_a_finished_stage() {
-    let after = one_exercise();
-    let mut before = after.clone();
-    let test = fail(&mut before, 0, &["R1"]).id.name().to_owned();
-    before.exercises[0].stages.push(WorkStage {
+/// Returns work whose only stage has not passed its test, which is about `requirement`.
+fn unfinished(requirement: &str) -> Scorecard {
+    let mut card = one_exercise();
+    let test = fail(&mut card, 0, &[requirement]).id.name().to_owned();
+    card.exercises[0].stages.push(WorkStage {
         text: "Begin.".into(),
         functions: Vec::new(),
         tests: vec![test],
     });
+    card
+}
+
+#[track_caller]
+fn assert_shown(card: &Scorecard, index: usize) {
+    let exercise = &card.exercises[0];
+    let shown = crate::find_shown_check(exercise).map(|it| &it.id);
+    assert_eq!(shown, Some(&exercise.checks[index].id));
+}
+
+#[test]
+fn unfinished_work_starts_with_the_earliest_broken_requirement() {
+    let mut card = unfinished("R1");
+    let later = fail(&mut card, HIDDEN, &["R2"]);
+    later.critical = true;
+    later.counterexample = trace(&[("get()", "0")]);
+
+    assert_shown(&card, 0);
+}
+
+#[test]
+fn a_requirement_with_a_failed_test_precedes_an_earlier_side_part() {
+    let mut card = unfinished("R2");
+    fail(&mut card, HIDDEN, &["R1"]).counterexample = trace(&[("get()", "0")]);
+
+    assert_shown(&card, 0);
+}
+
+#[test]
+fn each_statement_of_a_hanging_call_is_marked() {
+    let mut card = one_exercise();
+    let check = fail(&mut card, HIDDEN, &["R2"]);
+    check.counterexample = trace(&[("new();", ""), ("send();", ""), ("time()", "hung")]);
+    check.reason = Some(Box::new(Reason {
+        call: "send(); time()".to_owned(),
+        ..Reason::new(msg!("returns-normally"), "hung".into())
+    }));
+
+    assert_fits(&card, &["  | new();\n  > send();\n  > time()\n"]);
+}
+
+#[test]
+fn a_rule_has_french_punctuation_after_its_requirement() {
+    let mut card = one_exercise();
+    fail(&mut card, HIDDEN, &["R2"]).summary = "R2: ticks.".to_owned();
+
+    let report = locale::with(Language::French, || render(&card, Format::Terminal));
+    assert!(report.contains("R2\u{a0}: ticks."), "{report}");
+}
+
+#[test]
+fn watch_redraws_the_screen_and_marks_a_finished_stage() {
+    let after = one_exercise();
+    let before = unfinished("R1");
     assert_fits(&before, &["Stage 1 of 1. Begin."]);
 
     let mut log = Log::new(true);
