@@ -8,8 +8,11 @@ use clap::builder::{PathBufValueParser, TypedValueParser};
 
 use super::output::{self, FileId};
 use super::{CliError, Common, Exit};
+use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
+use moulinette_course::suite::COMPILES;
 use moulinette_model::gate::{GateOutcome, GateResult};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::percentage::Percentage;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -63,6 +66,8 @@ enum BaselineError {
     Unreadable(#[from] io::Error),
     #[error("not a scorecard ({0}); give one that `--output` wrote")]
     Malformed(#[from] serde_json::Error),
+    #[error("that grading gave no mark; write a new baseline with `--output`")]
+    NoMark,
 }
 
 fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
@@ -71,7 +76,10 @@ fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
     opened.read_to_end(&mut bytes)?;
 
     let file = FileId::from(opened.metadata()?);
-    let card = serde_json::from_slice(&bytes)?;
+    let card: Box<Scorecard> = serde_json::from_slice(&bytes)?;
+    if card.mark.is_none() {
+        return Err(BaselineError::NoMark);
+    }
     Ok(Baseline { path, file, card })
 }
 
@@ -80,35 +88,49 @@ impl GateArgs {
     ///
     /// # Errors
     ///
-    /// Fails if the threshold is out of range, or ambiguous on the course's scale.
+    /// Fails if the threshold is out of range, or ambiguous on the course's scale. Also fails if
+    /// every mark reaches the threshold, unless the user has written 0.
     pub(super) fn read_threshold(&self, rules: &CourseRules) -> Result<Option<Points>, CliError> {
-        match self.fail_under {
-            None => Ok(None),
-            Some(Threshold::PassMark) => Ok(Some(rules.pass_mark)),
+        let refuse = |problem| CliError::Usage(format!("`--fail-under`: {problem}"));
+        let threshold = match self.fail_under {
+            None => return Ok(None),
+            Some(Threshold::PassMark) => rules.pass_mark,
+            Some(Threshold::Percentage(percentage)) if percentage.is_zero() => {
+                return Ok(Some(Points::ZERO));
+            }
             Some(Threshold::Percentage(percentage)) => percentage
-                .to_threshold(rules.scale)
-                .map(Some)
-                .map_err(|error| CliError::Usage(format!("`--fail-under`: {error}"))),
+                .to_gate_threshold(rules.scale)
+                .map_err(|error| refuse(error.to_string()))?,
+        };
+
+        let scale = rules.scale;
+        if scale.threshold(threshold) == Points::ZERO {
+            return Err(refuse(format!(
+                "the threshold is 0 out of {scale}, which every mark reaches; give a higher \
+                 threshold, such as `50%`"
+            )));
         }
+        Ok(Some(threshold))
     }
 
     /// Returns the result of each gate that the options ask for. A gate is a condition that an
-    /// option such as `--fail-under` puts on the scorecard. An incomplete grading has no mark, so
-    /// no gate applies. `threshold` comes from [`Self::read_threshold`].
+    /// option such as `--fail-under` puts on the scorecard. `threshold` comes from
+    /// [`Self::read_threshold`].
     pub(super) fn apply(
         &self,
         card: &Scorecard,
         threshold: Option<Points>,
+        course: &Course,
         catalog: &Catalog,
         common: &Common,
     ) -> Vec<GateResult> {
-        if card.incomplete {
-            return Vec::new();
-        }
-
         let mut results = Vec::new();
         if let Some(threshold) = threshold {
-            results.push(gates::fail_under(card, threshold.number()));
+            let mut result = gates::fail_under(card, threshold.number());
+            if threshold > Points::ZERO {
+                gates::require_tests(&list_untested(card, course, catalog), &mut result);
+            }
+            results.push(result);
         }
         if self.fail_on_critical {
             // The rubric of each exercise says which of its checks are critical.
@@ -133,15 +155,38 @@ impl GateArgs {
         for result in &mut results {
             gates::require_compilation(card, result);
         }
+        gates::require_evidence(card, &mut results);
         results
     }
+}
+
+/// Returns the exercises of `card` for which a handout only checks that the work compiles, although
+/// the course has other checks.
+fn list_untested(card: &Scorecard, course: &Course, catalog: &Catalog) -> Vec<ExerciseId> {
+    let Some(handout) = course.handout() else {
+        return Vec::new();
+    };
+
+    let mut untested = Vec::new();
+    for (id, published) in &handout.index.exercises {
+        let lacks_checks = published.omitted_tests > 0 || published.is_judged;
+        if lacks_checks && card.exercise(id).is_some() {
+            let checks = &catalog.packages[id].checks;
+            if checks.iter().all(|check| check.id.name() == COMPILES) {
+                untested.push(id.clone());
+            }
+        }
+    }
+    untested
 }
 
 impl Baseline {
     /// Returns the reason why the new scorecard `card` must not overwrite this baseline, the
     /// earlier scorecard of `--baseline`. Returns `None` if overwriting is safe.
     pub(super) fn reason_to_keep(&self, card: &Scorecard) -> Option<String> {
-        if card.incomplete || card.unmet_gates().is_some() {
+        // A baseline in which nothing passed is never met, and has nothing to lose.
+        let has_passed_checks = self.card.exercises.iter().any(|it| it.passed() > 0);
+        if card.incomplete || (has_passed_checks && card.unmet_gates().is_some()) {
             return Some("this grading did not succeed".to_owned());
         }
 

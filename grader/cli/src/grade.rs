@@ -312,10 +312,17 @@ fn grade(
         }
     }
 
-    card.gates = args.gate.apply(&card, threshold, catalog, common);
+    // An incomplete grading is an error, with or without gates.
+    if card.incomplete {
+        return Ok(card);
+    }
 
+    let course = &grader.env.course;
+    card.gates = args.gate.apply(&card, threshold, course, catalog, common);
     if let Some(before_due) = &mut card.before_due {
-        before_due.gates = args.gate.apply(before_due, threshold, catalog, common);
+        before_due.gates = args
+            .gate
+            .apply(before_due, threshold, course, catalog, common);
     }
     Ok(card)
 }

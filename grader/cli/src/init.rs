@@ -73,6 +73,9 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     for warning in &summary.warnings {
         output::warn(warning, common);
     }
+    if args.ci.is_some() {
+        warn_of_unseen_workflows(&args.dir, common);
+    }
 
     // Update the `Cargo.lock` of each Cargo workspace in the repository. A failure is only a
     // warning, since the student can run cargo later.
@@ -134,6 +137,30 @@ fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
         ));
     }
     Ok(())
+}
+
+/// Warns if `dir`, which need not exist yet, is below the root of a Git repository.
+pub(super) fn warn_of_unseen_workflows(dir: &Path, common: &Common) {
+    let dir = std::path::absolute(dir).unwrap_or_default();
+
+    // Resolving the part of the path that exists removes links and `..`.
+    let Some(existing) = dir.ancestors().find_map(|it| it.canonicalize().ok()) else {
+        return;
+    };
+    let Some(root) = existing.ancestors().find(|it| it.join(".git").exists()) else {
+        return;
+    };
+
+    let is_root = dir.exists() && root == existing;
+    if !is_root {
+        let warning = format!(
+            "the workflows will not run, because GitHub and GitLab look only at the root of the \
+             repository, `{}`; make the new folder a repository of its own, or move the workflows \
+             to that root and adapt their paths",
+            root.display()
+        );
+        output::warn(&warning, common);
+    }
 }
 
 /// Returns the command line that grades the `named` exercises in the repository `dir`, or all its

@@ -11,6 +11,7 @@ use moulinette_course::{Course, config};
 use moulinette_model::advise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::{self, Language};
+use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rubric::{Criterion, Rule};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
@@ -95,7 +96,16 @@ fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
 
 fn describe_pass_mark(rules: &CourseRules) -> String {
     let mark = rules.scale.threshold(rules.pass_mark);
-    format!("Pass mark: {mark} / {}", rules.scale)
+    let mut line = format!("Pass mark: {mark} / {}", rules.scale);
+    if let Some(Rounding { step, direction }) = rules.rounding {
+        let target = match direction {
+            Direction::Nearest => "to the nearest",
+            Direction::Up => "up to a",
+            Direction::Down => "down to a",
+        };
+        line += &format!(", after rounding {target} multiple of {step}");
+    }
+    line
 }
 
 /// Copies `course.toml` and the rubrics of the `exercises` into `dir`, for the instructor to edit.

@@ -86,6 +86,16 @@ impl Exact {
         Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }
 
+    /// Rounds down to a whole number.
+    pub fn floor(&self) -> Self {
+        Self(self.0.floor().into())
+    }
+
+    /// Rounds up to a whole number.
+    pub fn ceil(&self) -> Self {
+        Self(self.0.ceil().into())
+    }
+
     /// Returns the nearest float, for display.
     pub fn number(&self) -> f64 {
         self.0.to_f64().value()

@@ -22,8 +22,8 @@ impl Gate {
     /// Returns the option that sets this gate, with its threshold as a mark on `scale`.
     pub fn to_option(self, scale: Scale) -> String {
         match self {
-            // The option refuses a bare number between 0 and 1.
-            Self::FailUnder(percent) if scale == Scale::default() && percent >= 1.0 => {
+            // The option refuses a bare number that could be a fraction.
+            Self::FailUnder(percent) if scale == Scale::default() && percent > 1.0 => {
                 format!("--fail-under {percent}")
             }
             Self::FailUnder(percent) => {
@@ -45,7 +45,7 @@ pub enum GateOutcome {
     NotApplicable,
     /// The condition holds.
     Met,
-    /// The answer depends on inconclusive checks.
+    /// The answer depends on inconclusive checks, or there is no result to judge.
     Undecided,
     /// The condition does not hold.
     Failed,
@@ -69,7 +69,8 @@ pub struct GateResult {
 pub struct GateCause {
     /// The exercise.
     pub exercise: ExerciseId,
-    /// The checks that kept the gate from being met. Empty if the cause is a compile error.
+    /// The checks that kept the gate from being met. Empty if the cause is a compile error, or the
+    /// lack of tests in a handout.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<CheckId>,
 }

@@ -39,6 +39,7 @@ pub mod reason;
 pub mod removed;
 pub mod repetition;
 pub mod result;
+pub mod rounding;
 pub mod rubric;
 pub mod rules;
 pub mod run_results;

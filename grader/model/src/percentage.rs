@@ -49,6 +49,11 @@ impl Percentage {
         }
     }
 
+    /// Returns whether the value is 0, in whichever unit.
+    pub fn is_zero(self) -> bool {
+        self.to_rate() == Ok(Exact::ZERO)
+    }
+
     /// Returns the value in percent, for a rate such as the late penalty.
     ///
     /// # Errors
@@ -67,14 +72,12 @@ impl Percentage {
             });
         }
 
-        let hundredfold = Exact::decimal(part).times(&Exact::hundred());
         let may_be_fraction = matches!(self, Self::Bare(_)) && 0.0 < part && part < 1.0;
         if may_be_fraction {
-            return Err(PercentageError {
-                message: format!("`{part}` could be a fraction or a percentage"),
-                remedy: format!(r#"write `"{}%"` or `"{part}%"`"#, hundredfold.number()),
-            });
+            return Err(fraction_or_percentage(part));
         }
+
+        let hundredfold = Exact::decimal(part).times(&Exact::hundred());
         Ok(hundredfold.over(&Exact::decimal(whole)))
     }
 
@@ -88,13 +91,7 @@ impl Percentage {
         if let Self::Bare(number) = self
             && is_probably_mark(number, scale)
         {
-            let mark = scale.mark(&Exact::decimal(number));
-            return Err(PercentageError {
-                message: format!("`{number}` could be a mark out of {scale} or a percentage"),
-                remedy: format!(
-                    r#"write `"{number}/{scale}"`, or `"{number}%"` for {mark} out of {scale}"#
-                ),
-            });
+            return Err(mark_or_percentage(number, scale));
         }
 
         let exact = self.to_rate()?;
@@ -107,6 +104,45 @@ impl Percentage {
             });
         }
         Ok(rounded)
+    }
+
+    /// Like [`Self::to_threshold`], for `--fail-under`. Nothing shows a misread threshold before a
+    /// gate is met, so every bare number with a second meaning is refused.
+    ///
+    /// # Errors
+    ///
+    /// Also fails for 1, and for any bare number that fits on a `scale` other than 100.
+    pub fn to_gate_threshold(self, scale: Scale) -> Result<Points, PercentageError> {
+        let Self::Bare(number) = self else {
+            return self.to_threshold(scale);
+        };
+
+        let could_be_mark = scale != Scale::default() && (1.0..=f64::from(scale)).contains(&number);
+        if could_be_mark {
+            return Err(mark_or_percentage(number, scale));
+        }
+        if number == 1.0 {
+            return Err(fraction_or_percentage(number));
+        }
+        self.to_threshold(scale)
+    }
+}
+
+fn fraction_or_percentage(number: f64) -> PercentageError {
+    let hundredfold = Exact::decimal(number).times(&Exact::hundred());
+    PercentageError {
+        message: format!("`{number}` could be a fraction or a percentage"),
+        remedy: format!(r#"write `"{}%"` or `"{number}%"`"#, hundredfold.number()),
+    }
+}
+
+fn mark_or_percentage(number: f64, scale: Scale) -> PercentageError {
+    let mark = scale.mark(&Exact::decimal(number));
+    PercentageError {
+        message: format!("`{number}` could be a mark out of {scale} or a percentage"),
+        remedy: format!(
+            r#"write `"{number}/{scale}"`, or `"{number}%"` for {mark} out of {scale}"#
+        ),
     }
 }
 
@@ -214,6 +250,21 @@ mod tests {
             ("50", 60.0, 50.0),
         ] {
             assert_eq!(read(text, scale), Ok(percent), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_gate_refuses_every_number_with_two_meanings() {
+        for (number, scale, is_clear) in [
+            (50.0, 100.0, true),
+            (50.0, 20.0, true),
+            (1.0, 100.0, false),
+            (12.0, 20.0, false),
+            (50.0, 60.0, false),
+            (80.0, 200.0, false),
+        ] {
+            let threshold = Percentage::Bare(number).to_gate_threshold(scale.try_into().unwrap());
+            assert_eq!(threshold.is_ok(), is_clear, "{number} of {scale}");
         }
     }
 

@@ -167,15 +167,9 @@ pub enum RubricError {
         /// The index of the criterion.
         criterion: usize,
     },
-    /// All points are bonuses or are given by hand, so there is no automatic part to show.
-    #[error("all points are bonuses or are marked by hand")]
+    /// Any points are bonuses or are given by hand, so there is no automatic part to show.
+    #[error("no points remain, apart from bonuses and hand marks")]
     NoAutomaticPoints,
-    /// A criterion worth nothing.
-    #[error("the criterion has no points")]
-    NoPoints {
-        /// The index of the criterion.
-        criterion: usize,
-    },
     /// A check is assigned twice.
     #[error("`{check}` already belongs to criterion `{owner}`")]
     OwnedTwice {
@@ -241,7 +235,7 @@ impl Rubric {
         penalties: Penalties,
     ) -> Result<Self, Vec<RubricError>> {
         let mut errors = validate_criteria(&criteria);
-        if criteria.iter().all(|it| it.bonus || it.manual) {
+        if automatic_points(&criteria) == Exact::ZERO {
             errors.push(RubricError::NoAutomaticPoints);
         }
         if !errors.is_empty() {
@@ -470,7 +464,9 @@ fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
     let mut criterion_by_check: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
 
     for (index, criterion) in criteria.iter().enumerate() {
-        errors.extend(validate_criterion(index, criterion));
+        if criterion.checks.is_empty() && !criterion.manual {
+            errors.push(RubricError::NoChecks { criterion: index });
+        }
 
         let is_new = ids.insert(&criterion.id);
         if !is_new {
@@ -490,19 +486,6 @@ fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
                 });
             }
         }
-    }
-    errors
-}
-
-/// Returns the errors that `criterion` has by itself, regardless of other criteria. `index` is its
-/// position in the rubric.
-fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
-    let mut errors = Vec::new();
-    if criterion.points == Points::ZERO || criterion.factor == Exact::ZERO {
-        errors.push(RubricError::NoPoints { criterion: index });
-    }
-    if criterion.checks.is_empty() && !criterion.manual {
-        errors.push(RubricError::NoChecks { criterion: index });
     }
     errors
 }

@@ -9,10 +9,12 @@ use serde::Deserialize;
 
 use super::attempts::AttemptRule;
 use super::concepts::Concepts;
+use super::exact::Exact;
 use super::ids::ExerciseId;
 use super::language::Language;
 use super::lint::Lint;
 use super::points::{Points, Weight};
+use super::rounding::Rounding;
 use super::rubric::{Critical, Penalties};
 use super::scale::Scale;
 
@@ -22,6 +24,8 @@ use super::scale::Scale;
 pub struct CourseRules {
     /// The scale on which marks are shown.
     pub scale: Scale,
+    /// The rounding of the overall mark, if that mark is coarser than two decimals.
+    pub rounding: Option<Rounding>,
     /// The setting that says whether bonus points can raise a mark above the maximum.
     pub bonus_limit: BonusLimit,
     /// The lowest passing percentage.
@@ -150,14 +154,16 @@ pub enum LettersError {
 
 /// The deduction for late work.
 ///
-/// After the grace period, an exercise keeps `100 - percent_per_day * days` percent of its mark,
-/// but at least `floor`. `days` counts calendar days since the due date, rounded up.
+/// After the grace period, an exercise loses `percent_per_day` or `points_per_day` for each started
+/// calendar day since the due date, but keeps at least `floor`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LatePolicy {
     /// Minutes after the due date that are not late.
     pub grace_minutes: u32,
     /// Percent of the mark lost for each started day, 0 to 100.
     pub percent_per_day: f64,
+    /// Points out of 100 lost for each started day.
+    pub points_per_day: Exact,
     /// Work that is more days late than this scores 0.
     pub max_days: u32,
     /// The smallest percentage of the mark that is kept by work that is at most `max_days` late.
@@ -174,6 +180,15 @@ impl CourseRules {
         let mut letters = self.letters.0.iter();
         let letter = letters.find(|letter| mark >= self.scale.threshold(letter.from))?;
         Some(&letter.letter)
+    }
+
+    /// Returns whether a mean of `percent` passes, once the mean is rounded to a mark.
+    pub fn passes(&self, percent: &Exact) -> bool {
+        let mark = match self.rounding {
+            Some(rounding) => self.scale.mark(&rounding.apply(percent, self.scale)),
+            None => self.scale.mark(percent),
+        };
+        mark >= self.scale.threshold(self.pass_mark)
     }
 
     /// Returns the assignment that has this name.
@@ -199,6 +214,7 @@ impl Default for CourseRules {
         };
         Self {
             scale: Scale::default(),
+            rounding: None,
             bonus_limit: BonusLimit::default(),
             pass_mark: Points::rounded(50.0),
             letters: Letters(vec![letter("P", 50.0), letter("F", 0.0)]),
@@ -231,11 +247,17 @@ impl LatePolicy {
         Self {
             grace_minutes: 0,
             percent_per_day: 0.0,
+            points_per_day: Exact::ZERO,
             max_days: u32::MAX,
             floor: 0.0,
             due: None,
             personal_dues: BTreeMap::new(),
         }
+    }
+
+    /// Returns whether each late day costs points.
+    pub fn deducts(&self) -> bool {
+        self.percent_per_day > 0.0 || self.points_per_day > Exact::ZERO
     }
 
     /// Returns the last instant that still meets the `due` date, without any grace period. This is

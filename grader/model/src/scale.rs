@@ -20,7 +20,7 @@ impl Scale {
         self.0
     }
 
-    /// Converts a percentage to a mark. This is the only rounding of a mark.
+    /// Converts a percentage to a mark with two decimals.
     pub fn mark(self, percent: &Exact) -> Points {
         percent
             .times(&self.0.into())

@@ -36,7 +36,7 @@ impl Settings {
             ));
         }
 
-        let deducts = first_due(catalog).is_some() && catalog.rules.late.percent_per_day > 0.0;
+        let deducts = first_due(catalog).is_some() && catalog.rules.late.deducts();
         if deducts && self.gradepenalty != 0 {
             return Err(refuse(
                 "both Moodle and the course deduct points for late work; turn off the assignment's \

@@ -67,9 +67,15 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
     }
 
     match (result.outcome, result.gate) {
-        (GateOutcome::NotApplicable, Gate::Baseline) => tr!("gate-nothing-compared"),
-        (GateOutcome::NotApplicable, _) => tr!("gate-no-checks"),
-        (GateOutcome::Undecided, Gate::FailUnder(_)) => tr!("gate-undecided-mark"),
+        _ if card.mark.is_none() => tr!("gate-no-mark"),
+        (GateOutcome::Undecided, Gate::FailUnder(_)) if causes.is_empty() => {
+            tr!("gate-undecided-mark")
+        }
+        (GateOutcome::Undecided, Gate::FailUnder(_)) => {
+            tr!("gate-untested", exercise = result.causes[0].exercise)
+        }
+        (_, Gate::Baseline) if causes.is_empty() => tr!("gate-nothing-compared"),
+        (_, Gate::FailOnCritical) if causes.is_empty() => tr!("gate-no-checks"),
         (GateOutcome::Undecided, _) => tr!("gate-undecided", names = names),
         // In the remaining cases, the gate failed.
         _ if result.causes.iter().any(|it| it.checks.is_empty()) => names,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use moulinette_model::command_line;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
+use moulinette_model::rounding::Direction;
 use moulinette_score::scorecard::{ExerciseScore, Score, Scorecard, State, VoidedCheck};
 
 use super::{completion, crates, escape, gates, hand_marks, view};
@@ -138,6 +139,17 @@ fn describe_weights(card: &Scorecard) -> Option<String> {
     Some(tr!("weights-notice", weights = parts.join(", ")))
 }
 
+/// Says how the overall mark is rounded, since the marks of the exercises are not.
+fn describe_rounding(card: &Scorecard) -> Option<String> {
+    let rounding = card.rounding?;
+    let message = match rounding.direction {
+        Direction::Nearest => "rounding-nearest",
+        Direction::Up => "rounding-up",
+        Direction::Down => "rounding-down",
+    };
+    Some(tr!(message, step = rounding.step))
+}
+
 /// Names the exercises that could not be graded, with one line per reason.
 pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();
@@ -207,6 +219,7 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
         lines.push(tr!("note", text = text));
     }
     lines.extend(describe_weights(card));
+    lines.extend(describe_rounding(card));
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));
     }

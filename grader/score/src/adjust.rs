@@ -48,6 +48,8 @@ fn adjust_exercises(card: &mut Scorecard, adjustments: &[Adjustment], scale: Sca
 
 /// Computes the overall mark again from the adjusted exercises, and applies the adjustments that
 /// name no exercise. Also updates the letter, and whether the submission passes.
+///
+/// The result is not rounded to the course's step again, so an instructor can set any mark.
 fn adjust_overall_mark(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
     let scale = rules.scale;
     let mean = overall::mean(&card.exercises, rules);

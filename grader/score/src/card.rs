@@ -56,6 +56,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         audience: Audience::Instructor,
         assignment: rules.selected_assignment.clone(),
         scale: rules.scale,
+        rounding: rules.rounding,
         mark: (!incomplete).then_some(mark),
         mark_at_most: (provisional && !incomplete).then_some(mark_at_most),
         letter,
@@ -119,9 +120,15 @@ fn score_in_course(
 
     // The late penalty also applies to the upper bound, which exists if a check was inconclusive.
     let days_late = score.late.as_ref().map_or(0, |late| late.days);
-    let kept_fraction = late::fraction_after_penalty(&rules.late, days_late);
-    let lower = percent.times(&kept_fraction);
-    let apply_rules = |bound: &Exact| limit_bonus(bound, rules).times(&kept_fraction);
+    let apply_rules = |bound: &Exact| {
+        let bound = limit_bonus(bound, rules);
+        bound.times(&late::fraction_after_penalty(
+            &rules.late,
+            days_late,
+            &bound,
+        ))
+    };
+    let lower = apply_rules(&score.exact);
     let upper = score.exact_at_most.as_ref().map(apply_rules);
     score.gate_bound = score.gate_bound.as_ref().map(apply_rules);
     score.set_percentage(lower, upper);

@@ -1,12 +1,13 @@
-//! Applies gates to a complete scorecard.
+//! Applies gates to a scorecard.
 //!
 //! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
-//! it would be met however they turn out. Otherwise it is undecided.
+//! it would be met however they turn out. Otherwise it is undecided, as it is if there is no
+//! result to judge.
 //!
 //! Checks that wait for a missing completion or crate count as failed, so that deleting a stub or
 //! naming an invented crate gains nothing.
 
-use crate::overall::{mean_of, upper_bound};
+use crate::overall::{mean_of, round, upper_bound};
 use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
@@ -88,13 +89,46 @@ pub fn require_compilation(card: &Scorecard, result: &mut GateResult) {
     }
 }
 
+/// Leaves a met threshold undecided if the mark counts `untested` exercises, in which any work that
+/// compiles gets full points.
+pub fn require_tests(untested: &[ExerciseId], result: &mut GateResult) {
+    if result.outcome != GateOutcome::Met {
+        return;
+    }
+
+    for id in untested {
+        result.outcome = GateOutcome::Undecided;
+        result.causes.push(GateCause {
+            exercise: id.clone(),
+            checks: Vec::new(),
+        });
+    }
+}
+
+/// Leaves undecided the gates that have no result to judge, so that work never succeeds unseen.
+///
+/// `--fail-on-critical` may lack checks if another gate applies, since generated workflows give that
+/// option to every course.
+pub fn require_evidence(card: &Scorecard, results: &mut [GateResult]) {
+    let lacks_checks = |result: &GateResult| result.outcome == GateOutcome::NotApplicable;
+    let all_lack_checks = results.iter().all(lacks_checks);
+
+    for result in results {
+        let compares_nothing = result.gate == Gate::Baseline && lacks_checks(result);
+        if card.mark.is_none() || all_lack_checks || compares_nothing {
+            result.outcome = GateOutcome::Undecided;
+            result.causes.clear();
+        }
+    }
+}
+
 /// Returns the mark if every inconclusive check passed. A limit on the overall bonus is ignored,
 /// since no threshold exceeds full marks.
 fn best_mark(card: &Scorecard) -> Points {
     let mean = mean_of(&card.exercises, |it| {
         it.gate_bound.as_ref().unwrap_or(upper_bound(it))
     });
-    card.scale.mark(&mean)
+    card.scale.mark(&round(mean, card.rounding, card.scale))
 }
 
 /// Compares a mark with `threshold`. `at_most` is the upper bound of a provisional mark.

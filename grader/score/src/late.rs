@@ -29,7 +29,7 @@ pub(crate) fn assess(
     }
 
     let days = started_days(end_of_due_time, submitted_at, &rules.time_zone);
-    let kept_fraction = fraction_after_penalty(&rules.late, days);
+    let kept_fraction = fraction_after_penalty(&rules.late, days, percent);
     let before = percent.round();
     let after = percent.times(&kept_fraction).round();
 
@@ -43,18 +43,20 @@ pub(crate) fn assess(
         due: due.to_string(),
         days,
         time_zone,
-        kept_percent: kept_fraction.times(&Exact::hundred()).number(),
+        kept_percent: kept_fraction.times(&Exact::hundred()).round().number(),
         lost: before.saturating_sub(after),
     })
 }
 
-/// Returns the share of a mark, from 0 to 1, that work keeps if it is `days` late.
-pub(crate) fn fraction_after_penalty(policy: &LatePolicy, days: u32) -> Exact {
+/// Returns the share, from 0 to 1, that a mark of `percent` keeps if the work is `days` late.
+pub(crate) fn fraction_after_penalty(policy: &LatePolicy, days: u32, percent: &Exact) -> Exact {
     if days > policy.max_days {
         return Exact::ZERO;
     }
 
-    let lost_percent = Exact::decimal(policy.percent_per_day).times(&days.into());
+    let points_as_percent = policy.points_per_day.times(&Exact::hundred()).over(percent);
+    let percent_per_day = Exact::decimal(policy.percent_per_day).plus(&points_as_percent);
+    let lost_percent = percent_per_day.times(&days.into());
     let floor = Exact::decimal(policy.floor);
     let kept_percent = Exact::hundred().saturating_sub(&lost_percent).max(floor);
     kept_percent.over(&Exact::hundred())
@@ -86,9 +88,29 @@ mod tests {
     fn late_work_loses_nothing_without_a_late_policy() {
         for days in [1, 400] {
             assert_eq!(
-                fraction_after_penalty(&LatePolicy::none(), days),
+                fraction_after_penalty(&LatePolicy::none(), days, &Exact::hundred()),
                 Exact::ONE
             );
+        }
+    }
+
+    #[test]
+    fn points_per_day_cost_the_same_whatever_the_mark() {
+        for (percent, days, floor, left) in [
+            (100, 1, 0.0, 90),
+            (60, 2, 0.0, 40),
+            (15, 2, 0.0, 0),
+            (0, 1, 0.0, 0),
+            (60, 4, 50.0, 30),
+        ] {
+            let policy = LatePolicy {
+                points_per_day: Exact::from(10),
+                floor,
+                ..LatePolicy::none()
+            };
+            let percent = Exact::from(percent);
+            let kept = fraction_after_penalty(&policy, days, &percent);
+            assert_eq!(percent.times(&kept), Exact::from(left), "{percent:?}");
         }
     }
 

@@ -3,7 +3,9 @@
 use crate::scorecard::ExerciseScore;
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
+use moulinette_model::rounding::Rounding;
 use moulinette_model::rules::{BonusLimit, CourseRules};
+use moulinette_model::scale::Scale;
 
 /// The overall percentage. The bounds are equal unless a check was inconclusive.
 pub(crate) struct Mean {
@@ -13,11 +15,21 @@ pub(crate) struct Mean {
     pub(crate) upper: Exact,
 }
 
-/// Returns the weighted mean of the exercises, limited to 100 unless the course allows more.
+/// Returns the weighted mean of the exercises, limited to 100 unless the course allows more, and
+/// rounded if the course has a step.
 pub(crate) fn mean(exercises: &[ExerciseScore], rules: &CourseRules) -> Mean {
+    let apply_rules = |mean| round(limit_bonus(mean, rules), rules.rounding, rules.scale);
     Mean {
-        lower: limit_bonus(mean_of(exercises, |it| &it.exact), rules),
-        upper: limit_bonus(mean_of(exercises, upper_bound), rules),
+        lower: apply_rules(mean_of(exercises, |it| &it.exact)),
+        upper: apply_rules(mean_of(exercises, upper_bound)),
+    }
+}
+
+/// Applies the course's `rounding`, if any, to a `mean` in percent.
+pub(crate) fn round(mean: Exact, rounding: Option<Rounding>, scale: Scale) -> Exact {
+    match rounding {
+        Some(rounding) => rounding.apply(&mean, scale),
+        None => mean,
     }
 }
 

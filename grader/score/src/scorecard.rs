@@ -22,6 +22,7 @@ use moulinette_model::message::Message;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
+use moulinette_model::rounding::Rounding;
 use moulinette_model::rubric::Rule;
 use moulinette_model::run_results::{CompileError, Counterexample, UnwrittenFunction};
 use moulinette_model::scale::Scale;
@@ -65,6 +66,9 @@ pub struct Scorecard {
     pub assignment: Option<String>,
     /// The mark for full points. Marks and adjustments are on this scale; points are out of 100.
     pub scale: Scale,
+    /// The step to which the mean was rounded, if the course has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rounding: Option<Rounding>,
     /// The weighted mean of the exercises, out of `scale`. Absent if grading is incomplete.
     /// A provisional mark is a lower bound: it counts inconclusive checks as failed.
     pub mark: Option<Points>,

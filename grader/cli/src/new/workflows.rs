@@ -6,16 +6,24 @@ use crate::{Common, init, output};
 use moulinette_authoring::adopt::Files;
 
 /// The path and the text of each file. `@RUST@` stands for a release of Rust.
-const TEMPLATES: [(&str, &str); 4] = [
+const TEMPLATES: [(&str, &str); 5] = [
     (".ci/verify-course", include_str!("verify-course.sh")),
     (".github/workflows/course.yml", include_str!("github.yml")),
     (".gitlab-ci.yml", include_str!("gitlab.yml")),
     (".gitignore", "target/\nscorecard.json\n"),
+    (".gitattributes", ATTRIBUTES),
 ];
 
-/// Returns the files that the folder `root` lacks. Warns of a workflow whose name is taken.
+const ATTRIBUTES: &str = "\
+# Scripts and records need exact bytes, so a checkout on Windows must keep the line ends.
+* -text
+";
+
+/// Returns the files that the folder `root` lacks. Warns if a file's name is taken, or if no
+/// service would find the workflows.
 pub(super) fn missing_in(root: &Path, common: &Common) -> Files {
     let release = init::rust_release(None);
+    init::warn_of_unseen_workflows(root, common);
 
     let mut files = Files::new();
     for (path, text) in TEMPLATES {
@@ -23,6 +31,10 @@ pub(super) fn missing_in(root: &Path, common: &Common) -> Files {
             files.insert(path.to_owned(), text.replace("@RUST@", &release).into());
         } else if path.ends_with(".yml") {
             let warning = format!("kept `{path}`; add a job that runs `bash .ci/verify-course`");
+            output::warn(&warning, common);
+        } else if path == ".gitattributes" {
+            let warning =
+                format!("kept `{path}`; without `* -text`, Windows changes the line ends");
             output::warn(&warning, common);
         }
     }

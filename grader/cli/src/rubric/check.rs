@@ -14,6 +14,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::{CourseRules, HiddenResults, LatePolicy};
+use moulinette_model::scale::Scale;
 use moulinette_model::text::list_first;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -58,7 +59,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let mut lines = list_files(&course, &catalog, common.rubrics.as_deref());
     lines.extend(list_assignments(&catalog));
     lines.extend(list_other_due_dates(rules));
-    lines.extend(describe_late_rule(&rules.late));
+    lines.extend(describe_late_rule(&rules.late, rules.scale));
     lines.push(super::describe_pass_mark(rules));
     lines.extend(describe_caps(&catalog));
 
@@ -80,7 +81,7 @@ fn uncounted_critical_warning(course: &Course, package: &Package) -> Option<Stri
     let names = Vec::from_iter(checks.iter().map(ToString::to_string));
     Some(format!(
         "in {id}, a critical check that does not count caps nothing: {}; to keep the cap, give the \
-         check a weight above 0, and do not void it",
+         check and its criterion points, and do not void the check",
         list_first(names, MAX_CHECKS)
     ))
 }
@@ -112,7 +113,6 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
         }
     }
 
-    let pass_mark = catalog.rules.pass_mark;
     let scale = catalog.rules.scale;
     let mut lines = Vec::new();
     for (cap, exercises) in exercises_by_cap {
@@ -120,12 +120,9 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
             [id] => id.to_string(),
             _ => report::count(exercises.len(), "exercise"),
         };
-        let outcome = if cap < pass_mark {
-            "cannot pass".to_owned()
-        } else {
-            let share = Exact::from(pass_mark).over(&cap.into());
-            let needed = share.times(&scale.maximum().into()).round_up();
-            format!("needs {needed} of {scale} points to pass")
+        let outcome = match find_lowest_pass(&catalog.rules, cap) {
+            Some(needed) => format!("needs {needed} of {scale} points to pass"),
+            None => "cannot pass".to_owned(),
         };
         let cap = scale.threshold(cap);
         lines.push(format!(
@@ -133,6 +130,16 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
         ));
     }
     lines
+}
+
+/// Returns the fewest points on the course's scale that pass under `cap`, a percentage.
+fn find_lowest_pass(rules: &CourseRules, cap: Points) -> Option<Points> {
+    let hundredths = 0..=rules.scale.maximum().hundredths();
+    let marks = Vec::from_iter(hundredths.map(Points::from_hundredths));
+    let share = Exact::from(cap).over(&Exact::hundred());
+
+    let fails = |mark: &Points| !rules.passes(&rules.scale.percent(*mark).times(&share));
+    marks.get(marks.partition_point(fails)).copied()
 }
 
 /// Asks clippy and the compiler whether the names in the lints of `catalog` exist. Only warns if
@@ -261,12 +268,19 @@ fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
 }
 
 /// Returns a sentence on the cost of lateness, or `None` if late work loses nothing.
-fn describe_late_rule(late: &LatePolicy) -> Option<String> {
+fn describe_late_rule(late: &LatePolicy, scale: Scale) -> Option<String> {
     let mut effects = Vec::new();
     if late.percent_per_day > 0.0 && late.max_days > 0 {
         effects.push(format!(
             "loses {}% of its own mark per day, and keeps at least {}% of that mark",
             late.percent_per_day, late.floor
+        ));
+    }
+    if late.points_per_day > Exact::ZERO && late.max_days > 0 {
+        effects.push(format!(
+            "loses {} of {scale} points per day in each exercise, and keeps at least {}% of its own mark",
+            scale.mark(&late.points_per_day),
+            late.floor
         ));
     }
     if late.max_days < u32::MAX {
@@ -383,13 +397,13 @@ mod tests {
     #[test]
     fn late_rule_is_stated_in_shares_of_the_mark() {
         let mut late = CourseRules::default().late;
-        assert_eq!(describe_late_rule(&late), None);
+        assert_eq!(describe_late_rule(&late, Scale::default()), None);
 
         late.percent_per_day = 10.0;
         late.floor = 6.0;
         late.max_days = 7;
         assert_eq!(
-            describe_late_rule(&late).unwrap(),
+            describe_late_rule(&late, Scale::default()).unwrap(),
             "Late work loses 10% of its own mark per day, and keeps at least 6% of that mark, \
              but scores 0 from day 8"
         );

@@ -17,7 +17,8 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::lint::Lint;
 use moulinette_model::percentage::Percentage;
-use moulinette_model::points::Weight;
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rubric::{Critical, Penalties};
 use moulinette_model::rules::{
     BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
@@ -40,6 +41,10 @@ pub struct CourseFile {
     /// The mark for full points, such as 20. Defaults to 100.
     #[serde(default)]
     scale: Scale,
+    /// The step to which the overall mark is rounded, such as 0.5 for half points.
+    round_to: Option<Points>,
+    /// The direction in which `round_to` rounds. Defaults to `nearest`.
+    rounding: Option<Direction>,
     /// Which marks are limited to the maximum, so that bonuses cannot raise them above it. Defaults
     /// to `none`.
     #[serde(default)]
@@ -97,8 +102,11 @@ struct LateTable {
     #[serde(default)]
     #[schemars(range(max = MAX_GRACE_MINUTES))]
     grace_minutes: u32,
-    /// The percentage of the mark lost per started day. Defaults to 0.
+    /// The percentage of its own mark that an exercise loses per started day. Defaults to 0.
     percent_per_day: Option<Percentage>,
+    /// The points that an exercise loses per started day, in place of `percent_per_day`: a number
+    /// on the course's scale, or a value such as "2/20".
+    points_per_day: Option<Percentage>,
     /// Work that is more days late than this scores 0. By default there is no such limit.
     #[schemars(range(max = MAX_DAYS))]
     max_days: Option<u32>,
@@ -169,6 +177,7 @@ fn to_rules(
         Some(cap) => percentages.read_threshold("critical_cap", cap, source),
         None => Some(Critical::default().cap),
     };
+    let rounding = parse_rounding(&file, source);
     validate_assignment_list(&file, source);
 
     // Lints of the whole course cannot name a requirement, hence the empty list.
@@ -202,6 +211,7 @@ fn to_rules(
             .collect(),
         languages,
         scale: file.scale,
+        rounding,
         bonus_limit: file.bonus_limit,
         pass_mark: pass_mark?,
         late,
@@ -227,6 +237,32 @@ fn to_rules(
         resolver.check_dates(&rules);
     }
     Some(rules)
+}
+
+/// Returns the rounding of the overall mark. The step must divide the scale, so that full marks
+/// stay full.
+fn parse_rounding(file: &CourseFile, source: &mut Source<'_>) -> Option<Rounding> {
+    let Some(step) = file.round_to else {
+        if file.rounding.is_some() {
+            let remedy = "add a step, such as `round_to = 0.5`";
+            source.report("rounding", "`rounding` needs `round_to`", remedy);
+        }
+        return None;
+    };
+
+    let scale = file.scale;
+    if !scale
+        .maximum()
+        .hundredths()
+        .is_multiple_of(step.hundredths())
+    {
+        let message = format!("the full mark, {scale}, is not a multiple of {step}");
+        source.report("round_to", message, "write a step such as 0.25, 0.5 or 1");
+        return None;
+    }
+
+    let direction = file.rounding.unwrap_or_default();
+    Some(Rounding { step, direction })
 }
 
 /// Requires the assignments to have distinct names, and requires a late policy if any assignment

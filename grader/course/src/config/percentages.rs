@@ -1,6 +1,7 @@
 //! Validates the percentages of `course.toml` and of rubrics.
 
 use super::source::Source;
+use moulinette_model::exact::Exact;
 use moulinette_model::percentage::{Percentage, PercentageError};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -9,7 +10,7 @@ use moulinette_model::scale::Scale;
 #[derive(Clone, Copy)]
 pub(super) struct PercentageReader {
     pub(super) scale: Scale,
-    /// Whether the file is a class's record. Its bare numbers were applied as percentages.
+    /// Whether the file is a class's record. Its ambiguous values were applied as percentages.
     pub(super) is_recorded: bool,
 }
 
@@ -25,8 +26,8 @@ impl PercentageReader {
         result.map_err(|error| report(path, &error, source)).ok()
     }
 
-    /// Returns the rate at the key `path` in percent, or reports why it is invalid. An absent or
-    /// invalid rate is 0.
+    /// Returns the share of the work's own mark at the key `path` in percent, or reports why it is
+    /// invalid. An absent or invalid rate is 0.
     pub(super) fn read_rate(
         self,
         path: &str,
@@ -38,7 +39,40 @@ impl PercentageReader {
         };
         let result = self.add_known_unit(value).to_rate();
         let rate = result.map_err(|error| report(path, &error, source));
-        rate.unwrap_or_default().number()
+        let Ok(rate) = rate else {
+            return 0.0;
+        };
+
+        let percent = rate.number();
+        if matches!(value, Percentage::Ratio(..)) && !self.is_recorded {
+            let message =
+                format!("`{value}` reads like points, but is a share of the work's own mark");
+            let mut remedy = format!(r#"write `"{percent}%"` to keep that meaning"#);
+            if path.ends_with("percent_per_day") {
+                remedy += &format!(r#", or `points_per_day = "{value}"` to deduct points"#);
+            }
+            source.report(path, message, &remedy);
+        }
+        percent
+    }
+
+    /// Returns the points at the key `path` out of 100, or reports why they are invalid. A bare
+    /// number is on the course's scale. Absent or invalid points are 0.
+    pub(super) fn read_points(
+        self,
+        path: &str,
+        value: Option<Percentage>,
+        source: &mut Source<'_>,
+    ) -> Exact {
+        let value = match value {
+            None => return Exact::ZERO,
+            Some(Percentage::Bare(points)) => Percentage::Ratio(points, self.scale.into()),
+            Some(value) => value,
+        };
+        let points = value
+            .to_rate()
+            .map_err(|error| report(path, &error, source));
+        points.unwrap_or_default()
     }
 
     fn add_known_unit(self, value: Percentage) -> Percentage {

@@ -89,8 +89,8 @@ struct CriterionTable {
     id: CriterionId,
     /// The heading in statements and reports.
     title: Text,
-    /// The points of all its checks together, with at most two decimals.
-    #[schemars(extend("minimum" = 0.01))]
+    /// The points of all its checks together, with at most two decimals. 0 switches the criterion
+    /// off: its checks run, but do not count.
     points: Points,
     /// Selectors: check IDs, patterns such as `budget/*`, or requirement IDs such as `R3`.
     #[serde(default)]
@@ -211,6 +211,8 @@ pub(crate) fn rubric_with_skipped(
         // Errors are located by the positions of the criteria, so validate before any is removed.
         assemble(file.exercise.clone(), criteria.clone(), penalties, source)?;
 
+        criteria.retain(|it| it.points > Points::ZERO);
+
         // A criterion whose checks all weigh 0 must not dilute the points of hand marks and bonuses.
         criteria.retain(|it| it.manual || it.checks.iter().any(|(id, _)| !weightless.contains(id)));
         let Ok(rubric) = Rubric::new(file.exercise, criteria, penalties) else {
@@ -281,8 +283,11 @@ fn validate_prepared_deductions(index: usize, table: &CriterionTable, source: &m
             source.report(&path("id"), message, remedy);
         }
 
-        let valid_points = Points::ZERO..=table.points;
-        source.require_range(&path("points"), deduction.points, valid_points);
+        // A criterion that is switched off keeps its deductions for later.
+        if table.points > Points::ZERO {
+            let valid_points = Points::ZERO..=table.points;
+            source.require_range(&path("points"), deduction.points, valid_points);
+        }
 
         let wordings = Language::ALL.map(|language| deduction.text.get(language));
         if wordings.iter().any(|wording| wording.trim().is_empty()) {
@@ -416,7 +421,6 @@ fn path_of(error: &RubricError, last_regular: usize) -> String {
         RubricError::NoAutomaticPoints => (last_regular, "points"),
         RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id"),
         RubricError::NoChecks { criterion } => (criterion, "checks"),
-        RubricError::NoPoints { criterion } => (criterion, "points"),
         RubricError::OwnedTwice { criterion, .. } => (criterion, "checks"),
     };
     format!("criterion.{index}.{key}")
@@ -429,7 +433,6 @@ fn remedy_for(error: &RubricError) -> &'static str {
         RubricError::NoChecks { .. } => {
             "select checks, write `manual = true`, or remove the criterion"
         }
-        RubricError::NoPoints { .. } => "give it points, or remove it",
         RubricError::OwnedTwice { .. } => "list its ID in exactly one criterion",
     }
 }

@@ -262,7 +262,6 @@ fn rubric_errors_name_their_line() {
             ("60.5", "33.333", "two decimals"),
             ("2.0", "nan", "finite"),
             ("2.0", "-1", "negative"),
-            ("points = 5", "points = 0", "no points"),
             ("cost", "ids", "duplicate criterion"),
             ("extra", "Extra marks", "invalid criterion ID"),
             ("test_ids", "test_id", "did you mean `spec/test_ids`"),

@@ -104,8 +104,10 @@ gate-critical = critical checks fail in { $names }
 gate-regressions = checks no longer pass in { $names }
 gate-undecided-mark = the outcome depends on inconclusive checks, which are not counted against you
 gate-undecided = the outcome depends on inconclusive checks in { $names }
-gate-nothing-compared = nothing was compared, because none of these checks passed in the baseline
-gate-no-checks = no check of these exercises is subject to it
+gate-nothing-compared = nothing was compared, because none of these checks passed in the baseline; use this grading's scorecard as the baseline
+gate-no-checks = this report has no critical check, so only `--fail-under` can judge the work
+gate-no-mark = there is no mark to judge while the results are withheld
+gate-untested = this handout only checks that { $exercise } compiles, so its mark does not judge the work
 
 ## One exercise
 
@@ -458,6 +460,9 @@ stage-functions = Functions: { $names }
 stage-tests = Tests: { $names }
 stage-unfinished-functions = Functions left to write: { $names }
 weights-notice = Weights in the mean: { $weights }
+rounding-nearest = The overall mark is rounded to the nearest multiple of { $step }
+rounding-up = The overall mark is rounded up to a multiple of { $step }
+rounding-down = The overall mark is rounded down to a multiple of { $step }
 same-cause = Same cause: { $names }
 one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }

@@ -108,8 +108,10 @@ gate-critical = des vérifications critiques échouent dans { $names }
 gate-regressions = des vérifications ne réussissent plus dans { $names }
 gate-undecided-mark = l'issue dépend de vérifications indécises, qui ne vous sont pas reprochées
 gate-undecided = l'issue dépend de vérifications indécises dans { $names }
-gate-nothing-compared = rien n'a été comparé, car le relevé de référence ne contient aucune réussite à ces vérifications
-gate-no-checks = elle ne concerne aucune vérification de ces exercices
+gate-nothing-compared = rien n'a été comparé, car le relevé de référence ne contient aucune réussite à ces vérifications ; prenez le relevé de cette correction comme référence
+gate-no-checks = ce rapport n'a aucune vérification critique ; seule l'option `--fail-under` peut juger le travail
+gate-no-mark = il n'y a pas de note à juger tant que les résultats sont masqués
+gate-untested = cette archive du cours vérifie seulement que { $exercise } compile ; sa note ne juge donc pas le travail
 
 ## One exercise
 
@@ -462,6 +464,9 @@ stage-functions = Fonctions : { $names }
 stage-tests = Tests : { $names }
 stage-unfinished-functions = Fonctions à écrire : { $names }
 weights-notice = Coefficients de la moyenne : { $weights }
+rounding-nearest = La note globale est arrondie au multiple de { $step } le plus proche
+rounding-up = La note globale est arrondie au multiple de { $step } supérieur
+rounding-down = La note globale est arrondie au multiple de { $step } inférieur
 same-cause = Même cause : { $names }
 one-check-in-full = Le détail d'une vérification : { $command }
 run-public-test = À lancer dans votre crate : { $command }

@@ -5,6 +5,7 @@ use crate::score;
 use crate::testing::{Subject, check_id, criterion, session, subject};
 use moulinette_model::gate::GateOutcome::{Failed, Met, NotApplicable, Undecided};
 use moulinette_model::result::ExerciseResult;
+use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 
@@ -115,5 +116,51 @@ fn critical_lint_spares_unfinished_work() {
                 outcome
             );
         }
+    }
+}
+
+#[test]
+fn a_gate_without_checks_is_undecided_unless_it_is_only_a_further_condition() {
+    let plain = subject("ex00", vec![criterion("all", 100.0, &["spec/a"])]);
+    let now = card(&[plain.graded(Verdict::Passed, &[], Vec::new())]);
+    let outcomes = |results: &[&GateResult]| {
+        let mut results = Vec::from_iter(results.iter().copied().cloned());
+        require_evidence(&now, &mut results);
+        Vec::from_iter(results.iter().map(|result| result.outcome))
+    };
+
+    let threshold = fail_under(&now, 50.0);
+    let critical = fail_on_critical(&now, |_| &plain.rubric);
+    let unrelated = baseline(&now, &card(&[]));
+    assert_eq!(outcomes(&[&critical]), [Undecided]);
+    assert_eq!(outcomes(&[&threshold, &critical]), [Met, NotApplicable]);
+    assert_eq!(outcomes(&[&threshold, &unrelated]), [Met, Undecided]);
+}
+
+#[test]
+fn both_bounds_of_a_threshold_are_rounded_like_the_mark() {
+    let rules = CourseRules {
+        rounding: Some(Rounding {
+            step: Points::rounded(20.0),
+            direction: Direction::Nearest,
+        }),
+        ..CourseRules::default()
+    };
+    let except = [
+        ("spec/b", Verdict::Failed),
+        ("spec/c", Verdict::Inconclusive),
+    ];
+    let subject = exercise();
+    let results = [subject.graded(Verdict::Passed, &except, Vec::new())];
+    let card = score(&results, &rules, &session());
+
+    // The range of 50 to 75 is rounded to 60 to 80.
+    for (threshold, outcome) in [
+        (60.0, Met),
+        (61.0, Undecided),
+        (80.0, Undecided),
+        (81.0, Failed),
+    ] {
+        assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
     }
 }

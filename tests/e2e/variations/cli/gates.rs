@@ -58,7 +58,7 @@ fn only_a_successful_run_replaces_its_baseline() {
         ("bad -e ex00 --report json=card.json", 1),
         ("good -e ex00 -e ex01 --fail-under 90 -o card.json", 1),
         ("good -e ex00 --no-cache --deadline 1ms -o card.json", 70),
-        ("good -e ex01 -o card.json", 0),
+        ("good -e ex01 -o card.json", 70),
         ("good -e ex00 --report junit=card.json", 2),
     ] {
         let outcome =

@@ -124,7 +124,8 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     assert_contains_all(&shown, &["Marked out of 15.62 if"]);
 
     let grade = "grade in/ada -e ex00 --rubrics r --fail-on-critical --format json --report gradescope=results.json";
-    let shown = run(root, grade).expect(0).stdout;
+    // The critical checks are withheld, so the gate has nothing to judge.
+    let shown = run(root, grade).expect(70).stdout;
     assert!(shown.contains("\"withheld_until\"") && !shown.contains("hidden/"));
     assert_contains_all(
         &read("results.json"),

@@ -60,7 +60,7 @@ impl Study {
             summary
                 .warnings
                 .push(Warning::new("lazy-work", "full-marks", message));
-        } else if mark >= rules.pass_mark && mark > Points::ZERO {
+        } else if rules.passes(&mark.into()) && mark > Points::ZERO {
             let message = format!(
                 "lazy work gets {mark} %, and the pass mark is {} %; give more points to checks \
                  that need other answers",

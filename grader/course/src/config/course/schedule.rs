@@ -147,6 +147,13 @@ impl Resolver<'_, '_> {
             source.require_range("late.max_days", days, 0..=MAX_DAYS);
         }
 
+        if table.percent_per_day.is_some() && table.points_per_day.is_some() {
+            let message = "late work would lose both points and a percentage";
+            source.report("late.points_per_day", message, "remove `percent_per_day`");
+        }
+
+        let points_per_day =
+            percentages.read_points("late.points_per_day", table.points_per_day, source);
         let percent_per_day =
             percentages.read_rate("late.percent_per_day", table.percent_per_day, source);
         let floor = percentages.read_rate("late.floor", table.floor, source);
@@ -155,6 +162,7 @@ impl Resolver<'_, '_> {
             personal_dues: BTreeMap::new(),
             grace_minutes: table.grace_minutes,
             percent_per_day,
+            points_per_day,
             max_days: table.max_days.unwrap_or(u32::MAX),
             floor,
             due: self.resolve_due("late.due", table.due),

@@ -13,7 +13,7 @@ use crate::config::source::{Source, parse, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
-use moulinette_model::points::{NumberError, Weight};
+use moulinette_model::points::{NumberError, Points, Weight};
 
 /// The checks of an exercise, as far as its rubric needs to know them.
 #[derive(Clone, Copy)]
@@ -193,8 +193,8 @@ pub(super) fn assign_checks<'c>(
         let is_left_over = criterion_indices.is_empty() && !voided.contains_key(&check.id);
         if is_left_over && reports_leftovers {
             let message = format!("no criterion selects `{}`", check.id);
-            let remedy =
-                "add it to the `checks` of a criterion, or add `\"*\"` for all that are left";
+            let remedy = "add it to the `checks` of a criterion, or add `\"*\"` for all that are \
+                 left; a criterion with `points = 0` takes checks that do not count";
             source.report("", message, remedy);
         }
         for index in criterion_indices {
@@ -242,7 +242,8 @@ impl TryFrom<f64> for CheckWeight {
 /// Returns the weight of each of the `members`, which are the checks of the criterion `table`.
 /// `index` is the criterion's position in the file. `table.weights` maps selectors, such as a
 /// check's ID or `budget/*`, to weights. A check that no selector matches weighs 1. A check of
-/// weight 0 is added to `weightless`, and the caller must take it out of the criterion.
+/// weight 0, or of a criterion without points, is added to `weightless`, and the caller must take
+/// it out of the criterion.
 ///
 /// Reports to `source`, the file being validated, a selector that matches no member, and a member
 /// whose most specific selectors have different weights.
@@ -278,7 +279,7 @@ pub(super) fn assign_weights(
         }
 
         let weight = weights.pop().map_or(Some(Weight::ONE), |weight| weight.0);
-        if weight.is_none() {
+        if weight.is_none() || table.points == Points::ZERO {
             weightless.insert(check.id.clone());
         }
         weighted.push((check.id.clone(), weight.unwrap_or_default()));

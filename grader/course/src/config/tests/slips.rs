@@ -15,8 +15,15 @@ fn every_percentage_takes_a_unit_and_refuses_a_fraction() {
         let old = format!("{key} = {percent}");
         let read = |value: &str| read_course(&COURSE.replace(&old, &format!("{key} = {value}")));
 
-        for value in [format!("'{percent}%'"), format!("'{}/20'", percent / 5)] {
-            assert_eq!(read(&value).unwrap(), read_course(COURSE).unwrap());
+        let expected = read_course(COURSE).unwrap();
+        assert_eq!(read(&format!("'{percent}%'")).unwrap(), expected);
+
+        let as_mark = read(&format!("'{}/20'", percent / 5));
+        if matches!(key, "percent_per_day" | "floor") {
+            let remedy = &as_mark.unwrap_err()[0].remedy;
+            assert!(remedy.contains(&format!("{percent}%")), "{remedy}");
+        } else {
+            assert_eq!(as_mark.unwrap(), expected);
         }
 
         let problems = read("0.5").unwrap_err();
@@ -33,6 +40,43 @@ fn only_a_record_may_have_an_ambiguous_number() {
 
     let recorded = parse_course("", &text, &["ex07".to_owned()], true).unwrap();
     assert_eq!(recorded.critical_cap.number(), 12.0);
+}
+
+#[test]
+fn a_record_keeps_the_meaning_of_a_late_rate_out_of_20() {
+    let text = COURSE.replace("percent_per_day = 10", "percent_per_day = '2/20'");
+    let remedy = &read_course(&text).unwrap_err()[0].remedy;
+    assert!(remedy.contains(r#"points_per_day = "2/20""#), "{remedy}");
+
+    let recorded = parse_course("", &text, &["ex07".to_owned()], true).unwrap();
+    assert_eq!(recorded.late, read_course(COURSE).unwrap().late);
+}
+
+#[test]
+fn late_points_are_on_the_scale_of_the_course() {
+    for (scale, value) in [(20, "2"), (20, "'2/20'"), (100, "'2/20'"), (100, "10")] {
+        let text = format!("scale = {scale}\npass_mark = 50\nlate.points_per_day = {value}");
+        let points = read_course(&text).unwrap().late.points_per_day;
+        assert_eq!(points.number(), 10.0, "{text}");
+    }
+}
+
+#[test]
+fn contradictory_late_rules_and_steps_are_refused() {
+    for (line, expected) in [
+        (
+            "late = { points_per_day = 2, percent_per_day = 10 }",
+            "both",
+        ),
+        ("late.points_per_day = 25", "out of range"),
+        ("round_to = 0", "not a multiple"),
+        ("round_to = 0.3", "not a multiple"),
+        ("round_to = 50", "not a multiple"),
+        ("rounding = 'up'", "needs `round_to`"),
+    ] {
+        let problems = read_course(&format!("scale = 20\npass_mark = 50\n{line}")).unwrap_err();
+        assert!(problems[0].message.contains(expected), "{problems:?}");
+    }
 }
 
 #[test]

@@ -45,6 +45,33 @@ fn checks_of_weight_zero_change_no_share_and_cap_nothing() {
 }
 
 #[test]
+fn a_criterion_without_points_is_switched_off() {
+    let read = |all: u32, last: &str| {
+        read_rubric(&format!(
+            "exercise = 'ex07'
+            critical = ['hidden/*']
+            criterion = [{{ id = 'all', title = 'All', points = {all}, checks = ['*'] }},
+                {{ id = 'off', title = 'Off', {last} }}]"
+        ))
+    };
+    let weightless = read(
+        80,
+        "points = 5, checks = ['hidden/*'], weights = { '*' = 0 }",
+    )
+    .unwrap();
+    assert_eq!(
+        read(80, "points = 0, checks = ['hidden/*']").unwrap(),
+        weightless
+    );
+
+    let manual = "points = 0, manual = true, deduction = [{ id = 'a', points = 3, text = 'A' }]";
+    assert_eq!(read(80, manual).unwrap().criteria().len(), 1);
+
+    let problems = read(0, "points = 0, checks = ['hidden/*']").unwrap_err();
+    assert!(problems[0].message.contains("no points"), "{problems:?}");
+}
+
+#[test]
 fn wrong_needs_of_budgets_are_reported_with_a_remedy() {
     for (line, expected) in [
         (
