@@ -1,4 +1,4 @@
-# Runs the grader's lints and the README's tests when the grader changes.
+# Runs the grader's lints and tests, and audits the locked crates, when the grader changes.
 name: grader
 
 on:
@@ -22,7 +22,14 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - bash .ci/run lint
+          - cargo test --locked
+          - bash .ci/run variations
     env:
       RUSTUP_TOOLCHAIN: "1.95.0"
     steps:
@@ -41,8 +48,18 @@ jobs:
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update \
             --component clippy,rustfmt
 
-      - name: Lint
-        run: bash .ci/run lint
+      - name: Run
+        run: ${{ matrix.command }}
 
-      - name: Test
-        run: cargo test --locked
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - name: Audit the locked crates
+        run: |
+          cargo install --locked cargo-audit@0.22.1
+          cargo audit

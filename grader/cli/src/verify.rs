@@ -15,8 +15,10 @@ use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
 mod records;
+mod shard;
 
 use records::Records;
+use shard::Shard;
 
 /// The arguments of `moulinette verify`.
 #[derive(Debug, Args)]
@@ -36,6 +38,9 @@ pub struct VerifyArgs {
     /// `template`, `core`, `stages` or `lazy`. Can be repeated
     #[arg(long = "case", value_name = "TEXT", conflicts_with = "mutants")]
     patterns: Vec<String>,
+    /// Verify only every Nth exercise, starting with the Kth, so that N jobs can share the work
+    #[arg(long, value_name = "K/N", conflicts_with = "seeds")]
+    shard: Option<Shard>,
     /// Ignore cached results
     #[arg(long)]
     no_cache: bool,
@@ -147,6 +152,10 @@ fn verify_exercises(
     // the reference.
     let mut proven_tests = 0;
     for (index, package) in catalog.packages.values().enumerate() {
+        if args.shard.is_some_and(|shard| !shard.contains(index)) {
+            continue;
+        }
+
         let id = &package.exercise.id;
         let records = Records::read(grader, package);
         if args.changed && records.as_ref().is_some_and(Records::is_verified) {

@@ -32,7 +32,11 @@ download_program() {
 }
 
 install_rust
-if [[ -f grader/cli/Cargo.toml ]]; then
+if [[ -n ${MOULINETTE_PROGRAM-} ]]; then
+  # The artifact of an earlier job may have lost its permissions.
+  program=$MOULINETTE_PROGRAM
+  chmod +x "$program"
+elif [[ -f grader/cli/Cargo.toml ]]; then
   build_program
 elif [[ -n ${MOULINETTE_URL-} ]]; then
   download_program
