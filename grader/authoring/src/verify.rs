@@ -23,6 +23,7 @@ mod cap;
 pub mod case;
 pub mod concepts;
 pub mod core_api;
+mod crates;
 pub mod files;
 mod function_bodies;
 pub mod generated;
@@ -31,9 +32,11 @@ mod margins;
 mod metamutant;
 pub mod mutants;
 mod never_failed;
+pub mod new_checks;
 pub mod record;
 mod reference_and_template;
 mod results;
+mod review;
 pub mod samples;
 pub mod seeds;
 mod selection;
@@ -48,8 +51,10 @@ mod warnings;
 mod written_tests;
 
 use case::{Outcome, VerifyCase};
+pub use crates::describe_unlocked_general;
 use mutants::Mutant;
 pub use results::score_results;
+pub use review::Review;
 pub use selection::Selection;
 pub use warnings::Warnings;
 use written_tests::Subject;
@@ -81,7 +86,7 @@ impl fmt::Display for Problem {
 /// The result of verifying one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Verification {
-    /// The faults found.
+    /// The faults found, apart from those of the [`Review`].
     pub problems: Vec<Problem>,
     /// The weaknesses found, which leave the exercise valid.
     pub warnings: Warnings,
@@ -127,8 +132,8 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Verifies one exercise: checks its files, and grades the cases that `selection` chooses. Returns
-/// the problems found and the counts of cases.
+/// Verifies one exercise, whose files have had the `review`: grades the cases that `selection`
+/// chooses. Returns the further problems and the counts of cases.
 ///
 /// Here a *case* is a crate with the results that it must get: the reference, the starter, a mutant
 /// (the reference with a deliberate mistake) or a sample submission.
@@ -137,13 +142,12 @@ pub async fn exercise(
     package: &Package,
     rules: &CourseRules,
     selection: Selection<'_>,
+    review: &Review,
 ) -> Result<Verification, RunError> {
     let course = &grader.env.course;
     let id = &package.exercise.id;
 
-    // 1. Find the problems that show without running anything.
-    let mut problems = files::problems(course, package);
-    problems.extend(stages::problems(course, package));
+    let mut problems = Vec::new();
     if let Some(reason) = grader.unsupported(package) {
         let message = format!("cannot be verified: {reason}");
         problems.push(Problem::new(format!("exercises/{id}"), message));
@@ -153,15 +157,19 @@ pub async fn exercise(
         });
     }
 
-    // Search the files that students get for text from the solution.
-    problems.extend(find_leaks(grader, package).await?);
-    let plan = Plan::new(course, package, rules, selection, &mut problems);
-
-    let mut warnings = translations::warn_of_missing(course, package, rules);
-    warnings.extend(cap::warn_of_unexplained_checks(package));
+    // 1. Search the output of a build script for text from the solution.
+    if has_script_outputs(package) {
+        problems = find_leaks(grader, package).await?;
+        problems.retain(|leak| !review.problems.contains(leak));
+    }
 
     // 2. Grade the cases.
+    let plan = Plan::new(course, package, rules, selection);
     let outcomes = case::run(grader, package, &plan.cases).await?;
+    let starter_checks = plan.starter_checks(package, &outcomes);
+
+    let mut warnings = review.warnings.clone();
+    warnings.extend(starter::warn_of_signatures(course, package, starter_checks));
 
     // 3. Make the further tests that rely on a correct reference.
     let mut proven_tests = None;
@@ -226,7 +234,7 @@ pub async fn exercise(
     let mut lazy = lazy::Summary::default();
     if selection.has_lazy_solutions() && (is_reference_right || !plan.has_reference) {
         let study = lazy::study(grader, package, rules).await?;
-        lazy = study.summarize(package, rules, plan.starter_checks(package, &outcomes));
+        lazy = study.summarize(package, rules, starter_checks);
     }
     problems.extend(lazy.problem);
     warnings.extend(lazy.warnings);
@@ -246,11 +254,16 @@ pub async fn exercise(
     })
 }
 
+/// Returns whether students may get files that a build script writes.
+fn has_script_outputs(package: &Package) -> bool {
+    package.exercise.generated || !package.exercise.earlier.is_empty()
+}
+
 /// Returns a problem for each file that students get and that contains text from a solution.
 pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
     // Only the output of a build script needs the kit, which may take long to build.
     let mut outputs = None;
-    if package.exercise.generated || !package.exercise.earlier.is_empty() {
+    if has_script_outputs(package) {
         let label = format!("script outputs {:?}", package.exercise.may_publish);
         let read = cached::with_kit(grader, package, &label, async |context| {
             Ok(leaks::read_script_outputs(&context.kit, package))
@@ -327,8 +340,8 @@ struct Plan<'p> {
 
 impl<'p> Plan<'p> {
     /// Returns the cases that `verify` must grade for the exercise `package`, as far as `selection`
-    /// chooses them. Adds the faults in their declarations to `problems`. One invalid mutant leaves
-    /// out all mutants, and one invalid sample all samples.
+    /// chooses them. One invalid mutant leaves out all mutants, and one invalid sample all samples.
+    /// The [`Review`] reports these faults.
     ///
     /// A case is a crate with the results that it must get. A mutant is the reference with a
     /// deliberate mistake, and a sample is an example submission.
@@ -337,28 +350,17 @@ impl<'p> Plan<'p> {
         package: &'p Package,
         rules: &'p CourseRules,
         selection: Selection<'_>,
-        problems: &mut Vec<Problem>,
     ) -> Self {
         let mut mutants = Vec::new();
         let mut never_failed = Vec::new();
-        match mutants::read(course, package) {
-            Ok(valid) => {
-                mutants = valid;
-                // Validate the settings that concern the cap: the core operations, the invariants,
-                // and the mutants that are declared `harmless`.
-                problems.extend(cap::problems(course, package, &mutants));
+        if let Ok(valid) = mutants::read(course, package) {
+            mutants = valid;
 
-                // Every check must be seen to fail at least once. So the starter must fail each
-                // check that no mutant or sample is declared to fail.
-                never_failed = never_failed::checks(course, package, &mutants);
-            }
-            Err(invalid) => problems.extend(invalid),
+            // Every check must be seen to fail at least once. So the starter must fail each check
+            // that no mutant or sample is declared to fail.
+            never_failed = never_failed::checks(course, package, &mutants);
         }
-        let mut sample_cases = Vec::new();
-        match samples::cases(course, package, rules) {
-            Ok(valid) => sample_cases = valid,
-            Err(invalid) => problems.extend(invalid),
-        }
+        let sample_cases = samples::cases(course, package, rules).unwrap_or_default();
 
         // The reference and the starter (template) come first, and then the copies of the reference
         // in which side functions or later stages are unwritten.

@@ -1,21 +1,25 @@
 //! The command `verify`, which checks that the course is valid.
 
+use std::fmt::Display;
+
 use clap::Args;
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::leaks;
 use moulinette_authoring::verify::concepts::Coverage;
-use moulinette_authoring::verify::{self, Problem, Selection, Verification};
+use moulinette_authoring::verify::{self, Problem, Review, Selection, Verification};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 use sandbox::SandboxMode;
 
+mod new_checks;
 mod records;
 mod shard;
+mod workflows;
 
 use records::Records;
 use shard::Shard;
@@ -28,6 +32,10 @@ pub struct VerifyArgs {
     /// Skip the exercises that are unchanged since they were last found valid
     #[arg(long, conflicts_with_all = ["mutants", "seeds", "patterns", "no_cache"])]
     changed: bool,
+    /// Show the samples' verdicts for the new check ID, and add them to each expected.toml. Can
+    /// be repeated
+    #[arg(long, value_name = "ID", conflicts_with = "seeds")]
+    accept: Vec<CheckId>,
     /// Also grade generated mutants of the references (needs the cargo-mutants program)
     #[arg(long)]
     mutants: bool,
@@ -65,29 +73,44 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     if listed.is_err() {
         print_remaining_problems(&stored_course, &selected)?;
     }
-    let (course, newly_listed) = listed?;
-    for id in newly_listed {
-        save_listing(&course, &id, common)?;
+    let (mut course, newly_listed) = listed?;
+    for id in &newly_listed {
+        save_listing(&course, id, common)?;
     }
 
     // Also verify the checks of extensions, even if course.toml switches extensions off.
-    let catalog = match Catalog::read_with_extensions(&course, &selected) {
-        Ok(catalog) => catalog,
-        Err(invalid) => {
-            for problem in verify::files::problems_without_rubrics(&course, &selected) {
-                output::print(&problem.to_string())?;
-            }
-            return Err(invalid.into());
+    let catalog = Catalog::read_with_extensions(&course, &selected);
+
+    // An author who adds a check learns of all that the check needs before any mutant runs.
+    let mut are_samples_ready = true;
+    if !args.accept.is_empty() {
+        if let Ok(catalog) = &catalog {
+            are_samples_ready = new_checks::accept(&mut course, catalog, args, common)?;
         }
-    };
-    let machine = session::Machine::new(common, SandboxMode::Auto)?;
-    let grader = machine.into_grader(
-        course,
-        common,
-        args.jobs,
-        RunOptions::default(),
-        args.no_cache,
-    );
+    } else if args.patterns.is_empty() && args.seeds.is_none() && common.assignment.is_none() {
+        for id in &newly_listed {
+            are_samples_ready &= new_checks::report(&stored_course, &course, id, args, common)?;
+        }
+    }
+
+    if catalog.is_err() || !are_samples_ready {
+        for problem in verify::files::problems_without_rubrics(&course, &selected) {
+            output::print(&problem.to_string())?;
+        }
+    }
+    let catalog = catalog?;
+    if !are_samples_ready {
+        output::print("no other check or mutant was run")?;
+        return Ok(Exit::Below);
+    }
+
+    let grader = create_grader(course, args, common)?;
+    if let Some(line) = workflows::compare_rust(&grader) {
+        output::print(&line)?;
+    }
+    if let Some(line) = verify::describe_unlocked_general(&grader.env.course) {
+        output::print(&line)?;
+    }
 
     // With `--seeds`, mutants and samples are graded on that many seeds, in place of the usual
     // verification.
@@ -107,6 +130,20 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         output::print(&format!("no samples were checked: {reason}"))?;
     }
     Ok(if is_valid { Exit::Done } else { Exit::Below })
+}
+
+fn create_grader(course: Course, args: &VerifyArgs, common: &Common) -> Result<Grader, CliError> {
+    let machine = session::Machine::new(common, SandboxMode::Auto)?;
+    let options = RunOptions::default();
+    Ok(machine.into_grader(course, common, args.jobs, options, args.no_cache))
+}
+
+/// Prints each of `lines`, indented.
+fn print_details(lines: impl IntoIterator<Item = impl Display>) -> Result<(), CliError> {
+    for line in lines {
+        output::print(&format!("  {line}"))?;
+    }
+    Ok(())
 }
 
 /// Prints the other problems of the `selected` exercises, whose tests could not be listed.
@@ -158,8 +195,11 @@ fn verify_exercises(
 
         let id = &package.exercise.id;
         let records = Records::read(grader, package);
-        if args.changed && records.as_ref().is_some_and(Records::is_verified) {
-            output::print(&format!("{id} skipped: unchanged since it was found valid"))?;
+        let is_verified = |records: &Records<'_>| records.is_verified(grader, package);
+        if args.changed && records.as_ref().is_some_and(is_verified) {
+            let review = Review::new(&grader.env.course, package, &catalog.rules);
+            print_skipped(package, &review)?;
+            are_all_valid &= review.problems.is_empty();
             continue;
         }
 
@@ -177,30 +217,35 @@ fn verify_exercises(
             continue;
         }
 
-        let work = verify::exercise(grader, package, &catalog.rules, selection);
+        // Grading takes minutes, in which the author can already correct the files.
+        let review = Review::new(&grader.env.course, package, &catalog.rules);
+        if !review.problems.is_empty() {
+            output::print(&format!("{id} has problems in its files:"))?;
+            print_details(&review.problems)?;
+        }
+
+        let work = verify::exercise(grader, package, &catalog.rules, selection, &review);
         let verification = session::run_interruptible(grader, work)??;
-        let mut is_valid = verification.problems.is_empty();
+        let is_whole_valid = review.problems.is_empty() && verification.problems.is_empty();
+        let mut are_results_right = verification.problems.is_empty();
         if let Some(count) = verification.proven_tests {
             mutants += verification.mutants.total;
             proven_tests += count;
         }
 
-        output::print(&summarize(package, &verification, selection))?;
+        output::print(&summarize(
+            package,
+            &verification,
+            selection,
+            is_whole_valid,
+        ))?;
         print_notes(&grader.env.course, package)?;
-        if let Some(line) = &verification.lazy_mark {
-            output::print(&format!("  {line}"))?;
+        print_details(&verification.lazy_mark)?;
+        print_details(&verification.problems)?;
+        if args.changed || !is_whole_valid {
+            print_details(records.as_ref().and_then(Records::describe_changes))?;
         }
-        for problem in &verification.problems {
-            output::print(&format!("  {problem}"))?;
-        }
-        if (args.changed || !is_valid)
-            && let Some(line) = records.as_ref().and_then(Records::describe_changes)
-        {
-            output::print(&format!("  {line}"))?;
-        }
-        for line in verification.warnings.lines() {
-            output::print(&format!("  {line}"))?;
-        }
+        print_details(verification.warnings.lines())?;
 
         // Unless `--assignment` or `--case` was given, also verify the parts that count without
         // extensions and in each assignment. No list of leaks is passed, since the verification
@@ -210,28 +255,33 @@ fn verify_exercises(
             required.drop_extensions(&grader.env.course)?;
             if required.checks.len() < package.checks.len() {
                 let label = "without extensions";
-                is_valid &= verify_subset(grader, catalog, &required, label, Vec::new())?;
+                are_results_right &= verify_subset(grader, catalog, &required, label, Vec::new())?;
             }
 
             for name in package.parts.keys() {
                 if counts_only_some_tests(package, name) {
-                    is_valid &= verify_part(grader, catalog, package, name, Vec::new())?;
+                    are_results_right &= verify_part(grader, catalog, package, name, Vec::new())?;
                 }
             }
         }
 
+        let is_valid = is_whole_valid && are_results_right;
         are_all_valid &= is_valid;
 
         // A record is about the course's own rubrics, and a host that can run the exercise.
         let is_conclusive =
             is_full_run && common.rubrics.is_none() && grader.unsupported(package).is_none();
         if is_conclusive && let Some(records) = &records {
-            records.update(is_valid, common)?;
+            if is_valid {
+                records.write(common)?;
+            } else if !are_results_right {
+                records.remove(common)?;
+            }
         }
 
         // The mutants above are written by hand, and `--mutants` adds generated ones. They need a
         // valid exercise, because a check that the reference fails would seem to catch them all.
-        if args.mutants && verification.problems.is_empty() {
+        if args.mutants && is_whole_valid {
             are_all_valid &= verify_generated_mutants(grader, package)?;
         } else if args.mutants {
             output::print("  generated mutants are tried once the exercise is valid")?;
@@ -246,6 +296,20 @@ fn verify_exercises(
         ))?;
     }
     Ok(are_all_valid)
+}
+
+/// Prints the result for an exercise whose record fits, and whose files have had the `review`.
+fn print_skipped(package: &Package, review: &Review) -> Result<(), CliError> {
+    let id = &package.exercise.id;
+    if review.problems.is_empty() {
+        output::print(&format!("{id} skipped: unchanged since it was found valid"))?;
+    } else {
+        output::print(&format!(
+            "{id} NOT VALID: its record fits, but its files have problems"
+        ))?;
+    }
+    print_details(&review.problems)?;
+    print_details(review.describe_warnings(package))
 }
 
 /// Prints a line of progress, unless `--quiet` is set.
@@ -272,9 +336,7 @@ fn print_notes(course: &Course, package: &Package) -> Result<(), CliError> {
 
     // If the grader chose the files to publish by observing the tests, show its choice.
     if package.suite.needs_observation() {
-        for line in leaks::describe_files(course, package) {
-            output::print(&format!("  {line}"))?;
-        }
+        print_details(leaks::describe_files(course, package))?;
     }
     Ok(())
 }
@@ -311,9 +373,7 @@ fn verify_subset(
     let is_valid = problems.is_empty();
     let state = if is_valid { "valid" } else { "NOT VALID" };
     output::print(&format!("{id} {label} {state}: {checks}"))?;
-    for problem in problems {
-        output::print(&format!("  {problem}"))?;
-    }
+    print_details(problems)?;
     for warning in verification.warnings {
         output::print(&format!("  warning: {warning}"))?;
     }
@@ -326,8 +386,13 @@ fn verify_subset(
 /// ```text
 /// ex00 valid: 6/6 mutants caught, 5 with a proven test, 20 checks; 8 results from the cache
 /// ```
-fn summarize(package: &Package, verification: &Verification, selection: Selection<'_>) -> String {
-    let state = if !verification.problems.is_empty() {
+fn summarize(
+    package: &Package,
+    verification: &Verification,
+    selection: Selection<'_>,
+    is_valid: bool,
+) -> String {
+    let state = if !is_valid {
         "NOT VALID"
     } else if selection.patterns.is_empty() {
         "valid"

@@ -279,6 +279,28 @@ impl Kit {
         Ok(kit)
     }
 
+    /// Returns whether cargo finds versions for all crates of the exercise's kit, including the
+    /// general crates. Builds nothing.
+    pub fn can_resolve(
+        &self,
+        course: &Course,
+        exercise: &Exercise,
+        toolchain: &Toolchain,
+    ) -> Result<bool, KitError> {
+        if !needs_cargo(course, exercise) {
+            return Ok(true);
+        }
+
+        let scratch = tempfile::tempdir()?;
+        let folder = scratch.path().join("exercise");
+        self.write_workspaces(&folder, course, exercise, &BTreeSet::new())?;
+
+        let mut command = cargo::command(&folder, toolchain, &[]);
+        command.args(["update", "--workspace"]);
+        let output = command.output().map_err(KitError::NoCargo)?;
+        Ok(output.status.success())
+    }
+
     /// Returns the name of the workspace of the runner and judge crates.
     fn runtime_name(&self) -> String {
         format!("runtime-{}", self.key)
@@ -306,12 +328,6 @@ pub fn digest_runtimes(course: &Course) -> blake3::Hash {
         hash_file(&mut hasher, path, &bytes);
     }
     hasher.finalize()
-}
-
-/// Returns a digest of the locked versions and the features of the third-party crates that
-/// `exercise` may use. `folders` has the course's crates that the exercise is built from.
-pub fn digest_crates(course: &Course, exercise: &Exercise, folders: &[String]) -> blake3::Hash {
-    blake3::hash(versions::describe_exercise(course, exercise, folders).as_bytes())
 }
 
 /// Compiles the harness and `child_limits` into `libraries`, the folder of the libraries of `kit`.

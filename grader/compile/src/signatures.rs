@@ -122,6 +122,36 @@ pub(crate) fn find_wrong(
     wrong
 }
 
+/// A function or a public field that a starter declares in another way than its solution.
+pub struct Difference {
+    /// The name, as `Type::method`, `Type.field` or `function`.
+    pub name: String,
+    /// The starter's signature, on one line.
+    pub of_starter: String,
+    /// The solution's signature, on one line.
+    pub of_solution: String,
+}
+
+/// Compares the signatures in the Rust files of a `starter` and of its `solution`, given by path.
+/// Leaves out the names that several modules or traits define.
+pub fn compare(starter: &Files, solution: &Files) -> Vec<Difference> {
+    let solved = list_declarations(solution);
+
+    let mut differences = Vec::new();
+    for (name, given) in list_declarations(starter) {
+        if let ([given], Some([solved])) = (&given[..], solved.get(&name).map(Vec::as_slice))
+            && given.normalize() != solved.normalize()
+        {
+            differences.push(Difference {
+                name,
+                of_starter: given.show(),
+                of_solution: solved.show(),
+            });
+        }
+    }
+    differences
+}
+
 /// Shows both signatures in each of `checks` that a wrong signature kept from running. Returns a note for
 /// each of the `signatures` that has cost a check or has needed a fix.
 pub(crate) fn explain(

@@ -1,5 +1,7 @@
 //! The contents of a `Cargo.lock`. Unknown keys are kept, so that the file can be written back.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 /// A `Cargo.lock`.
@@ -38,5 +40,22 @@ impl Lockfile {
         self.package.iter().filter(move |locked| {
             locked.name == name && version.is_none_or(|version| version == locked.version)
         })
+    }
+
+    /// Returns the crates that `roots` names, together with their transitive dependencies. Each
+    /// root is `NAME` or `NAME VERSION`.
+    pub fn reachable(&self, roots: &[String]) -> Vec<&Locked> {
+        let mut pending = roots.to_vec();
+        let mut seen = BTreeSet::new();
+        let mut reached = Vec::new();
+        while let Some(dependency) = pending.pop() {
+            for package in self.resolve(&dependency) {
+                if seen.insert((&package.name, &package.version, &package.source)) {
+                    pending.extend_from_slice(&package.dependencies);
+                    reached.push(package);
+                }
+            }
+        }
+        reached
     }
 }

@@ -145,7 +145,8 @@ fn unchanged_cases_come_from_the_cache() {
         let arguments = ["verify", "--quiet", "ex00", "--course"].map(AsRef::as_ref);
         let answer = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
         assert!(answer.contains("no samples were checked"), "{answer}");
-        answer.lines().next().unwrap_or_default().to_owned()
+        let summary = answer.lines().find(|line| line.contains("mutants caught"));
+        summary.unwrap_or_default().to_owned()
     };
     let six: String = (0..6).map(|note| mutant(&note.to_string())).collect();
     fs::write(&mutants, &six).expect("written");
@@ -186,7 +187,7 @@ fn both_sides_of_the_cap_are_verified() {
         let is_about_cap = |line: &&str| ["core", "mutant"].iter().any(|word| line.contains(word));
         answer
             .lines()
-            .skip(1)
+            .filter(|line| line.starts_with(' '))
             .filter(is_about_cap)
             .collect::<Vec<_>>()
             .join("\n")

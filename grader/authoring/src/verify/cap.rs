@@ -5,10 +5,11 @@
 //! if unrelated side functions are unwritten. The rubric's choice of critical checks is free.
 
 use super::case::VerifyCase;
+use super::files::settings_path;
 use super::mutants::{self, Mutant};
 use super::results::{self, Verdicts};
 use super::warnings::Warning;
-use super::{Problem, core_api, samples, side_functions};
+use super::{Problem, core_api, side_functions, starter};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -63,7 +64,7 @@ pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -
 /// starter has.
 fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
     let mut api = core_api::names(&reference::sources(course, package));
-    api.extend(core_api::names(&starter(course, package)));
+    api.extend(core_api::names(&starter::sources(course, package)));
 
     let mut problems = Vec::new();
     let exercise = &package.exercise;
@@ -166,15 +167,6 @@ fn uncapped_case<'p>(
         compiles: true,
         judge: Box::new(move |results| results::differences(results, &wanted, rule)),
     }
-}
-
-pub(super) fn starter(course: &Course, package: &Package) -> Sources {
-    let folder = format!("templates/{}/", package.exercise.id);
-    samples::to_sources(course.texts(&folder), &package.suite.test_work)
-}
-
-pub(super) fn settings_path(package: &Package) -> String {
-    format!("exercises/{}/exercise.toml", package.exercise.id)
 }
 
 #[cfg(test)]

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use super::warnings::Warning;
 use super::{Problem, starter, translations};
 use crate::{samples, statement};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::config::suggest;
 use moulinette_course::loading::skeleton;
+use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::language::Language;
 
 /// The files that every exercise has.
@@ -72,6 +74,11 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     problems
 }
 
+/// Returns the path of an exercise's exercise.toml in the course.
+pub(super) fn settings_path(package: &Package) -> String {
+    format!("exercises/{}/exercise.toml", package.exercise.id)
+}
+
 fn has_spec(course: &Course, id: &ExerciseId) -> bool {
     course.bytes(&format!("exercises/{id}/spec.rs")).is_some()
 }
@@ -103,24 +110,36 @@ fn check_starter_and_statement(
 /// Returns the problems in the files of the `wanted` exercises, or of all if `wanted` is empty, for
 /// a course that cannot be read as a whole. A default rubric replaces each invalid rubric.
 pub fn problems_without_rubrics(course: &Course, wanted: &[ExerciseId]) -> Vec<Problem> {
-    let mut course = course.clone();
     let names = course.entries("exercises");
     let mut ids: Vec<ExerciseId> = names.iter().filter_map(|it| it.parse().ok()).collect();
     ids.retain(|id| wanted.is_empty() || wanted.contains(id));
 
     let mut found = Vec::new();
     for id in &ids {
-        let only_this = std::slice::from_ref(id);
-        let catalog = Catalog::read_with_extensions(&course, only_this).or_else(|_| {
-            course.insert(format!("rubrics/{id}.toml"), skeleton::rubric(id));
-            Catalog::read_with_extensions(&course, only_this)
-        });
-        found.extend(match catalog {
-            Ok(catalog) => problems(&course, &catalog.packages[id]),
-            Err(_) => problems_without_checks(&course, id),
+        found.extend(match read_despite_rubric(course, id) {
+            Some(catalog) => problems(course, &catalog.packages[id]),
+            None => problems_without_checks(course, id),
         });
     }
     found
+}
+
+/// Returns a catalog with the exercise `id` and its extensions, unless more than the exercise's
+/// rubric is invalid. A default rubric replaces an invalid rubric, and keeps its limits of budgets.
+pub fn read_despite_rubric(course: &Course, id: &ExerciseId) -> Option<Catalog> {
+    let only_this = std::slice::from_ref(id);
+    if let Ok(catalog) = Catalog::read_with_extensions(course, only_this) {
+        return Some(catalog);
+    }
+
+    let path = format!("rubrics/{id}.toml");
+    let text = course.text(&path).unwrap_or_default();
+    let mut limits: toml::Table = text.parse().unwrap_or_default();
+    limits.retain(|key, _| key == "budget_limits");
+
+    let mut course = course.clone();
+    course.insert(path, format!("{}{limits}", skeleton::rubric(id)));
+    Catalog::read_with_extensions(&course, only_this).ok()
 }
 
 /// Returns the problems that show even if the settings or the checks of an exercise are invalid.
@@ -243,6 +262,23 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
         problems.push(Problem::new(format!("{folder}/exercise.toml"), message));
     }
     problems
+}
+
+/// Returns a warning for each public test without a requirement, if most public tests have one.
+pub(super) fn warn_of_unlinked_tests(package: &Package) -> Vec<Warning> {
+    let exercise = &package.exercise;
+    let checks = package.checks.iter();
+    let tests = checks
+        .filter(|it| it.id.kind() == CheckKind::Spec && !exercise.is_completion_check(&it.id));
+    let (unlinked, linked): (Vec<_>, Vec<_>) = tests.partition(|it| it.requirements.is_empty());
+    if unlinked.len() > linked.len() {
+        return Vec::new();
+    }
+
+    let message = "a test names no requirement, so reports have no hint for the test; start its \
+        doc comment with a line such as `/// R1: what it checks`";
+    let to_warning = |check: &CheckInfo| Warning::new("requirement", &check.id, message);
+    unlinked.into_iter().map(to_warning).collect()
 }
 
 /// Returns a problem if the check of the exercise's completion does not run by default.

@@ -1,6 +1,9 @@
 //! The file `exercises/ID/.verified.lock`, which has the inputs of the last successful `verify`.
 //!
 //! A course leaves out hidden files. So a record is in no cache key, class or handout.
+//!
+//! A record may leave out a file or a key only if the [`Review`](super::Review), which always runs,
+//! finds every problem that an edit of that file or key can cause.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -8,17 +11,20 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use crate::samples;
+use super::crates::Crates;
+use super::samples::Sample;
+use super::warnings::FULL_MARKS;
 use moulinette_compile::kit;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::config::{crates, lint_tools};
-use moulinette_course::starters::portable_manifest::starter_id;
-use moulinette_course::starters::translation;
-use moulinette_model::exercise::Exercise;
+use moulinette_course::config::crates::GENERAL_MANIFEST;
+use moulinette_course::config::lint_tools;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
+
+mod prose;
+#[cfg(test)]
+mod tests;
 
 const HEADER: &str =
     "# `moulinette verify` found the exercise valid with these inputs. Commit this file.\n";
@@ -26,12 +32,16 @@ const HEADER: &str =
 /// The number of hexadecimal digits that are kept of a digest.
 const DIGITS: usize = 16;
 
-/// Everything that decides whether an exercise is valid. Nothing in it depends on the host.
+/// Everything that decides the results of an exercise's reference, starter, mutants and samples.
+/// Nothing in it depends on the host or on its release of Rust.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// A digest of `inputs`. Without this line, git could merge two records into the record of a
     /// state that was never verified.
     digest: String,
+    /// A digest of all general crates. An unused general crate is no input, but must exist.
+    #[serde(default)]
+    general_crates: String,
     /// The digest or the version of each input, by its path or its description.
     inputs: BTreeMap<String, String>,
 }
@@ -43,36 +53,45 @@ impl Record {
     }
 
     /// Returns the current inputs of `package`, which must have the checks of its extensions.
-    /// `rust_release` is a number such as `1.95.0`.
-    pub fn new(course: &Course, package: &Package, rust_release: &str) -> Self {
-        let exercise = &package.exercise;
-        let folders = list_crates(course, exercise);
+    pub fn new(course: &Course, package: &Package) -> Self {
+        let id = &package.exercise.id;
+        let crates = Crates::of(course, &package.exercise);
 
         let mut inputs = BTreeMap::new();
-        for path in list_paths(course, exercise, &folders) {
-            let digest = course.digest(&[&path]);
-            inputs.insert(path, shorten(digest));
+        for (folder, manifest) in &crates.of_course {
+            for path in list_paths(course, folder) {
+                if path == format!("{folder}/Cargo.toml") {
+                    inputs.insert(path, digest_json(manifest));
+                } else if !prose::is_file(course, package, &path) {
+                    inputs.insert(path.clone(), digest_without_prose(course, package, &path));
+                }
+            }
         }
 
-        let locked_crates = kit::digest_crates(course, exercise, &folders);
-        for (name, value) in [
-            ("the locked crates", shorten(locked_crates)),
-            ("the rubric's rules", digest_rules(course, package)),
-            (
+        for sample in Sample::all(course, id) {
+            inputs.insert(sample.folder(), digest_sample(course, package, &sample));
+        }
+
+        let mut insert = |name: &str, value| inputs.insert(name.to_owned(), value);
+        insert("the locked crates", digest_json(&crates.describe(course)));
+        insert("the rubric's rules", digest_rules(course, package));
+        insert(
+            "the version of moulinette",
+            env!("CARGO_PKG_VERSION").to_owned(),
+        );
+        if course.has_judge(id) {
+            let sources = kit::digest_runtimes(course).to_string();
+            insert(
                 "the judge and runner",
-                shorten(kit::digest_runtimes(course)),
-            ),
-            ("the version of Rust", rust_release.to_owned()),
-            (
-                "the version of moulinette",
-                env!("CARGO_PKG_VERSION").to_owned(),
-            ),
-        ] {
-            inputs.insert(name.to_owned(), value);
+                digest_json(&(sources, &crates.of_grader)),
+            );
         }
 
-        let digest = digest_json(&inputs);
-        Self { digest, inputs }
+        Self {
+            digest: digest_json(&inputs),
+            general_crates: shorten(course.digest(&[GENERAL_MANIFEST])),
+            inputs,
+        }
     }
 
     /// Reads an exercise's record in the course at `root`, unless it is missing or damaged.
@@ -87,6 +106,11 @@ impl Record {
         fs_err::write(root.join(Self::path(id)), HEADER.to_owned() + &text)
     }
 
+    /// Returns whether both records have the same inputs. Their unused general crates may differ.
+    pub fn fits(&self, other: &Self) -> bool {
+        self.digest == other.digest && self.inputs == other.inputs
+    }
+
     /// Returns the names of the inputs that differ from those of the `earlier` record.
     pub fn changes_since<'a>(&'a self, earlier: &'a Self) -> Vec<&'a str> {
         let mut names = BTreeSet::from_iter(self.inputs.keys().chain(earlier.inputs.keys()));
@@ -95,47 +119,35 @@ impl Record {
     }
 }
 
-/// Returns the folders of the course's crates that `exercise` may be built from.
-fn list_crates(course: &Course, exercise: &Exercise) -> Vec<String> {
-    let mut folders = vec![
-        format!("exercises/{}", exercise.id),
-        crates::extra_folder(&exercise.id),
-    ];
-    for lab in exercise.earlier.iter().chain([exercise]) {
-        folders.push(format!("reference/{}", lab.id));
-        folders.push(format!("templates/{}", lab.id));
-    }
-
-    let shared = course.path_crates().filter(|it| starter_id(it).is_none());
-    folders.extend(shared.map(str::to_owned));
-    folders
-}
-
-/// Returns the files and folders that get a digest each: each file in `src/` and each other entry
-/// of `folders`, each sample, and the translations of the starter.
-fn list_paths(course: &Course, exercise: &Exercise, folders: &[String]) -> Vec<String> {
-    let id = &exercise.id;
-    let samples_folder = format!("{}/{id}", samples::FOLDER);
-
+/// Returns the paths that get a digest each: each file in `src/`, and each other entry of `folder`.
+fn list_paths(course: &Course, folder: &str) -> Vec<String> {
     let mut paths = Vec::new();
-    for folder in folders.iter().chain([&samples_folder]) {
-        for name in course.entries(folder) {
-            let path = format!("{folder}/{name}");
-            if name == "src" {
-                paths.extend(course.below(&path).map(|(file, _)| file.to_owned()));
-            } else {
-                paths.push(path);
-            }
-        }
-    }
-
-    for language in Language::ALL {
-        let path = translation::path(id.as_str(), language);
-        if course.bytes(&path).is_some() {
+    for name in course.entries(folder) {
+        let path = format!("{folder}/{name}");
+        if name == "src" {
+            paths.extend(course.below(&path).map(|(file, _)| file.to_owned()));
+        } else {
             paths.push(path);
         }
     }
     paths
+}
+
+/// Returns a digest of the file or folder at `path`.
+fn digest_without_prose(course: &Course, package: &Package, path: &str) -> String {
+    match prose::read_settings(course, &package.exercise.id, path) {
+        Some(settings) => digest_json(&settings),
+        None => shorten(course.digest(&[path])),
+    }
+}
+
+/// Returns a digest of the stored files of `sample`.
+fn digest_sample(course: &Course, package: &Package, sample: &Sample) -> String {
+    let mut digests = Vec::new();
+    for (path, _) in course.below(&sample.folder()) {
+        digests.push(digest_without_prose(course, package, path));
+    }
+    digest_json(&digests)
 }
 
 /// Returns a digest of the settings that decide which checks run and which verdicts they give.
@@ -156,6 +168,8 @@ fn digest_rules(course: &Course, package: &Package) -> String {
         &package.parts,
         &exercise.lints,
         tool_settings,
+        Vec::from_iter(exercise.tests.skip.keys()),
+        exercise.accepted_warnings.contains_key(FULL_MARKS),
     ))
 }
 
@@ -166,69 +180,4 @@ fn digest_json(value: &impl Serialize) -> String {
 
 fn shorten(digest: blake3::Hash) -> String {
     digest.to_hex()[..DIGITS].to_owned()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use moulinette_course::catalog::Catalog;
-    use moulinette_course::testing::built_in_course;
-
-    fn read_package(course: &Course) -> Package {
-        let catalog = Catalog::read_with_extensions(course, &["ex26".parse().unwrap()]).unwrap();
-        catalog.packages.into_values().next().unwrap()
-    }
-
-    /// Returns a copy of `course` with the first `from` in the file `path` replaced.
-    fn edit(course: &Course, path: &str, from: &str, to: &str) -> Course {
-        let text = course.text(path).unwrap_or_default();
-        assert!(text.contains(from), "{path}");
-
-        let mut edited = course.clone();
-        edited.insert(path.to_owned(), text.replacen(from, to, 1));
-        edited
-    }
-
-    #[test]
-    fn a_record_covers_only_the_files_and_crates_of_its_exercise() {
-        let course = built_in_course();
-        let package = read_package(&course);
-        let before = Record::new(&course, &package, "1.95.0");
-        let fits = |path: &str, from: &str| {
-            let edited = edit(&course, path, from, &format!("{from}9"));
-            Record::new(&edited, &package, "1.95.0") == before
-        };
-
-        for path in [
-            "exercises/ex26/mutants.toml",
-            "exercises/ex26/statement.md",
-            "reference/ex26/src/lib.rs",
-            "templates/ex26/src/lib.rs",
-            "templates/fr/ex26.toml",
-            "tests/submissions/ex26/perfect/expected.toml",
-            "grader/runner/src/lib.rs",
-        ] {
-            assert!(!fits(path, ""), "{path}");
-        }
-        assert!(!fits("Cargo.lock", "name = \"proptest\"\nversion = \""));
-        assert_ne!(Record::new(&course, &package, "1.96.0"), before);
-
-        assert!(fits("reference/ex00/src/lib.rs", ""));
-        assert!(fits("Cargo.lock", "name = \"indicatif\"\nversion = \""));
-    }
-
-    #[test]
-    fn a_record_covers_limits_but_not_points() {
-        let course = built_in_course();
-        let record_with = |from: &str, to: &str| {
-            let edited = edit(&course, "rubrics/ex26.toml", from, to);
-            Record::new(&edited, &read_package(&edited), "1.95.0")
-        };
-        let before = record_with("", "");
-
-        assert_eq!(record_with("points = 2\n", "points = 5\n"), before);
-
-        let other_limit = record_with("-growth\" = 2", "-growth\" = 3");
-        assert_eq!(other_limit.changes_since(&before), ["the rubric's rules"]);
-    }
 }

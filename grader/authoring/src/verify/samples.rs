@@ -63,6 +63,33 @@ pub(super) enum InvalidExpected {
 }
 
 impl Expected {
+    /// Returns whether the sample is correct work, which must pass every check.
+    pub(super) fn is_correct_work(&self) -> bool {
+        self.verdicts.values().all(|verdict| verdict.is_pass())
+    }
+
+    /// Returns whether expected.toml has a line for `check`.
+    pub(super) fn lists(&self, check: &CheckId) -> bool {
+        self.verdicts.contains_key(&check.to_string())
+    }
+
+    /// Returns advice if a check that expected.toml does not list lacks its `wanted` verdict.
+    fn suggest_acceptance(&self, results: &RunResults, wanted: &Verdicts) -> Option<String> {
+        let RunResults::Graded { checks, .. } = results else {
+            return None;
+        };
+        if self.is_correct_work() {
+            return None;
+        }
+
+        let mut unlisted = checks.iter().filter(|check| !self.lists(&check.id));
+        let check = unlisted.find(|check| wanted.get(&check.id) != Some(&check.verdict))?;
+        Some(format!(
+            "if `{0}` is a new check, `--accept {0}` adds its verdict to expected.toml",
+            check.id
+        ))
+    }
+
     /// Returns whether `check` runs on the sample.
     fn runs(&self, package: &Package, check: &CheckInfo) -> bool {
         let is_extension = package.exercise.has_extension_among(&check.requirements);
@@ -71,7 +98,10 @@ impl Expected {
 
     /// Returns the expected verdict of every check that runs on the sample. Fails if expected.toml
     /// lists another check.
-    fn verdict_of_each_check(&self, package: &Package) -> Result<Verdicts, InvalidExpected> {
+    pub(super) fn verdict_of_each_check(
+        &self,
+        package: &Package,
+    ) -> Result<Verdicts, InvalidExpected> {
         let default = self.verdicts.get("default").unwrap_or(&Verdict::Passed);
         let mut all = Verdicts::new();
         for check in &package.checks {
@@ -159,12 +189,17 @@ impl Sample {
         all
     }
 
-    fn folder(&self) -> String {
+    pub(super) fn folder(&self) -> String {
         format!("{}/{}", samples::FOLDER, self.name)
     }
 
-    fn expected_path(&self) -> String {
+    pub(super) fn expected_path(&self) -> String {
         format!("{}/{}", self.folder(), samples::EXPECTED)
+    }
+
+    /// Returns the sample's files, with its patch applied.
+    pub(super) fn files(&self, course: &Course) -> Result<samples::Files, samples::SampleError> {
+        samples::files(course, &self.name)
     }
 
     pub(crate) fn read_expected(&self, course: &Course) -> Result<Expected, InvalidExpected> {
@@ -176,13 +211,14 @@ impl Sample {
 
     /// Returns the sample as a job for the command `verify`, which expects the verdicts and the
     /// findings that the sample's expected.toml gives.
-    fn case<'p>(
+    pub(super) fn case<'p>(
         &self,
         course: &Course,
         package: &Package,
         rules: &CourseRules,
     ) -> Result<VerifyCase<'p>, Problem> {
-        let files = samples::files(course, &self.name)
+        let files = self
+            .files(course)
             .map_err(|error| Problem::new(self.folder(), error))?;
         let invalid = |error| Problem::new(self.expected_path(), error);
         let expected = self.read_expected(course).map_err(invalid)?;
@@ -193,7 +229,7 @@ impl Sample {
 
         // An instructor may add a lint to course.toml at any time, so `default` does not cover it.
         let mut unpinned = results::course_lints(rules);
-        unpinned.retain(|id| !expected.verdicts.contains_key(&id.to_string()));
+        unpinned.retain(|id| !expected.lists(id));
 
         Ok(VerifyCase {
             location: self.folder(),
@@ -203,6 +239,9 @@ impl Sample {
             judge: Box::new(move |results| {
                 let pinned = results::without_checks(results, &unpinned);
                 let mut messages = results::differences(&pinned, &wanted, MISMATCH);
+                if !messages.is_empty() {
+                    messages.extend(expected.suggest_acceptance(&pinned, &wanted));
+                }
                 messages.extend(expected.compare_findings(results));
                 messages
             }),
@@ -285,8 +324,7 @@ pub fn correct_cases<'p>(
     selects: impl Fn(&CheckId) -> bool,
 ) -> Vec<VerifyCase<'p>> {
     selected_cases(course, package, Verdict::Passed, |expected, id| {
-        let mut verdicts = expected.verdicts.values();
-        selects(id) && verdicts.all(|verdict| *verdict == Verdict::Passed)
+        selects(id) && expected.is_correct_work()
     })
 }
 
@@ -309,7 +347,7 @@ pub fn selected_cases<'p>(
         let Ok(expected) = sample.read_expected(course) else {
             continue;
         };
-        let Ok(files) = samples::files(course, &sample.name) else {
+        let Ok(files) = sample.files(course) else {
             continue;
         };
 

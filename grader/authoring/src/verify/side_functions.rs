@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::cap::{settings_path, starter};
 use super::case::VerifyCase;
-use super::core_api;
+use super::files::settings_path;
 use super::results::{self, Verdicts};
+use super::{core_api, starter};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -54,7 +54,7 @@ pub(super) fn list(course: &Course, package: &Package) -> BTreeSet<String> {
     let is_listed =
         |name: &String| exercise.core.contains(name) || exercise.side.contains_key(name);
 
-    let mut names = core_api::left_to_student(&starter(course, package), is_listed);
+    let mut names = core_api::left_to_student(&starter::sources(course, package), is_listed);
     names.extend(exercise.side.keys().cloned());
     names
 }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::cap::{settings_path, starter};
 use super::case::VerifyCase;
+use super::files::settings_path;
 use super::results::{self, Verdicts};
-use super::{Problem, core_api};
+use super::{Problem, core_api, starter};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -116,7 +116,7 @@ fn lists(stage: &WorkStage, function: &str) -> bool {
 
 /// Returns the names that a stage may list.
 fn list_functions(course: &Course, package: &Package) -> BTreeSet<String> {
-    let starter = starter(course, package);
+    let starter = starter::sources(course, package);
 
     let mut names = core_api::names(&reference::sources(course, package));
     names.extend(core_api::names(&starter));

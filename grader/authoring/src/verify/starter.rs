@@ -1,14 +1,65 @@
-//! Checks that a starter manifest asks for exactly the crates that the kit is built with.
+//! Checks that a starter asks for exactly the crates that the kit is built with, and that its
+//! signatures fit the tests.
 
 use std::collections::BTreeSet;
 
 use semver::Version;
 
+use super::samples;
+use super::warnings::Warning;
+use moulinette_compile::{reference, signatures};
 use moulinette_course::Course;
+use moulinette_course::catalog::Package;
 use moulinette_course::lockfile::Lockfile;
 use moulinette_course::manifest::CargoManifest;
 use moulinette_course::manifest::types::Dependency;
 use moulinette_model::exercise::Exercise;
+use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::sources::{Sources, words};
+
+/// Returns the manifest and the Rust sources of an exercise's starter.
+pub(super) fn sources(course: &Course, package: &Package) -> Sources {
+    let folder = format!("templates/{}/", package.exercise.id);
+    samples::to_sources(course.texts(&folder), &package.suite.test_work)
+}
+
+/// Returns a warning for each function or field that the tests use, and whose signature in the
+/// starter is not that of the reference. `results` are those of the starter. If all checks compile
+/// with the starter, such a difference does no harm.
+pub(super) fn warn_of_signatures(
+    course: &Course,
+    package: &Package,
+    results: &[CheckRecord],
+) -> Vec<Warning> {
+    if !results.iter().any(|it| it.verdict == Verdict::NotCompiled) {
+        return Vec::new();
+    }
+
+    let with_secrets = true;
+    let test_code = package.suite.test_code(with_secrets);
+    let used = BTreeSet::from_iter(words(&test_code));
+
+    let starter = sources(course, package).files;
+    let solution = reference::sources(course, package).files;
+
+    let mut warnings = Vec::new();
+    for difference in signatures::compare(&starter, &solution) {
+        let own_name = words(&difference.name).last();
+        if !own_name.is_some_and(|name| used.contains(name)) {
+            continue;
+        }
+
+        let message = "tests do not compile with the starter, which has another signature than the \
+            reference; correct the starter, or accept this warning if the change is the task";
+        let detail = format!(
+            "the starter has `{}`, and the reference has `{}`",
+            difference.of_starter, difference.of_solution
+        );
+        warnings.push(Warning::new("signature", &difference.name, message).with_detail(detail));
+    }
+    warnings
+}
 
 /// Returns a message for each difference between the `starter` manifest and the prebuilt crates.
 pub(super) fn check(course: &Course, exercise: &Exercise, starter: &str) -> Vec<String> {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::cap::settings_path;
+use super::files::settings_path;
 use super::warnings::Warning;
 use super::{Problem, cached};
 use moulinette_course::catalog::Package;

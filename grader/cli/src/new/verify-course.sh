@@ -7,7 +7,7 @@ work=$PWD/target/course-ci
 export MOULINETTE_CACHE=$work/cache
 mkdir -p "$work"
 
-# A record holds for one release of Rust, so the workflows name a release.
+# The workflows name a release, so that a new Rust cannot fail a push.
 install_rust() {
   if [[ -n ${RUST_RELEASE-} && $(rustc --version) != "rustc $RUST_RELEASE"[.\ ]* ]]; then
     rustup toolchain install "$RUST_RELEASE" --profile minimal --no-self-update

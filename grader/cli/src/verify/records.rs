@@ -1,5 +1,6 @@
 //! Compares an exercise with the record of its last successful verification, and updates the record.
 
+use std::io;
 use std::path::Path;
 
 use crate::{CliError, Common, output};
@@ -7,7 +8,6 @@ use moulinette_authoring::verify::record::Record;
 use moulinette_course::Origin;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;
-use moulinette_host::toolchain::pinned;
 use moulinette_model::ids::ExerciseId;
 
 /// The stored record of an exercise, and the record of its current state.
@@ -27,18 +27,38 @@ impl<'a> Records<'a> {
         };
 
         let id = &package.exercise.id;
-        let rust_release = pinned::release(grader.env.toolchain.version());
         Some(Self {
             root,
             id,
             stored: Record::read(root, id),
-            current: Record::new(course, package, rust_release),
+            current: Record::new(course, package),
         })
     }
 
-    /// Returns whether the exercise was found valid in its current state.
-    pub(super) fn is_verified(&self) -> bool {
+    fn fit(&self) -> bool {
+        self.stored
+            .as_ref()
+            .is_some_and(|it| it.fits(&self.current))
+    }
+
+    fn are_equal(&self) -> bool {
         self.stored.as_ref() == Some(&self.current)
+    }
+
+    /// Returns whether `package` was found valid in its current state, so that no code need run.
+    pub(super) fn is_verified(&self, grader: &Grader, package: &Package) -> bool {
+        if !self.fit() {
+            return false;
+        }
+
+        // One general crate that cargo cannot find fails the build of every kit. The verification
+        // then reports the cause.
+        let env = &grader.env;
+        let resolve = || {
+            env.kit
+                .can_resolve(&env.course, &package.exercise, &env.toolchain)
+        };
+        self.are_equal() || resolve().unwrap_or(false)
     }
 
     /// Returns a line with the inputs that have changed, if any are known. A failed check cannot
@@ -48,16 +68,31 @@ impl<'a> Records<'a> {
         (!list.is_empty()).then(|| format!("changed since {} was last valid: {list}", self.id))
     }
 
-    /// Stores the result of a full verification. A failure to write is only a warning.
-    pub(super) fn update(&self, is_valid: bool, common: &Common) -> Result<(), CliError> {
-        let path = Record::path(self.id);
-        let (action, result) = match (is_valid, self.is_verified()) {
-            (true, false) => ("wrote", self.current.write(self.root, self.id)),
-            // The record would hide this failure from `--changed`.
-            (false, true) => ("removed", fs_err::remove_file(self.root.join(&path))),
-            (true, true) | (false, false) => return Ok(()),
-        };
+    /// Records that a full verification has found the exercise valid.
+    pub(super) fn write(&self, common: &Common) -> Result<(), CliError> {
+        if self.are_equal() {
+            return Ok(());
+        }
+        self.report("wrote", self.current.write(self.root, self.id), common)
+    }
 
+    /// Removes a record that fits, because the record would hide wrong results from `--changed`.
+    pub(super) fn remove(&self, common: &Common) -> Result<(), CliError> {
+        if !self.fit() {
+            return Ok(());
+        }
+        let path = self.root.join(Record::path(self.id));
+        self.report("removed", fs_err::remove_file(path), common)
+    }
+
+    /// Prints the `result` of an `action` on the record. A failure is only a warning.
+    fn report(
+        &self,
+        action: &str,
+        result: io::Result<()>,
+        common: &Common,
+    ) -> Result<(), CliError> {
+        let path = Record::path(self.id);
         match result {
             Ok(()) => output::print(&format!("{action} {path}"))?,
             Err(error) => output::warn(&format!("the result was not recorded: {error}"), common),

@@ -65,7 +65,7 @@ impl Kit {
     }
 
     /// Writes the workspace of a set into `folder`, and the runtime beside it.
-    fn write_workspaces(
+    pub(super) fn write_workspaces(
         &self,
         folder: &Path,
         course: &Course,

@@ -9,7 +9,6 @@ use serde::de::DeserializeOwned;
 use moulinette_course::Course;
 use moulinette_course::config::crates;
 use moulinette_course::lockfile::{Locked, Lockfile};
-use moulinette_model::exercise::Exercise;
 
 #[derive(Default, Deserialize)]
 struct Allowed {
@@ -26,28 +25,7 @@ pub(super) fn describe(course: &Course) -> String {
 
     let mut roots = shared_crates(course);
     roots.extend(crates_of_exercises(course, &lockfile.package));
-    describe_crates(course, &roots, &lockfile)
-}
-
-/// Like [`describe`], for one `exercise`. `folders` has the course's crates that the exercise uses.
-pub(super) fn describe_exercise(
-    course: &Course,
-    exercise: &Exercise,
-    folders: &[String],
-) -> String {
-    let mut roots = shared_crates(course);
-    roots.extend_from_slice(&exercise.crates);
-    for folder in folders {
-        let manifest = course.manifest_in(folder);
-        roots.extend(manifest.package_name().map(str::to_owned));
-        roots.extend(manifest.dependencies().iter().map(|it| it.name.to_owned()));
-    }
-    describe_crates(course, &roots, &parse(course, "Cargo.lock"))
-}
-
-/// Describes the crates `roots` and their dependencies.
-fn describe_crates(course: &Course, roots: &[String], lockfile: &Lockfile) -> String {
-    let with_dependencies = reachable(roots, lockfile);
+    let with_dependencies = lockfile.reachable(&roots);
 
     // Collect the versions of the third-party crates, and the names of the direct dependencies.
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
@@ -106,23 +84,6 @@ fn crates_of_exercises(course: &Course, locked: &[Locked]) -> Vec<String> {
         roots.extend(allowed.crates);
     }
     roots
-}
-
-/// Returns the Cargo packages of `lockfile` that `roots` names, together with their
-/// transitive dependencies.
-fn reachable<'a>(roots: &[String], lockfile: &'a Lockfile) -> Vec<&'a Locked> {
-    let mut pending = roots.to_vec();
-    let mut seen = BTreeSet::new();
-    let mut reached = Vec::new();
-    while let Some(dependency) = pending.pop() {
-        for package in lockfile.resolve(&dependency) {
-            if seen.insert((&package.name, &package.version, &package.source)) {
-                pending.extend_from_slice(&package.dependencies);
-                reached.push(package);
-            }
-        }
-    }
-    reached
 }
 
 /// Parses a TOML file of the course. An invalid file gives the default value, because the catalog

@@ -193,9 +193,12 @@ pub(super) fn assign_checks<'c>(
         let is_left_over = criterion_indices.is_empty() && !voided.contains_key(&check.id);
         if is_left_over && reports_leftovers {
             let message = format!("no criterion selects `{}`", check.id);
-            let remedy = "add it to the `checks` of a criterion, or add `\"*\"` for all that are \
-                 left; a criterion with `points = 0` takes checks that do not count";
-            source.report("", message, remedy);
+            let remedy = format!(
+                "add `\"{}\"` to the `checks` of a criterion, or add `\"*\"` for all that are \
+                 left; a criterion with `points = 0` takes checks that do not count",
+                check.id
+            );
+            source.report("", message, &remedy);
         }
         for index in criterion_indices {
             checks_by_criterion[index].push(check);
