@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::{CliError, Common, class_folder};
+use crate::{CliError, Common};
+use moulinette_cohort::FolderLink;
 use moulinette_cohort::class::folder;
-use moulinette_cohort::{Class, FolderLink};
 use moulinette_model::advise;
 
 /// The value of `--rubrics` that returns a class to the course's rubrics.
@@ -15,11 +15,9 @@ const NONE: &str = "none";
 ///
 /// # Errors
 ///
-/// Fails if the remembered folder is gone, if the class has its own rubrics from moulinette 3, or
-/// if `--rubrics` names the record of a class.
+/// Fails if the remembered folder is gone, or if `--rubrics` names the record of a class.
 pub(super) fn choose(dir: &Path, common: &Common) -> Result<Option<PathBuf>, CliError> {
     let Some(given) = &common.rubrics else {
-        Class::refuse_own_rubrics(dir)?;
         return Ok(FolderLink::Rubrics.find(dir)?);
     };
     if given.as_os_str() == NONE {
@@ -35,15 +33,6 @@ pub(super) fn choose(dir: &Path, common: &Common) -> Result<Option<PathBuf>, Cli
         )));
     }
     Ok(Some(given.clone()))
-}
-
-/// Fails if `dir` or a class in `dir` has its own rubrics from moulinette 3.
-pub(super) fn refuse_own_rubrics(dir: &Path) -> Result<(), CliError> {
-    Class::refuse_own_rubrics(dir)?;
-    for class in class_folder::list_classes(dir)? {
-        Class::refuse_own_rubrics(&class)?;
-    }
-    Ok(())
 }
 
 /// Fails unless the rubrics that `dir` remembers exist, and are the rubrics that `common` selects.

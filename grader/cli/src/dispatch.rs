@@ -9,8 +9,8 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, default_card,
-    doctor, explain, grade, handout, history, init, kit, mark, new, output, removed, replay,
-    report, rescore, rubric, sample, schema, similarity, sync, verify, watch,
+    doctor, explain, grade, handout, history, init, kit, mark, new, output, replay, report,
+    rescore, rubric, sample, schema, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -29,12 +29,7 @@ pub fn main(program: Program) -> ExitCode {
             if error.use_stderr() {
                 default_card::remove_after_usage_error(&parser);
             }
-
-            let Some(message) = removed::explain(&error, &mut parser) else {
-                error.exit();
-            };
-            output::complain(&message);
-            return ExitCode::from(Exit::Usage.code());
+            error.exit();
         }
     };
     let Cli { command, common } =

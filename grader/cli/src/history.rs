@@ -30,7 +30,6 @@ pub(super) struct HistoryArgs {
 /// Restores a state of the class, shows the changes of one state, or lists all states.
 pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
     Class::refuse_unsupported(&args.dir)?;
-    Class::refuse_own_rubrics(&args.dir)?;
     if let Some(number) = args.restore {
         return restore(args, number, common);
     }

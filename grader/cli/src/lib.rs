@@ -39,7 +39,6 @@ mod options;
 mod output;
 mod program;
 mod progress;
-mod removed;
 mod replay;
 mod report;
 mod rescore;

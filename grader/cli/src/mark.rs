@@ -46,7 +46,6 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         if !is_folder {
             // This fails unless the directory is a class.
             Class::open(&args.dir)?;
-            Class::refuse_own_rubrics(&args.dir)?;
         }
         let login = login().ok();
         args.links

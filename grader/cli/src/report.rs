@@ -338,21 +338,22 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
         Err(error) => return Err(CliError::usage(error)),
     };
 
-    let card: Scorecard = serde_json::from_slice(&bytes).map_err(|error| {
+    let invalid = |error: serde_json::Error| {
         CliError::Usage(format!(
             "`{}` is not a valid scorecard: {error}; give one that the `--output` of `grade` wrote",
             path.display()
         ))
-    })?;
+    };
 
-    // Version 1 did not say which checks are secret, so its scorecards cannot be redacted.
-    if card.grader.starts_with("1.") {
+    let fields: serde_json::Value = serde_json::from_slice(&bytes).map_err(invalid)?;
+    let version = fields["grader"].as_str().unwrap_or_default();
+    if let Some(("1" | "2" | "3", _)) = version.split_once('.') {
         return Err(CliError::Usage(format!(
-            "`{}` is a scorecard of moulinette 1; grade the submission again, or use moulinette 2.0",
+            "`{}` is a scorecard of moulinette {version}; use that version, or grade the submission again",
             path.display()
         )));
     }
-    Ok(card)
+    serde_json::from_slice(&bytes).map_err(invalid)
 }
 
 /// Returns `options` with the colours and the width that suit standard output.

@@ -98,10 +98,6 @@ fn rescore_folder(
 ) -> Result<Exit, CliError> {
     let mut failures = Failures::default();
     if let Some(site) = site {
-        // Moulinette 3 did not remember a folder's rubrics, so a new class could get wrong ones.
-        if common.rubrics.is_none() {
-            class_rubrics::refuse_own_rubrics(&args.dir)?;
-        }
         let common = &Common {
             rubrics: class_rubrics::choose(&args.dir, common)?,
             ..common.clone()

@@ -155,8 +155,6 @@ fn require_synced(class: &Class, common: &Common) -> Result<(), CliError> {
 /// Fails if the existing class or folder `dir` has lost its rubrics, or if `--rubrics` names other
 /// rubrics. Only `rescore` changes the rubrics of a synced class, because it has a preview.
 fn require_remembered_in_all_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
-    class_rubrics::refuse_own_rubrics(dir)?;
-
     if folder::is_class(dir) || class_folder::read_site(dir)?.is_some() {
         class_rubrics::require_remembered(dir, common)?;
     }

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClassState, CohortError, Upload};
 use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HISTORY, MARKS, STATE_FILE};
-use crate::disk::storage::{self, Format, Remedy, StateFormat, StorageError};
+use crate::disk::storage::{self, Format, Remedy, StorageError};
 use marker_files::MarkerFiles;
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
@@ -36,7 +36,6 @@ pub(crate) mod marker_files;
 pub(crate) mod materials;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
-mod scoring_version;
 pub(crate) mod setting_change;
 pub(crate) mod state;
 pub(crate) mod state_diff;
@@ -385,11 +384,7 @@ pub(super) fn parse_state(
     bytes: &[u8],
     remedy: Remedy,
 ) -> Result<ClassState, StorageError> {
-    let mut state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
-    if state.format == StateFormat::V3 {
-        version::removed_keys::drop_unused(&mut state);
-        state.format = StateFormat::V4;
-    }
+    let state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
 
     // The rest of the crate indexes the uploads without checking.
     let upload_count = state.uploads.len();

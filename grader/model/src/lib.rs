@@ -36,7 +36,6 @@ pub mod percentage;
 pub mod points;
 pub mod progress;
 pub mod reason;
-pub mod removed;
 pub mod repetition;
 pub mod result;
 pub mod rounding;

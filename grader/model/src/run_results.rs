@@ -173,9 +173,6 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
-    /// The measured result of a budget that a version before 4.0 stored as `not_run`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub blocked: Option<Box<Blocked>>,
     /// The earlier runs, if the check was repeated. A scorecard keeps them in its timing block.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
@@ -213,35 +210,11 @@ impl CheckRecord {
             was_refused_a_thread: false,
             peak: Default::default(),
             measurement: None,
-            blocked: None,
             repetitions: Vec::new(),
             wall_ms: 0.0,
             cpu_ms: 0.0,
         }
     }
-
-    /// Restores the measured result of a budget that a version before 4.0 stored as `not_run`.
-    pub fn restore_measured_result(&mut self) {
-        let Some(blocked) = self.blocked.take() else {
-            return;
-        };
-        self.verdict = blocked.verdict;
-        self.detail = blocked.detail;
-        self.reason = None;
-        self.measurement = blocked.measurement;
-    }
-}
-
-/// The measured result of a budget, which versions before 4.0 stored apart if other checks failed.
-/// Classes keep such results.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct Blocked {
-    /// The verdict of the measurement.
-    verdict: Verdict,
-    /// The explanation of that verdict.
-    detail: String,
-    /// The measured figures.
-    measurement: Option<Measurement>,
 }
 
 /// One run of a program, shortened for a report.

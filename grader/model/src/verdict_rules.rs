@@ -44,8 +44,6 @@ impl VerdictRules {
         }
 
         for record in checks {
-            record.restore_measured_result();
-
             let old_limit = earlier.limits.get(&record.id);
             let new_limit = self.limits.get(&record.id);
 

@@ -22,7 +22,6 @@ pub(crate) fn apply_needs(
     rubric: &Rubric,
 ) -> CheckRecord {
     let mut record = record.clone();
-    record.restore_measured_result();
     if record.id.kind() != CheckKind::Budget || !is_passed_or_undecided(record.verdict) {
         return record;
     }
@@ -145,19 +144,5 @@ mod tests {
             let exceptions = [("hidden/b", Verdict::Inconclusive), other];
             assert_eq!(budget_verdict(&subject, &exceptions), expected);
         }
-    }
-
-    #[test]
-    fn budget_that_version_3_blocked_counts_by_its_measurement() {
-        let stored = r#"{
-            "id": "budget/quick", "verdict": "not_run", "detail": "", "wall_ms": 0, "cpu_ms": 0,
-            "blocked": { "by": ["spec/a"], "verdict": "passed", "detail": "", "measurement": null }
-        }"#;
-        let budget: CheckRecord = serde_json::from_str(stored).unwrap();
-        let needed = crate::testing::record(&check_id("hidden/b"), Verdict::Passed);
-        let rubric = with_critical(&["hidden/b"]).rubric;
-
-        let counted = apply_needs(&budget, &[(&needed.id, &needed)].into(), &rubric);
-        assert_eq!(counted.verdict, Verdict::Passed);
     }
 }

@@ -314,7 +314,7 @@ fn find_cap(checks: &[CheckScore], uncapped: &Exact, critical: &Critical) -> Opt
     Some(CapScore {
         limit: critical.cap,
         uncapped: uncapped.round(),
-        scaled: Some(scaled.round()),
+        scaled: scaled.round(),
         checks: failed,
     })
 }

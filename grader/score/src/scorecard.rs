@@ -288,10 +288,8 @@ pub struct CapScore {
     pub limit: Points,
     /// The points that the criteria earned, out of 100.
     pub uncapped: Points,
-    /// The same points out of `limit`, before penalties. Absent before version 4.0, where capped
-    /// work earned exactly `limit`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub scaled: Option<Points>,
+    /// The same points out of `limit`, before penalties.
+    pub scaled: Points,
     /// The critical checks that did not pass, in the exercise's order.
     pub checks: Vec<CheckId>,
 }

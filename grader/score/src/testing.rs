@@ -147,7 +147,6 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         resource: None,
         was_refused_a_thread: false,
         peak: Default::default(),
-        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 1.0,

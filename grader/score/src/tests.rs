@@ -440,13 +440,11 @@ fn contradictory_rubrics_are_refused() {
 #[test]
 fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let subject = subject("ex00", two_criteria());
-    let mut card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
+    let card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
 
-    // A scorecard of version 3.0 can hide a whole criterion.
-    card.exercises[0].criteria[1].visibility = crate::scorecard::Visibility::Hidden;
     let seen = card.clone().for_audience(Audience::Student);
     let exercise = &seen.exercises[0];
-    assert_eq!(exercise.criteria.len(), 1);
+    assert_eq!(exercise.criteria.len(), 2);
 
     let shown: Vec<(String, bool, bool)> = exercise
         .checks
@@ -463,8 +461,8 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
         ("spec/a", true, true),
         ("spec/b", true, true),
         ("hidden/c", true, false),
-        ("hidden/d", false, false),
-        ("spec/e", false, false),
+        ("hidden/d", true, false),
+        ("spec/e", true, true),
     ];
     assert_eq!(
         shown,

@@ -17,7 +17,6 @@ mod init;
 mod languages;
 mod own_files;
 mod reference;
-mod removed;
 mod rubrics;
 mod status; // every exit status and its message
 

@@ -141,9 +141,8 @@ pub enum CrateError {
     },
     /// A given folder is or contains a problem package of a programming contest.
     #[error(
-        "`{}` is a contest package, and adopting such packages was removed in version 4.0; replace \
-         the package by a crate with the solution in `src` and the test data in `cases` (see \
-         docs/programs.md)",
+        "`{}` is a contest package, which cannot be adopted; replace the package by a crate with \
+         the solution in `src` and the test data in `cases` (see docs/programs.md)",
         path.display()
     )]
     ContestPackage {

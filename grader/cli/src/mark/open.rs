@@ -26,7 +26,6 @@ struct CourseParts {
 pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
     let file_times = FileTimes::read(dir);
     let class = Class::open(dir)?;
-    Class::refuse_own_rubrics(dir)?;
 
     let (parts, warning) = choose_parts(&class, common)?;
     class.refuse_old_scoring(&parts.catalog)?;

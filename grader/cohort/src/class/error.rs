@@ -1,43 +1,22 @@
 //! The errors of opening a class directory, and of looking things up in it.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use super::folder;
 use crate::StudentId;
-use crate::disk::layout::{APPLIED_RUBRICS, STATE_FILE};
+use crate::disk::layout::STATE_FILE;
 use moulinette_model::advise;
 
 /// An argument names a class, or a part of a class, that cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClassError {
     #[error(
-        "`{dir}` is a class of moulinette 1; first open it with moulinette 2.0, by running \
-         `{rescore}` with that version (see docs/stability.md)",
-        rescore = advise!("rescore {} --apply", dir.display())
+        "`{dir}` was graded by a version that is no longer supported; use moulinette 4.0 to finish \
+         the class, or to grade it again"
     )]
-    ClassOfVersion1 { dir: PathBuf },
-    #[error("state {number} is of moulinette 1, and cannot be read; choose a later state")]
-    StateOfVersion1 { number: u32 },
-    #[error(
-        "`{dir}` has {feature}, which version 4.0 does not read; finish this class with \
-         moulinette 3.0 (see docs/stability.md)"
-    )]
-    ClassWithRemovedFeature { dir: PathBuf, feature: String },
-    #[error("state {number} has {feature}, which version 4.0 does not read; choose another state")]
-    StateWithRemovedFeature { number: u32, feature: String },
-    #[error(
-        "`{path}` has been filled in, but this version does not read that file; {}move the file \
-         out of the class and enter its points and comments with `{mark}`",
-        if *is_of_version_3 { "finish this class with moulinette 3.0, or " } else { "" },
-        mark = advise!("mark {}", dir.display())
-    )]
-    FilledSheet {
-        dir: PathBuf,
-        path: PathBuf,
-        /// Whether moulinette 3.0 can still open the class.
-        is_of_version_3: bool,
-    },
+    UnsupportedClass { dir: PathBuf },
+    #[error("state {number} was graded by a version before 4.0; choose a later state")]
+    UnsupportedState { number: u32 },
     #[error(
         "`{dir}` was scored by an earlier version of moulinette, in which caps and budgets counted \
          differently; preview the new marks with `{rescore}`, then add `--apply`, or finish the class \
@@ -72,22 +51,6 @@ pub enum ClassError {
         rescore = advise!("rescore {} --apply", dir.display())
     )]
     RubricsMoved { dir: PathBuf, folder: PathBuf },
-    /// `names` lists the own rubrics, as in `course.toml, ex00.toml`.
-    #[error(
-        "`{dir}` has its own version of {names}, but rubrics now come only from the course or from \
-         `--rubrics`; nothing was changed. Copy {names} from `{record}` to a new folder `{folder}`, \
-         preview the marks with `{rescore}`, then add `--apply`. If you made the class or its folder \
-         of classes with `--rubrics`, rescore that class or folder with the same option instead",
-        folder = suggest_folder(dir),
-        record = dir.join(APPLIED_RUBRICS).display(),
-        rescore = advise!("rescore {} --rubrics {}", dir.display(), suggest_folder(dir))
-    )]
-    OwnRubrics { dir: PathBuf, names: String },
-    #[error(
-        "state {number} has its own version of {names}, but rubrics now come only from the course \
-         or from `--rubrics`; give `--rubrics` a folder with {names}, or choose another state"
-    )]
-    StateWithOwnRubrics { number: u32, names: String },
     #[error(
         "`{path}` was edited, but is only a record; nothing was changed. Move the file to the \
          folder that the class takes its rubrics from, or to a folder that you give with \
@@ -122,12 +85,6 @@ pub enum ResultsError {
         dir: PathBuf,
         students: Vec<(StudentId, String)>,
     },
-}
-
-/// Returns a name for a new folder with the rubrics of the class in `dir`.
-fn suggest_folder(dir: &Path) -> String {
-    let dir = dir.canonicalize().unwrap_or_else(|_| dir.to_owned());
-    format!("rubrics-of-{}", folder::name_of(&dir))
 }
 
 fn list_reasons(students: &[(StudentId, String)]) -> String {

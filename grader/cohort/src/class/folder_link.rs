@@ -26,7 +26,7 @@ pub enum FolderLink {
 #[derive(Serialize, Deserialize)]
 struct Paths {
     format: Format,
-    /// The canonical path of the linked folder. The key is the one that moulinette 3 reads.
+    /// The canonical path of the linked folder.
     #[serde(rename = "course")]
     folder: PathBuf,
     /// The canonical path of the class directory.

@@ -53,7 +53,9 @@ impl Heading {
 /// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     let (bytes, _) = read_bytes(dir, number)?;
-    version::refuse_state(number, &bytes)?;
+    if version::predates_version_4(&bytes) {
+        return Err(ClassError::UnsupportedState { number }.into());
+    }
 
     let path = history_file(dir, number);
     Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)

@@ -27,10 +27,6 @@ pub struct Rubrics(BTreeMap<String, File>);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct File {
     text: String,
-    /// Set by moulinette 2 and 3 if the text was the class's *own* version, which replaced the
-    /// course's file. Such a class is refused until `--rubrics` supplies the file.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    replaces: Option<String>,
     /// For `course.toml`, the class's assignment and its due date in Moodle, which completes the text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     moodle_due: Option<(String, Timestamp)>,
@@ -64,7 +60,6 @@ impl Rubrics {
                 name,
                 File {
                     text: text.into_owned(),
-                    replaces: None,
                     moodle_due,
                 },
             );
@@ -72,24 +67,11 @@ impl Rubrics {
         Self(files)
     }
 
-    /// Returns the names of the files that an earlier version kept as the class's own.
-    pub(crate) fn list_own_files(&self) -> Vec<&str> {
-        let own = self.0.iter().filter(|(_, file)| file.replaces.is_some());
-        own.map(|(name, _)| name.as_str()).collect()
-    }
-
     /// Returns the names and texts of all files.
     pub(crate) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0
             .iter()
             .map(|(name, file)| (name.as_str(), file.text.as_str()))
-    }
-
-    /// Like [`Self::files`], but the texts can be changed.
-    pub(super) fn files_mut(&mut self) -> impl Iterator<Item = (&str, &mut String)> {
-        self.0
-            .iter_mut()
-            .map(|(name, file)| (name.as_str(), &mut file.text))
     }
 
     /// Returns the text of the file `name`, or an empty text if there is no such file.

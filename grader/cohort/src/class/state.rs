@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
-use super::scoring_version::ScoringVersion;
 use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
+use super::version::ScoringVersion;
 use crate::disk::storage::StateFormat;
 use crate::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
@@ -30,7 +30,6 @@ pub struct ClassState {
     /// The format version.
     pub(crate) format: StateFormat,
     /// The rules by which the marks are computed.
-    #[serde(default = "ScoringVersion::of_older_state")]
     pub(crate) scoring: ScoringVersion,
     /// The last change that was recorded in the history.
     pub revision: Revision,
@@ -168,9 +167,6 @@ pub struct Settings {
     pub grader: String,
     /// The version of the compiler.
     pub toolchain: String,
-    /// Set by moulinette 2 and 3, and kept because the names of their results depend on it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) expansion: Option<u32>,
 }
 
 impl ClassState {
@@ -233,7 +229,6 @@ impl Settings {
             verdict_rules: BTreeMap::new(),
             grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
             toolchain: toolchain.unwrap_or_default().to_owned(),
-            expansion: None,
         }
         .with_verdict_rules(catalog)
     }

@@ -14,7 +14,6 @@ use moulinette_course::Course;
 mod values;
 
 use values::Values;
-pub(super) use values::{concerns_class, is_graded};
 
 /// Returns the settings that differ between two states, apart from the hand marks.
 pub(crate) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {

@@ -1,95 +1,93 @@
-//! Refuses the classes of moulinette 1, whose marks follow other rules, and the classes that
-//! depend on a removed feature.
+//! Upgrades the classes of moulinette 4, and refuses older classes.
+//!
+//! Version 5 counts an unwritten check like a failed check, so the same results and rubrics can give
+//! other marks. A class of version 4 keeps its marks until the instructor has applied that rule.
 
 use std::path::Path;
 
-use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
 
 use super::{Class, ClassError};
 use crate::CohortError;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
-use hand_sheet::is_filled_in;
+use moulinette_course::catalog::Catalog;
 
-mod hand_sheet;
-pub(super) mod removed_keys;
-
-/// The keys of a stored state that tell which version of moulinette wrote the state.
-#[derive(Default, Deserialize)]
-struct VersionKeys {
-    format: String,
-    /// Moulinette 1 and 2.0 name the same format, but only 2.0 writes this key.
-    #[serde(rename = "is_of_version_1_1")]
-    key_of_moulinette_2: Option<bool>,
-    /// The applied text of `hand-marks.csv`. Moulinette 3.0 cannot read a state without this key.
-    hand_marks: Option<String>,
+/// The rules by which a class's marks are computed from its results.
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Display,
+)]
+pub(crate) enum ScoringVersion {
+    /// The rules of moulinette 4.
+    #[serde(rename = "4")]
+    #[display("version 4")]
+    V4,
+    /// The present rules.
+    #[default]
+    #[serde(rename = "5")]
+    #[display("version 5")]
+    V5,
 }
 
-impl VersionKeys {
-    fn is_version_1(&self) -> bool {
-        self.format == "moulinette.class/2" && self.key_of_moulinette_2.is_none()
+/// Returns whether the stored `state` was graded before version 4.0. A damaged state was not.
+pub(super) fn predates_version_4(state: &[u8]) -> bool {
+    #[derive(Deserialize)]
+    struct State {
+        format: String,
+        settings: Settings,
+    }
+    #[derive(Deserialize)]
+    struct Settings {
+        /// Version 4.0 keeps this key for as long as a class has results of an older version.
+        expansion: Option<IgnoredAny>,
     }
 
-    /// Names a removed feature that `state`, the `class.json` with these keys, depends on.
-    fn find_removed_feature(&self, state: &[u8]) -> Option<String> {
-        if !matches!(&*self.format, "moulinette.class/2" | "moulinette.class/3") {
-            return None;
-        }
-        if self.hand_marks.as_deref().is_some_and(is_filled_in) {
-            return Some("points or comments from hand-marks.csv".to_owned());
-        }
-        removed_keys::find(&serde_json::from_slice(state).ok()?)
-    }
-}
-
-/// Fails if `state`, the state with this `number` in a history, is of moulinette 1 or depends on a
-/// removed feature.
-pub(super) fn refuse_state(number: u32, state: &[u8]) -> Result<(), ClassError> {
-    let keys: VersionKeys = serde_json::from_slice(state).unwrap_or_default();
-    if keys.is_version_1() {
-        return Err(ClassError::StateOfVersion1 { number });
-    }
-    match keys.find_removed_feature(state) {
-        Some(feature) => Err(ClassError::StateWithRemovedFeature { number, feature }),
-        None => Ok(()),
-    }
+    let Ok(State { format, settings }) = serde_json::from_slice(state) else {
+        return false;
+    };
+    let has_older_format = matches!(&*format, "moulinette.class/2" | "moulinette.class/3");
+    has_older_format || settings.expansion.is_some()
 }
 
 impl Class {
-    /// Fails if `dir` holds a class of moulinette 1, or a class that depends on a removed feature.
-    /// Nothing is written. A missing or damaged `class.json` is reported when the class is opened.
+    /// Fails if `dir` holds a class that was graded before version 4.0. Nothing is written. A
+    /// missing or damaged `class.json` is reported when the class is opened.
     pub fn refuse_unsupported(dir: &Path) -> Result<(), CohortError> {
-        let state = storage::read(&dir.join(STATE_FILE));
-        let state = state.ok().flatten().unwrap_or_default();
-
-        let dir = dir.to_owned();
-        let keys: VersionKeys = serde_json::from_slice(&state).unwrap_or_default();
-        if keys.is_version_1() {
-            return Err(ClassError::ClassOfVersion1 { dir }.into());
+        let state = storage::read(&dir.join(STATE_FILE)).unwrap_or_default();
+        if state.is_some_and(|state| predates_version_4(&state)) {
+            let dir = dir.to_owned();
+            return Err(ClassError::UnsupportedClass { dir }.into());
         }
-        match keys.find_removed_feature(&state) {
-            Some(feature) => Err(ClassError::ClassWithRemovedFeature { dir, feature }.into()),
-            None => hand_sheet::refuse_file(dir, keys.hand_marks.is_some()),
-        }
+        Ok(())
     }
 
-    /// Fails if `dir` holds a class to which moulinette 2 or 3 gave its own version of a rubric.
-    /// Nothing is written. Other errors are left to [`Self::open`].
-    ///
-    /// [`Self::open`] accepts such a class, because an update with `--rubrics` is the remedy.
-    pub fn refuse_own_rubrics(dir: &Path) -> Result<(), CohortError> {
-        let Ok(class) = Self::open(dir) else {
-            return Ok(());
-        };
+    /// Returns whether the class was scored by version 4, and has a cap, a budget or a side
+    /// function, for which the rules differ. `catalog` has the present rubrics.
+    pub fn awaits_new_scoring(&self, catalog: &Catalog) -> bool {
+        if self.state.scoring == ScoringVersion::V5 {
+            return false;
+        }
 
-        let names = class.state.rubrics.list_own_files().join(", ");
-        if names.is_empty() {
-            return Ok(());
+        let is_affected = catalog.packages.values().any(|package| {
+            let has_cap = !package.rubric.critical().checks.is_empty();
+            let exercise = &package.exercise;
+            has_cap || !exercise.budgets.is_empty() || !exercise.side.is_empty()
+        });
+        is_affected || self.state.rubrics.has_critical_checks()
+    }
+
+    /// Lets the class be scored by the present rules. Nothing is written.
+    pub fn accept_new_scoring(&mut self) {
+        self.state.scoring = ScoringVersion::V5;
+    }
+
+    /// Fails if the class [awaits the new scoring](Self::awaits_new_scoring).
+    pub fn refuse_old_scoring(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        if self.awaits_new_scoring(catalog) {
+            let dir = self.dir.clone();
+            return Err(ClassError::OldScoring { dir }.into());
         }
-        Err(ClassError::OwnRubrics {
-            dir: class.dir,
-            names,
-        }
-        .into())
+        Ok(())
     }
 }

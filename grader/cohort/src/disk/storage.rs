@@ -33,14 +33,10 @@ pub enum Format {
     V2,
 }
 
-/// Like [`Format`], for `class.json`. Only that file has changed since moulinette 2.0, so 2.0 either
-/// refuses a class or can read all its files.
+/// Like [`Format`], for `class.json`, which has a version of its own.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StateFormat {
-    /// Version 3. The states of moulinette 2.0 are read as this version.
-    #[serde(rename = "moulinette.class/3", alias = "moulinette.class/2")]
-    V3,
-    /// Version 4, whose recorded settings have none of the keys that moulinette 4.0 has removed.
+    /// Version 4.
     #[default]
     #[serde(rename = "moulinette.class/4")]
     V4,

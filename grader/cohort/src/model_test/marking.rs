@@ -296,22 +296,6 @@ fn carried_comment_keeps_its_author_and_text() {
 }
 
 #[test]
-fn comment_that_version_3_carried_over_from_its_sheet_stays() {
-    let site = resubmitted();
-    let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
-    site.save("eve", "1", "ada", carry_over);
-
-    let file = "class/marks/eve/students/ada.jsonl";
-    let text = site.fixture.read(file);
-    site.fixture
-        .write(file, &text.replace(r#""bob""#, r#""hand-marks.csv""#));
-
-    assert_eq!(site.rescore()[0], "ada 92.00");
-    let carried = site.open().marks("ada").unwrap().comments.remove(0);
-    assert_eq!(carried.author.unwrap().as_str(), "hand-marks.csv");
-}
-
-#[test]
 fn dismissed_marks_can_be_reopened() {
     let site = resubmitted();
     let stage = || site.open().marks("ada").unwrap().criteria["ex/design"].stage;

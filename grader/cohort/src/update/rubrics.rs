@@ -12,10 +12,8 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if the class holds a version of a rubric that the update would ignore: an edit in
-    /// `applied-rubrics/`, or an own rubric from moulinette 3.
+    /// Fails if a file in `applied-rubrics/` has an edit that the update would ignore.
     pub fn apply_rubrics(&mut self, mut course: Course) -> Result<Course, CohortError> {
-        self.require_files_for_own_rubrics(&course)?;
         self.refuse_edited_record(&course)?;
 
         course.moodle_due = self.class.state.rubrics.moodle_due();
@@ -27,22 +25,6 @@ impl Update {
                 .apply_all(&mut course, &self.class.dir);
         }
         Ok(course)
-    }
-
-    /// Fails unless `--rubrics` has given `course` a file for each of the class's own rubrics. With
-    /// these files, moulinette 3 would have used the same rubrics.
-    fn require_files_for_own_rubrics(&self, course: &Course) -> Result<(), ClassError> {
-        let own = self.class.state.rubrics.list_own_files();
-        if own.iter().all(|name| course.has_replaced_rubric(name)) {
-            return Ok(());
-        }
-
-        let dir = self.class.dir.clone();
-        let names = own.join(", ");
-        match self.restored {
-            Some(number) => Err(ClassError::StateWithOwnRubrics { number, names }),
-            None => Err(ClassError::OwnRubrics { dir, names }),
-        }
     }
 
     /// Fails if a file in `applied-rubrics/` was edited, unless `course` has the same text.

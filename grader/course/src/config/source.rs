@@ -15,7 +15,6 @@ use toml::de::{DeTable, DeValue, Deserializer};
 use super::keys;
 use crate::diagnostic::{Diagnostic, Location};
 use moulinette_model::language::{Language, Text};
-use moulinette_model::removed;
 
 /// The most problems that are reported for one file. The limit exists because finding the line of
 /// each problem scans the file.
@@ -84,28 +83,15 @@ pub(crate) fn parse<F: DeserializeOwned + JsonSchema, T>(
 
 impl Source<'_> {
     /// Deserializes the file, and reports its unknown keys. Returns `None` after reporting a
-    /// removed key, a missing key or a value of the wrong type.
+    /// missing key or a value of the wrong type.
     fn deserialize<F: DeserializeOwned>(&mut self, table: Spanned<DeTable<'_>>) -> Option<F> {
-        let mut has_removed_key = false;
         // With `dyn`, all kinds of file share one compiled deserializer.
         let on_unknown_key: &mut dyn FnMut(serde_ignored::Path<'_>) = &mut |path| {
             // serde_ignored writes `?` for each `Option` on the path.
             let path = path.to_string().replace("?.", "");
-            let name = remove_indices(&path);
-            match removed::replacement(&name) {
-                Some(advice) => {
-                    self.report_removed_key(&path, &name, advice);
-                    has_removed_key = true;
-                }
-                None => self.report_unknown_key(&path),
-            }
+            self.report_unknown_key(&path);
         };
         let result = serde_ignored::deserialize(Deserializer::from(table), on_unknown_key);
-
-        // Other problems may only follow from the removed key, such as a missing due date.
-        if has_removed_key {
-            return None;
-        }
 
         match result {
             Ok(parsed) => Some(parsed),
@@ -230,21 +216,6 @@ impl Source<'_> {
         }
     }
 
-    /// Reports the key at `path`, which has this `name` in the table of removed keys.
-    fn report_removed_key(&mut self, path: &str, name: &str, advice: &str) {
-        if self.problems.len() >= MAX_PROBLEMS {
-            return;
-        }
-
-        let message = format!("`{name}` was removed in version 4.0");
-        let remedy = format!("delete the key; {advice}");
-        let mut problem = Diagnostic::about(self.file, message, &remedy);
-        problem.location = self
-            .key_span(path)
-            .map(|span| Location::of(self.text, span));
-        self.problems.push(problem);
-    }
-
     /// Reports an unknown key, and suggests the keys that the schema allows in its table.
     fn report_unknown_key(&mut self, path: &str) {
         if self.problems.len() >= MAX_PROBLEMS {
@@ -313,12 +284,6 @@ impl Source<'_> {
         }
         self.problems.push(problem);
     }
-}
-
-/// Returns `path` without its array indices: `criterion.2.points` becomes `criterion.points`.
-fn remove_indices(path: &str) -> String {
-    let keys = path.split('.').filter(|key| key.parse::<usize>().is_err());
-    Vec::from_iter(keys).join(".")
 }
 
 /// Returns the element of a table or an array at `key`, which is an index for an array.

@@ -13,7 +13,6 @@ use moulinette_model::points::Points;
 use moulinette_model::rubric::{Rubric, Rule};
 use moulinette_model::rules::CourseRules;
 
-mod removed;
 mod slips;
 mod verdict_rules;
 

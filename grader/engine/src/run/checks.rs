@@ -135,7 +135,6 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         resource: None,
         was_refused_a_thread: false,
         peak: Default::default(),
-        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 0.0,

@@ -121,7 +121,6 @@ summary-graded = { $count } of { $total } checks passed
 summary-refused = refused, so no check was run
 summary-penalised = { $summary }, but { $points } lost for { $causes }
 cap-scales = Capped: marked out of { $limit } ({ $uncapped } scaled to { $scaled })
-cap-cuts = Capped at { $limit } ({ $uncapped } uncapped)
 before-cap = { $mark } before the cap
 capped =
     { $count ->

@@ -129,7 +129,6 @@ summary-graded =
 summary-refused = refusé, donc aucune vérification n'a été lancée
 summary-penalised = { $summary }, mais { $points } en moins pour { $causes }
 cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } avant plafond, { $scaled } après)
-cap-cuts = Plafonné à { $limit } ({ $uncapped } sans plafond)
 before-cap = { $mark } avant plafond
 capped =
     { $count ->

@@ -122,7 +122,7 @@ fn capped_exercise_is_not_green() {
     exercise.cap = Some(CapScore {
         limit: exercise.percentage,
         uncapped: Points::FULL,
-        scaled: None,
+        scaled: exercise.percentage,
         checks: vec![exercise.checks[0].id.clone()],
     });
 

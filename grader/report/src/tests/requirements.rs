@@ -51,7 +51,7 @@ pub(super) fn cap_by(card: &mut Scorecard, index: usize) {
     exercise.cap = Some(CapScore {
         limit: Points::rounded(60.0),
         uncapped: Points::rounded(91.0),
-        scaled: Some(Points::rounded(54.6)),
+        scaled: Points::rounded(54.6),
         checks,
     });
 }

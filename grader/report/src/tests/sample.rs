@@ -194,7 +194,6 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         resource: None,
         was_refused_a_thread: false,
         peak: Default::default(),
-        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 12.3456,

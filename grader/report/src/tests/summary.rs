@@ -53,7 +53,7 @@ fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
     exercise.cap = Some(CapScore {
         limit: low,
         uncapped: high,
-        scaled: None,
+        scaled: low,
         checks: vec![exercise.checks[0].id.clone()],
     });
     let text = crate::render(&card, Format::Terminal, &Options::default());
@@ -149,7 +149,7 @@ fn every_report_explains_a_cap() {
     exercise.cap = Some(CapScore {
         limit: Points::rounded(60.0),
         uncapped: Points::rounded(91.0),
-        scaled: Some(Points::rounded(54.6)),
+        scaled: Points::rounded(54.6),
         checks: vec![exercise.checks[6].id.clone()],
     });
     let formats = [

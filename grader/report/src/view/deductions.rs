@@ -65,6 +65,12 @@ pub fn cap(exercise: &ExerciseScore) -> Option<String> {
         check.is_some_and(|it| lacks_code(exercise, it))
     };
 
+    let effect = tr!(
+        "cap-scales",
+        limit = cap.limit,
+        uncapped = points(cap.uncapped),
+        scaled = cap.scaled
+    );
     Some(tr!(
         if exercise.is_cap_undecided() {
             "capped-undecided"
@@ -73,25 +79,9 @@ pub fn cap(exercise: &ExerciseScore) -> Option<String> {
         } else {
             "capped"
         },
-        effect = cap_effect(exercise)?,
+        effect = effect,
         count = cap.checks.len()
     ))
-}
-
-/// Returns the start of the sentence of [`cap`], which has the points but not the checks.
-fn cap_effect(exercise: &ExerciseScore) -> Option<String> {
-    let cap = exercise.cap.as_ref()?;
-    let uncapped = points(cap.uncapped);
-    let effect = match cap.scaled {
-        Some(scaled) => tr!(
-            "cap-scales",
-            limit = cap.limit,
-            uncapped = uncapped,
-            scaled = scaled
-        ),
-        None => tr!("cap-cuts", limit = cap.limit, uncapped = uncapped),
-    };
-    Some(effect)
 }
 
 /// Counts the findings behind a penalty, as in `3 compiler warnings`.

@@ -60,10 +60,10 @@ fn convert_cap(exercise: &mut ExerciseScore, scale: Scale) {
     cap.uncapped = scale.points(cap.uncapped);
 
     // Without deductions, the capped points are the mark. Rounding twice could make the two differ.
-    cap.scaled = if cap.scaled == Some(exercise.percentage) {
-        Some(scale.mark(&exercise.exact))
+    cap.scaled = if cap.scaled == exercise.percentage {
+        scale.mark(&exercise.exact)
     } else {
-        cap.scaled.map(|points| scale.points(points))
+        scale.points(cap.scaled)
     };
 }
 

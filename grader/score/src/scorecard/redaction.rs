@@ -16,8 +16,6 @@ const PUBLIC_SEED: u64 = 0;
 pub(crate) enum Visibility {
     /// Everybody.
     Public,
-    /// Instructors. Only a scorecard from before version 4.0 can have this value.
-    Hidden,
 }
 
 impl Scorecard {
@@ -84,31 +82,13 @@ impl ExerciseScore {
         has_secret_checks
     }
 
-    /// Removes everything that would show a student the criteria that only instructors see, or the
-    /// points of hidden checks.
+    /// Removes everything that would show a student the points of hidden checks.
     fn redact(&mut self) {
         // The totals would reveal the points of hidden checks.
         self.trust = None;
-        self.criteria
-            .retain(|criterion| criterion.visibility == Visibility::Public);
-
-        // A marker's comment on a criterion that was just removed is removed too.
-        self.comments.retain(|comment| match &comment.criterion {
-            Some(id) => self.criteria.iter().any(|criterion| criterion.id == *id),
-            None => true,
-        });
 
         for check in &mut self.checks {
-            let has_public_criterion = self
-                .criteria
-                .iter()
-                .any(|criterion| check.criterion.as_ref() == Some(&criterion.id));
-            let is_hidden = check.id.kind() == CheckKind::Hidden;
-
-            if !has_public_criterion {
-                check.criterion = None;
-            }
-            if !has_public_criterion || is_hidden {
+            if check.criterion.is_none() || check.id.kind() == CheckKind::Hidden {
                 check.points = None;
             }
         }

@@ -179,11 +179,16 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
             top.contains(kind) && top.contains(&format!("#student-{id}")),
             "{line}"
         );
-
-        let rows = site.grades("out", "id attention");
-        let start = format!("{id}|{kind}");
-        assert!(rows.iter().any(|row| row.starts_with(&start)), "{rows:?}");
     }
+    assert_eq!(
+        site.grades("out", "id attention"),
+        [
+            "ada|empty",
+            "bob|refused",
+            "cy|absent",
+            "stranger|unmatched uncompiled"
+        ]
+    );
 }
 
 #[test]

@@ -100,37 +100,6 @@ fn record_is_no_source_of_rubrics() {
 }
 
 #[test]
-fn own_rubrics_of_version_3_are_refused_until_a_folder_has_them() {
-    // Version 3 remembered no folder, and flagged each file that differed from the course's file.
-    let site = graded_class();
-    fs::remove_file(site.path("class/.rubrics.json")).unwrap();
-    for file in ["class/class.json", "class/history/0001.json"] {
-        let mut state = site.json(file);
-        state["rubrics"]["course.toml"]["replaces"] = "digest".into();
-        site.write(file, state.to_string());
-    }
-    assert_refused(&site, "its own version of course.toml");
-
-    site.write("new/example.toml", site.read("course/rubrics/example.toml"));
-    site.run("rescore class --apply --confirm --rubrics new")
-        .expect(2);
-
-    site.write(
-        "new/course.toml",
-        site.read("class/applied-rubrics/course.toml"),
-    );
-    site.run("rescore class --apply --rubrics new").expect(0);
-    site.run("history class --restore 1").expect(0);
-    site.run("rescore class --apply").expect(0);
-    assert_eq!(site.grades("class", "mark"), ["20.00"]);
-
-    site.run("rescore class --apply --confirm --rubrics none")
-        .expect(0);
-    let refused = site.run("history class --restore 1").expect(2);
-    assert_contains(&refused.stderr, "state 1 has its own version");
-}
-
-#[test]
 fn slurm_task_grades_with_the_rubrics_of_the_submitting_run() {
     let site = graded_class();
     let card = site.json("class/scorecards/ada.json");

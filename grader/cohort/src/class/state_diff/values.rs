@@ -78,7 +78,7 @@ pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
 
 /// Returns whether the table `assignment` of `course.toml` applies to `class`. A class without an
 /// assignment takes its dates from every assignment that has one of the class's exercises.
-pub(crate) fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
+fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
     if let Some(own) = &class.assignment {
         return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
     }
@@ -98,7 +98,7 @@ fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
     exercise.is_some_and(|id| !is_graded(id, class))
 }
 
-pub(crate) fn is_graded(exercise: &str, class: &ClassState) -> bool {
+fn is_graded(exercise: &str, class: &ClassState) -> bool {
     class
         .settings
         .exercises

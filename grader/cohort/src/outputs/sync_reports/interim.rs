@@ -59,8 +59,6 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
         let is_shown = |id: &CheckId| package.checks.iter().any(|check| check.id == *id);
         checks.retain(|record| is_shown(&record.id));
         for record in checks {
-            record.restore_measured_result();
-
             // A test becomes a stand-in only if all tests pass, the secret tests too.
             if has_secrets && record.is_stand_in {
                 record.is_stand_in = false;
@@ -125,7 +123,6 @@ fn keep_verdict(record: &CheckRecord) -> CheckRecord {
         was_refused_a_thread: false,
         peak: Default::default(),
         measurement: None,
-        blocked: None,
         repetitions: Vec::new(),
         wall_ms: 0.0,
         cpu_ms: 0.0,
