@@ -69,7 +69,7 @@ pub use uploads::found::{Author, Found, Platform, Stamp};
 pub use uploads::input::Input;
 pub use uploads::roster::Roster;
 pub use uploads::roster_files::RosterFiles;
-pub use uploads::student::{Attempt, Student, StudentId, Upload};
+pub use uploads::student::{Attempt, MoodlePenalty, Student, StudentId, Upload};
 pub use uploads::worksheet_wording::Stage;
 
 /// The reason that is recorded for an upload that made the grader panic.

@@ -25,8 +25,10 @@ const MAX_TRIES: usize = 3;
 /// A report that is ready to be sent.
 pub(crate) struct Report<'a> {
     pub(crate) user: u64,
-    /// The upload that the report is about, or `None` for the latest attempt, whatever it holds.
+    /// The upload that the report is about, or `None` for a mark that was given without an upload.
     pub(crate) stamp: Option<&'a Stamp>,
+    /// Moodle's number of the attempt that gets the report.
+    pub(crate) attempt: u32,
     pub(crate) html: &'a str,
     /// The student's state in a workflow that is turned off. Moodle replaces the state anyway.
     pub(crate) workflow_state: &'a str,
@@ -76,6 +78,7 @@ pub(crate) fn send(
     report: &Report<'_>,
 ) -> Result<Delivery, SyncError> {
     let name = name_report(report.html.as_bytes());
+    let attempt = report.attempt;
     let mut record = Record::read_status(moodle, grades, report.user)?;
 
     for _ in 0..MAX_TRIES {
@@ -83,10 +86,6 @@ pub(crate) fn send(
             return Ok(obstacle);
         }
 
-        let attempt = match report.stamp {
-            Some(stamp) => stamp.attempt,
-            None => record.latest_attempt(),
-        };
         let given = record.given(attempt);
         if given.has_file(&name) {
             return Ok(Delivery::Done {
@@ -244,6 +243,11 @@ fn save_and_read_back(
 
 /// Returns the result for a report that `record` or the assignment's settings rule out.
 fn find_obstacle(moodle: &Connection, record: &Record, report: &Report<'_>) -> Option<Delivery> {
+    // The student has moved to a group with fewer attempts.
+    if report.attempt > record.latest_attempt() {
+        return Some(Delivery::Outdated);
+    }
+
     // A removed upload can still get a grade, which needs its report.
     if let Some(stamp) = report.stamp
         && !record.has_upload(stamp)

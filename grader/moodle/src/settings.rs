@@ -97,6 +97,11 @@ impl Settings {
             .filter(|_| self.duedate != 0)
     }
 
+    /// Returns whether Moodle deducts points for late work, which it does only with a due date.
+    pub(crate) fn has_penalty(&self) -> bool {
+        self.gradepenalty != 0 && self.duedate != 0
+    }
+
     pub(crate) fn takes_feedback_files(&self) -> bool {
         self.is_enabled("assignfeedback", "file")
     }

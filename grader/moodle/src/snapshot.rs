@@ -10,7 +10,7 @@ use crate::record::{self, Grades, OVERLAP, RELEASED, Record};
 use crate::{Connection, SyncError};
 use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::export::ShownGrade;
-use moulinette_cohort::{Stage, Stamp};
+use moulinette_cohort::{MoodlePenalty, Stage, Stamp};
 
 /// The owner of the work of all students who are in no group, or in several.
 pub(crate) const DEFAULT_GROUP: &str = "group-0";
@@ -247,6 +247,7 @@ impl Snapshot {
 
             self.add_dates(&mut participant, moodle.settings.duedate, course_dates);
             participant.grading_obstacle = self.find_grading_obstacle(moodle, user);
+            participant.penalty = self.find_penalty(moodle, user);
 
             // A draft is handed in when it is submitted, however old its files are.
             participant.has_early_files &= moodle.settings.submissiondrafts == 0;
@@ -317,22 +318,31 @@ impl Snapshot {
         due.max(self.extension(user))
     }
 
+    /// Returns the facts of Moodle's own late penalty, if `user` may get that penalty.
+    fn find_penalty(&self, moodle: &Connection, user: u64) -> Option<MoodlePenalty> {
+        if !moodle.settings.has_penalty() {
+            return None;
+        }
+
+        // The penalty goes by the time of the attempt that gets the grade, even without an upload.
+        let saved_at = self.submission(user)?.timemodified;
+        let general_due = moodle.settings.duedate;
+        let is_late = saved_at > self.due_date(user, general_due);
+
+        // An extension does not lift a penalty that was deducted earlier.
+        let may_be_deducted = is_late || saved_at > general_due;
+        may_be_deducted.then(|| MoodlePenalty {
+            late_save: Timestamp::from_second(saved_at).ok().filter(|_| is_late),
+            has_grade: self.graded_users.contains(&user),
+        })
+    }
+
     /// Returns the reason why an unused new attempt of `user` must not get the grade of earlier
     /// work. No other attempt can get that grade, because the gradebook follows only the latest.
     fn find_grading_obstacle(&self, moodle: &Connection, user: u64) -> Option<&'static str> {
         let latest = self.submission(user)?;
         if latest.stage() != Stage::Reopened {
             return None;
-        }
-
-        // Moodle's penalty goes by the time of the attempt that has the grade.
-        let due = self.due_date(user, moodle.settings.duedate);
-        let is_opened_late = due != 0 && latest.timemodified > due;
-        if moodle.settings.gradepenalty != 0 && is_opened_late {
-            return Some(
-                "the new attempt is unused, and Moodle's late penalty would go by the date of that \
-                 attempt; wait for an upload, or enter the grade in Moodle's gradebook",
-            );
         }
 
         moodle.settings.reopens_after(latest.attemptnumber).then_some(

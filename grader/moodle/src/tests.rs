@@ -5,6 +5,7 @@ mod fixture;
 mod folder;
 mod histories;
 mod holds;
+mod penalty;
 mod release;
 mod safety;
 mod scenarios;

@@ -21,7 +21,7 @@ use crate::disk::storage::{self, Remedy};
 use crate::uploads::found::Stamp;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::{Stage, Status};
-use crate::{Attempt, Roster, Student, StudentId, Upload};
+use crate::{Attempt, MoodlePenalty, Roster, Student, StudentId, Upload};
 use crate::{Attention, Author, Class, ClassState, CohortError, Concern, Found, Input, Platform};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
@@ -63,6 +63,8 @@ pub struct Participant {
     pub doubt: Option<String>,
     /// The reason why the latest attempt must not get a grade, with its remedy.
     pub grading_obstacle: Option<&'static str>,
+    /// Moodle's own late penalty, if the student may get that penalty.
+    pub penalty: Option<MoodlePenalty>,
     /// Whether Moodle has a grade for the student, on any attempt.
     pub has_grade: bool,
 }
@@ -87,6 +89,7 @@ impl Participant {
             on_roster: true,
             last_due: self.last_due,
             has_early_files: self.has_early_files,
+            moodle_penalty: self.penalty,
             ..Student::default()
         };
 

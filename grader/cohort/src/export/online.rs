@@ -192,7 +192,7 @@ impl SentGrades {
         if shown.grade == Some(grade) && is_for_this_work && !is_sent_again {
             return Decision::Keep(grade);
         }
-        if let Some(obstacle) = participant.grading_obstacle {
+        if let Some(obstacle) = row.wrong_penalty.or(participant.grading_obstacle) {
             return Decision::Refuse(obstacle.to_owned());
         }
         Decision::Send(grade)

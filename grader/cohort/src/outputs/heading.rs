@@ -6,6 +6,7 @@ use std::io;
 use crate::class::work_comparison::Texts;
 use crate::{Class, Student};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::{dates, locale};
 use moulinette_report::{self as report, Format, Heading, Options};
@@ -33,7 +34,11 @@ impl Class {
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
-        let redacted = card.clone().for_audience(Audience::Student);
+        let mut redacted = card.clone().for_audience(Audience::Student);
+        if students.iter().any(|it| it.moodle_penalty.is_some()) {
+            redacted.notes.insert(0, msg!("note-moodle-penalty"));
+        }
+
         let options = Options {
             heading: Some(heading(card, students, rules)),
             sources: self.listed_files(&redacted, students.first().copied()),

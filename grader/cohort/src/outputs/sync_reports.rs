@@ -111,6 +111,7 @@ impl<'a> Reports<'a> {
             (&student.name, student.due, self.is_withheld(student)),
             upload.map(|upload| (upload.stamp(), state.regrades.get(&upload.key))),
             outcome.map(|outcome| outcome.status),
+            student.moodle_penalty.is_some(),
             self.scorer.has_unaccepted_upload(student).ok(),
         );
         let private = is_final.then_some((&self.private_inputs, outcome));

@@ -65,6 +65,8 @@ pub struct Row<'a> {
     pub(crate) attempt: Option<usize>,
     /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
+    /// The reason why Moodle's own late penalty would be wrong for this mark, with its remedy.
+    pub(crate) wrong_penalty: Option<&'static str>,
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Attention>,
 }
@@ -88,6 +90,7 @@ impl<'a> Row<'a> {
             exercises: BTreeMap::new(),
             attempt: None,
             is_set_by_hand: false,
+            wrong_penalty: None,
             attention: Vec::new(),
         }
     }

@@ -26,12 +26,15 @@ pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 /// student's row of grades and scorecard. The remarks are added to the row's `attention`, sorted by
 /// urgency.
 pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
+    entry.row.wrong_penalty = find_wrong_penalty(&entry.row, scorer.catalog);
+
     let row = &entry.row;
     let student = row.student;
 
     let mut items = student.attention.clone();
     items.extend(review_status(row));
     items.extend(review_early_files(row));
+    items.extend(review_penalty(row));
 
     if let Some(card) = &entry.card {
         // Report refused or misplaced files, public signatures that differ from the starter's, and
@@ -228,6 +231,36 @@ fn review_early_files(row: &Row<'_>) -> Option<Attention> {
     let text = "the submission was saved after the due date, but its files are older; if the work \
                 was on time, grant an extension in Moodle";
     Some(Attention::new(Concern::Time, text))
+}
+
+/// Returns the reason why the mark of `row` must not get Moodle's own late penalty, if sending the
+/// mark would bring that penalty.
+fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<&'static str> {
+    let late_save = row.student.moodle_penalty?.late_save?;
+    row.mark?;
+
+    let counted = row.attempt.map(|number| row.student.attempt(number));
+    if counted.and_then(|attempt| attempt.submitted_at) < Some(late_save) {
+        return Some(
+            "Moodle's late penalty would go by the date on which the latest attempt was opened or \
+             saved, and not by the work that counts; grant an extension to that date, or enter the \
+             grade in Moodle's gradebook",
+        );
+    }
+
+    let is_on_time = row.days_late == 0 && has_due_date(catalog);
+    is_on_time.then_some(
+        "the work is on time for the course, but Moodle would deduct its late penalty; grant an \
+         extension, or enter the grade in Moodle's gradebook",
+    )
+}
+
+/// Returns a remark if a wrong penalty keeps the student from getting a first grade.
+fn review_penalty(row: &Row<'_>) -> Option<Attention> {
+    if row.student.moodle_penalty?.has_grade {
+        return None;
+    }
+    Some(Attention::new(Concern::Attempts, row.wrong_penalty?))
 }
 
 /// Returns a remark with the reason for the student's status, unless the status is `graded` or

@@ -103,6 +103,9 @@ pub struct Student {
     /// Whether the last upload was saved in Moodle after the due date, but has only older files.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_early_files: bool,
+    /// In a synced class, Moodle's own late penalty, if the student may get that penalty.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) moodle_penalty: Option<MoodlePenalty>,
     /// In a synced class, the index of the student's last upload, even if it could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) last_synced_upload: Option<usize>,
@@ -111,6 +114,16 @@ pub struct Student {
     pub(crate) has_later_submission: bool,
     /// The problems that were found while matching this student with the uploads.
     pub(crate) attention: Vec<Attention>,
+}
+
+/// The facts that decide whether Moodle deducts its own late penalty from a student's grade.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MoodlePenalty {
+    /// The time at which the latest attempt was opened or last saved, if Moodle counts that time as
+    /// late. A new grade then gets the penalty.
+    pub late_save: Option<Timestamp>,
+    /// Whether Moodle has a grade for the student already.
+    pub has_grade: bool,
 }
 
 impl Student {

@@ -168,6 +168,7 @@ days =
 days-of-24-hours = 24-hour days
 calendar-days = calendar days in { $zone }
 lateness = submitted { $days } late: { $points } lost, { $kept } % of the mark kept ({ $kind }, rounded up; due { $due })
+lateness-without-penalty = submitted { $days } late ({ $kind }, rounded up; due { $due })
 
 ## One check
 
@@ -760,6 +761,7 @@ note-skipped-entries = links, special files and invalid paths in `{ $archive }` 
 note-interim = this is an interim report, and its mark is not your grade: secret tests, hand marks and adjustments are left out, and so are the lints of an exercise with secret tests
 note-several-versions = the upload has several versions of the work, and nothing says which is the latest; this report is on `{ $version }`, but you may get no grade until you upload only one version or your teacher chooses one
 note-not-accepted = your last upload came after the first final reports were sent, so it counts only if your teacher accepts it
+note-moodle-penalty = if Moodle counts your work as late, it deducts its own penalty from this mark; only Moodle's gradebook shows your grade after that penalty
 note-no-files = the submission has no files
 note-upload-too-large = the files were not read, because they are larger than { $limit } MiB
 note-invalid-file-name = the files were not read, because one has a name that cannot be stored

@@ -176,6 +176,7 @@ days =
 days-of-24-hours = jours de 24 heures
 calendar-days = jours calendaires, fuseau { $zone }
 lateness = rendu avec { $days } de retard : { $points } en moins, il reste { $kept } % de la note ({ $kind }, tout jour entamé compte ; échéance { $due })
+lateness-without-penalty = rendu avec { $days } de retard ({ $kind }, tout jour entamé compte ; échéance { $due })
 
 ## One check
 
@@ -764,6 +765,7 @@ note-skipped-entries = les liens, fichiers spéciaux et chemins invalides de `{ 
 note-interim = ce rapport est intermédiaire, et sa note n'est pas votre note finale : les tests secrets, les notes manuelles et les ajustements n'y figurent pas, ni les lints d'un exercice qui a des tests secrets
 note-several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique laquelle est la dernière ; ce rapport porte sur `{ $version }`, mais vous risquez de rester sans note tant que vous n'aurez pas déposé une seule version ou que votre enseignant n'en aura pas choisi une
 note-not-accepted = votre dernier dépôt est arrivé après l'envoi des premiers rapports définitifs, et ne compte donc que si votre enseignant l'accepte
+note-moodle-penalty = si Moodle considère que votre travail est en retard, il retire sa propre pénalité de cette note ; seul le carnet de notes de Moodle donne votre note après cette pénalité
 note-no-files = le dépôt ne contient aucun fichier
 note-upload-too-large = les fichiers n'ont pas été lus, car ils dépassent { $limit } Mio
 note-invalid-file-name = les fichiers n'ont pas été lus, car le nom de l'un d'eux ne peut pas être enregistré

@@ -85,7 +85,9 @@ impl Exchange<'_> {
             return Ok(());
         };
 
-        let needs_all_dates = may_release_results(&round.catalog);
+        // Moodle's penalty follows an override even to an earlier date.
+        let needs_all_dates =
+            may_release_results(&round.catalog) || self.moodle.settings.has_penalty();
         for owner in owners {
             let Some(submission) = self.snapshot.submissions.get(owner) else {
                 continue;

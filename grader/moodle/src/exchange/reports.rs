@@ -9,6 +9,7 @@ use crate::feedback::{self, Delivery, Report};
 use crate::memory::{Memory, SentReport};
 use crate::record::RELEASED;
 use crate::snapshot::DEFAULT_GROUP;
+use moulinette_cohort::export::ShownGrade;
 use moulinette_cohort::{Reports, Stamp, Student};
 use moulinette_course::catalog::Catalog;
 
@@ -26,17 +27,18 @@ struct Recipient<'r> {
     /// The upload that the report is about, or `None` if Moodle has none. Such a student gets only
     /// the final report, on a mark that was given by hand.
     stamp: Option<Stamp>,
-    /// Moodle's number of the attempt that gets the report.
+    /// Moodle's number of the attempt that has the upload, or else of the latest attempt.
     attempt: u32,
     /// Whether the upload is that of the default group, which is never graded.
     lacks_group: bool,
 }
 
-/// The two kinds of report on an upload.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
-    Interim,
-    Final,
+/// The kind of a report, and its place.
+#[derive(Clone, Copy)]
+struct Target {
+    is_final: bool,
+    /// Moodle's number of the attempt that gets the report.
+    attempt: u32,
 }
 
 impl Exchange<'_> {
@@ -115,10 +117,10 @@ impl Exchange<'_> {
             .reports
             .has_unaccepted_upload(recipient.student)
             .map_err(|error| SyncError::Answer(error.to_string()))?;
-        let Some(kind) = self.choose_report(batch, recipient, is_unaccepted) else {
+        let Some(target) = self.choose_report(batch, recipient, is_unaccepted) else {
             return Ok(());
         };
-        let is_final = kind == Kind::Final;
+        let Target { is_final, attempt } = target;
 
         if let Some(reason) = self.find_known_obstacle(recipient.user) {
             let id = recipient.student.id.as_str();
@@ -145,7 +147,7 @@ impl Exchange<'_> {
         let sent = SentReport {
             upload: recipient.stamp.as_ref().map(|stamp| stamp.digest.clone()),
             is_unaccepted,
-            attempt: recipient.attempt,
+            attempt,
             inputs,
             is_final,
             saved: None,
@@ -153,30 +155,39 @@ impl Exchange<'_> {
         self.deliver(batch.memory, recipient, &html, sent)
     }
 
-    /// Returns the kind of report to send to `recipient`, or `None` if their report stays.
+    /// Returns the report to send to `recipient`, or `None` if their report stays.
     /// `is_unaccepted` says that their last upload lacks the instructor's acceptance.
     fn choose_report<'r>(
         &mut self,
         batch: &Batch<'r>,
         recipient: &Recipient<'r>,
         is_unaccepted: bool,
-    ) -> Option<Kind> {
+    ) -> Option<Target> {
         let graded_work = batch.memory.graded.get(&recipient.user);
         let is_released =
             graded_work.is_some_and(|it| *it == batch.reports.name_marked_work(recipient.student));
-        let is_final = is_released && self.has_its_grade(batch, recipient);
+
+        let mut target = Target {
+            is_final: false,
+            attempt: recipient.attempt,
+        };
+        if is_released && let Some(shown) = self.read_agreeing_grade(batch, recipient) {
+            target.is_final = true;
+            target.attempt = self.choose_final_attempt(recipient, &shown);
+        }
 
         if let Some(sent) = batch.memory.reports.get(&recipient.user) {
             let upload = recipient.stamp.as_ref().map(|stamp| &stamp.digest);
             let is_same_upload = sent.upload.as_ref() == upload;
 
             // A final report changes only along with the grade, or for an upload that may count.
-            let stays = if sent.is_final && !is_final {
+            let stays = if sent.is_final && !target.is_final {
                 let was_accepted_since = sent.is_unaccepted && !is_unaccepted;
-                let is_on_marked_work = is_released && sent.attempt == recipient.attempt;
+                let is_on_marked_work = is_released && sent.attempt >= recipient.attempt;
                 is_on_marked_work || (is_same_upload && !was_accepted_since)
             } else {
-                sent.is_final == is_final
+                sent.is_final == target.is_final
+                    && sent.attempt == target.attempt
                     && is_same_upload
                     && self.is_current(batch, recipient, sent)
             };
@@ -185,10 +196,22 @@ impl Exchange<'_> {
             }
         }
 
-        if is_final {
-            return Some(Kind::Final);
+        (target.is_final || recipient.stamp.is_some()).then_some(target)
+    }
+
+    /// Returns the attempt on which `recipient` sees a final report. Moodle has `shown` their grade.
+    ///
+    /// A student's page has the feedback of the latest attempt, but that of an earlier attempt only
+    /// if the attempt has a grade.
+    fn choose_final_attempt(&self, recipient: &Recipient<'_>, shown: &ShownGrade) -> u32 {
+        let latest = self.snapshot.attempt(recipient.user);
+        let has_latest_upload = recipient.stamp.is_some() && recipient.attempt == latest;
+        let is_only_in_gradebook = shown.grade.is_none();
+        if has_latest_upload || is_only_in_gradebook {
+            latest
+        } else {
+            shown.attempt
         }
-        recipient.stamp.as_ref().map(|_| Kind::Interim)
     }
 
     /// Returns whether the student's own due date was read. If it was not, arranges for another try.
@@ -213,30 +236,32 @@ impl Exchange<'_> {
         sent: &SentReport,
     ) -> bool {
         let grades = &self.snapshot.grades;
-        let grade = grades.get(recipient.user, recipient.attempt);
+        let grade = grades.get(recipient.user, sent.attempt);
         let was_saved_since = grade.is_some_and(|grade| sent.saved != Some(grade.last_save()));
 
         let reports = &batch.reports;
         !was_saved_since && sent.inputs == reports.digest_inputs(recipient.student, sent.is_final)
     }
 
-    /// Returns whether the student's grade in Moodle is the mark that the class has.
-    fn has_its_grade<'r>(&mut self, batch: &Batch<'r>, recipient: &Recipient<'r>) -> bool {
+    /// Returns the student's grade in Moodle, if that grade is the mark that the class has.
+    fn read_agreeing_grade<'r>(
+        &mut self,
+        batch: &Batch<'r>,
+        recipient: &Recipient<'r>,
+    ) -> Option<ShownGrade> {
         let Ok(shown) = self.snapshot.read_grade(&self.moodle, recipient.user) else {
             self.is_outdated = true;
-            return false;
+            return None;
         };
-        let row = batch.reports.recorded_row(recipient.student);
-        let (Some(grade), Some(row)) = (shown.counted(), row) else {
-            return false;
-        };
+        let grade = shown.counted()?;
+        let row = batch.reports.recorded_row(recipient.student)?;
 
         let agrees = row.has_grade(grade, self.moodle.settings.grade);
         if !agrees {
             let text = format!("the mark no longer gives {grade}, which Moodle has as the grade");
             self.log_once(recipient.student.id.as_str(), text);
         }
-        agrees
+        agrees.then_some(shown)
     }
 
     /// Returns the reason why Moodle would hide a report from `user`, if the lists show one.
@@ -286,6 +311,7 @@ impl Exchange<'_> {
         let report = Report {
             user: recipient.user,
             stamp: recipient.stamp.as_ref(),
+            attempt: sent.attempt,
             html,
             workflow_state: &workflow_state,
             dir: &self.dir,

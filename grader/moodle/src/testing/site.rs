@@ -40,6 +40,7 @@ pub struct Site {
     pub has_rubric: bool,
     /// Whether the assignment's whole column is locked in the gradebook.
     pub is_column_locked: bool,
+    /// Whether late work loses a tenth of the maximum in the gradebook.
     pub has_penalty: bool,
     pub takes_feedback_files: bool,
     /// `manual`, `automatic` or `untilpass`. Half of the maximum passes.
@@ -429,9 +430,21 @@ impl Site {
 
     /// Puts `grade` into the gradebook, and reopens the `attempt` if the settings say so.
     fn pass_to_gradebook(&mut self, user: u64, attempt: u32, grade: f64) {
+        let saved_at = self.submission(user, attempt).time;
         let Some(student) = self.users.get_mut(&user) else {
             return;
         };
+
+        let due = match student.overridden_due {
+            0 => self.due,
+            due => due,
+        };
+        let is_late = saved_at > due.max(student.extension);
+        let grade = match self.has_penalty && is_late && grade > 0.0 {
+            true => (grade - self.maximum / 10.0).max(0.0),
+            false => grade,
+        };
+
         let is_released = !self.has_workflow || student.workflow_state == "released";
         if !self.is_blind && !student.is_overridden {
             student.gradebook = Some(grade).filter(|grade| *grade >= 0.0 && is_released);

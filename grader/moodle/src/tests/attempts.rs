@@ -20,15 +20,46 @@ fn unused_attempt_gets_the_grade_of_the_work_and_stays_open() {
 
     assert_eq!(fixture.gradebook(), [Some(10.0)]);
     assert_eq!(fixture.column("attention"), [""]);
-    assert!(fixture.report(11, 0).contains("spec/c"));
+    assert_eq!(fixture.visible_reports(11), [fixture.final_report(11)]);
     assert_eq!(fixture.moodle.site().attempt(11), 1);
 
     let printed = fixture.grades(true, &[]).unwrap();
     assert!(printed.contains("Grades sent: 0."), "{printed}");
+    assert!(!printed.contains("sent the"), "{printed}");
 
     fixture.resubmit(11, 2, 0b0111);
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(15.0)]);
+    assert_eq!(fixture.visible_reports(11), [fixture.final_report(11)]);
+}
+
+#[test]
+fn corrected_grade_on_a_new_attempt_gets_the_corrected_report() {
+    let fixture = with_upload();
+    fixture.grades(true, &[]).unwrap();
+    let first_report = fixture.final_report(11);
+
+    reopen_late(&fixture);
+    fixture.sync();
+    assert_eq!(fixture.report(11, 1), "");
+
+    fixture.adjust("adjustment = [{ student = 'user-11', points = 2, reason = 'Example' }]");
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(
+        fixture.visible_reports(11),
+        [fixture.final_report(11), first_report]
+    );
+}
+
+#[test]
+fn report_on_a_grade_in_the_gradebook_follows_the_latest_attempt() {
+    let fixture = with_upload();
+    fixture.moodle.site().override_grade(11, 12.0);
+    fixture.grades(true, &[]).unwrap();
+
+    reopen_late(&fixture);
+    fixture.sync();
+    assert_eq!(fixture.visible_reports(11), [fixture.final_report(11)]);
 }
 
 #[test]
@@ -67,6 +98,7 @@ fn attempt_that_the_grade_has_opened_needs_no_attention() {
     fixture.grades(true, &[]).unwrap();
 
     assert_eq!(fixture.moodle.site().status(11), "reopened");
+    assert_eq!(fixture.report(11, 0), fixture.final_report(11));
     assert_eq!(fixture.column("attention"), [""]);
 }
 
@@ -82,7 +114,7 @@ fn attempt_that_moodle_would_penalise_is_listed_with_a_remedy() {
 
     fixture.moodle.site().override_grade(11, 10.0);
     fixture.grades(true, &[]).unwrap();
-    assert!(fixture.report(11, 0).contains("spec/c"));
+    assert_eq!(fixture.visible_reports(11), [fixture.final_report(11)]);
 }
 
 #[test]

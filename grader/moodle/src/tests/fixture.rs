@@ -365,6 +365,27 @@ impl Fixture {
         reports.concat()
     }
 
+    /// Returns the reports on the page of `user`, newest first. Moodle shows an earlier attempt's
+    /// feedback only if that attempt has a grade.
+    pub fn visible_reports(&self, user: u64) -> Vec<String> {
+        let site = self.moodle.site().clone();
+        let latest = site.attempt(user);
+
+        let mut reports = Vec::new();
+        for (&(_, attempt), row) in site.grades.range((user, 0)..=(user, latest)).rev() {
+            if attempt == latest || row.grade >= 0.0 {
+                reports.push(self.report(user, attempt));
+            }
+        }
+        reports.retain(|report| !report.is_empty());
+        reports
+    }
+
+    /// Returns the final report on `user` in the class's folder `reports`.
+    pub fn final_report(&self, user: u64) -> String {
+        fs::read_to_string(self.dir().join(format!("reports/user-{user}.html"))).unwrap()
+    }
+
     /// Returns each student's grade in the gradebook.
     pub fn gradebook(&self) -> Vec<Option<f64>> {
         self.moodle

@@ -277,7 +277,11 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
         }
 
         let source = String::from_utf8_lossy(&files["/ex/src/lib.rs"].1).into_owned();
-        let report = fixture.report(id, attempt);
+
+        // A final report goes to the attempt that has the grade, which can be a later attempt.
+        let later = (attempt..=site.attempt(id)).rev();
+        let mut reports = later.map(|attempt| fixture.report(id, attempt));
+        let report = reports.find(|it| !it.is_empty()).unwrap_or_default();
 
         // The final report on earlier work stays while a late upload waits for a decision.
         let notes = &fixture.column("notes")[(id - USERS[0]) as usize];
@@ -348,9 +352,8 @@ fn check_grades(fixture: &Fixture, world: &mut World) {
         if user.is_overridden && site.reopen_method != "manual" {
             continue;
         }
-        let report =
-            fs::read_to_string(fixture.dir().join(format!("reports/user-{id}.html"))).unwrap();
-        let has_report = (0..=site.attempt(id)).any(|it| fixture.report(id, it) == report);
+        let report = fixture.final_report(id);
+        let has_report = fixture.visible_reports(id).contains(&report);
         assert!(has_report, "user {id} lacks the final report: {printed}");
         if report.contains("A teacher entered") {
             world.note("teacher's grade");

@@ -5,6 +5,7 @@ use jiff::tz::TimeZone;
 use crate::failures::lacks_code;
 use moulinette_model::dates;
 use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::points::Points;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 use moulinette_score::scorecard::{
@@ -128,8 +129,15 @@ pub fn lateness(late: &Lateness) -> String {
         Ok(due) => dates::show(due, &zone.unwrap_or(TimeZone::UTC)),
         Err(_) => late.due.clone(),
     };
+
+    // An LMS may deduct a penalty of its own, so a report never says that lateness was free.
+    let is_free = late.lost == Points::ZERO && late.kept_percent == 100.0;
     tr!(
-        "lateness",
+        if is_free {
+            "lateness-without-penalty"
+        } else {
+            "lateness"
+        },
         days = tr!("days", count = late.days),
         kind = kind,
         due = due,
