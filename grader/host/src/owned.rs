@@ -10,10 +10,16 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use tempfile::TempDir;
 
-use crate::{cache, workdir};
+use crate::cache;
 
 /// The start of the name of a folder that [`create_scratch`] creates.
 const SCRATCH_PREFIX: &str = ".moulinette-scratch-";
+
+/// The start of the name of a working directory.
+pub(crate) const WORKDIR_PREFIX: &str = "moulinette-";
+
+/// A file that marks a working directory, and stays locked while the directory is in use.
+pub(crate) const WORKDIR_LOCK: &str = ".workdir-lock";
 
 /// The number of hexadecimal digits in the key of a kit or a toolchain.
 const KEY_DIGITS: usize = 16;
@@ -29,7 +35,7 @@ pub enum Kind {
     Result,
     /// A folder that [`create_scratch`] has created.
     Scratch,
-    /// A [`workdir::Workdir`].
+    /// A working directory, in which a submission is built and run.
     Workdir,
 }
 
@@ -49,7 +55,7 @@ impl Kind {
                 name.parse::<blake3::Hash>().is_ok() && cache::read_checked(path).is_some()
             }
             Self::Scratch => name.starts_with(SCRATCH_PREFIX),
-            Self::Workdir => name.starts_with(workdir::PREFIX) && has_file(workdir::LOCK),
+            Self::Workdir => name.starts_with(WORKDIR_PREFIX) && has_file(WORKDIR_LOCK),
         };
         has_signature && !path.is_symlink()
     }

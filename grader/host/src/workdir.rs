@@ -9,12 +9,8 @@ use judge_shared::disk::remove_tree;
 use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 
-use super::{owned, permissions};
-
-/// The prefix of working directory names.
-pub(crate) const PREFIX: &str = "moulinette-";
-/// A file that marks a working directory, and stays locked while the directory is in use.
-pub(crate) const LOCK: &str = ".workdir-lock";
+use super::owned::{self, WORKDIR_LOCK, WORKDIR_PREFIX};
+use super::permissions;
 
 /// A directory that is removed on drop, whatever jobs left in it.
 ///
@@ -51,7 +47,7 @@ impl Workdir {
         remove_stale(&parent);
 
         let directory = tempfile::Builder::new()
-            .prefix(PREFIX)
+            .prefix(WORKDIR_PREFIX)
             .permissions(fs::Permissions::from_mode(0o700))
             .tempdir_in(parent)?;
 
@@ -59,7 +55,7 @@ impl Workdir {
         let unnamed = directory.path().join(".locking");
         let lock = File::create(&unnamed)?;
         lock.lock()?;
-        fs::rename(&unnamed, directory.path().join(LOCK))?;
+        fs::rename(&unnamed, directory.path().join(WORKDIR_LOCK))?;
 
         if sandbox::is_root() {
             fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o711))?;
@@ -141,11 +137,11 @@ pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
 /// Makes the paths in `text` relative that lead into a working directory of `parent`. Such a path
 /// starts again below the folder of its job, so `/tmp/moulinette-a1B2c3/run/log` becomes `log`.
 pub fn make_relative(text: &str, parent: &Path) -> String {
-    if !text.contains(PREFIX) {
+    if !text.contains(WORKDIR_PREFIX) {
         return text.to_owned();
     }
     let parent = parent.canonicalize().unwrap_or_else(|_| parent.to_owned());
-    let start = parent.join(PREFIX).display().to_string();
+    let start = parent.join(WORKDIR_PREFIX).display().to_string();
 
     let mut pieces = text.split(&start);
     let mut relative = pieces.next().unwrap_or_default().to_owned();
@@ -177,7 +173,7 @@ fn remove_stale(parent: &Path) {
 
 /// Returns whether no grader uses the working directory `directory` any more.
 fn is_abandoned(directory: &Path) -> bool {
-    File::open(directory.join(LOCK)).is_ok_and(|lock| lock.try_lock().is_ok())
+    File::open(directory.join(WORKDIR_LOCK)).is_ok_and(|lock| lock.try_lock().is_ok())
 }
 
 #[cfg(test)]
@@ -234,7 +230,7 @@ mod tests {
         let live = Workdir::create(parent.path()).unwrap();
         let stale = parent.path().join("moulinette-stale");
         fs::create_dir_all(stale.join("deep")).unwrap();
-        fs::write(stale.join(LOCK), "").unwrap();
+        fs::write(stale.join(WORKDIR_LOCK), "").unwrap();
 
         let users_folder = parent.path().join("moulinette-course");
         fs::create_dir(&users_folder).unwrap();
