@@ -143,7 +143,8 @@ fn a_recorded_class_is_scored_again_with_the_same_grades() {
         // Version 4.0 did not list work that does not compile.
         if version.starts_with("4.") {
             recorded[1]["attention"] = "uncompiled".into();
-            recorded[1]["notes"] = "NOTES".into();
+            recorded[1]["notes"] =
+                "example does not compile: src/lib.rs:1: mismatched types".into();
         }
         fs::remove_file(&grades).unwrap();
 
