@@ -1,65 +1,47 @@
-//! Loads the applied course of a synced class, and creates such a class.
+//! Loads the course of a class, which is the applied course if the class is synced. Also creates a
+//! synced class.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
-use clap::{Args, ValueEnum, value_parser};
-
-use crate::cohort::HostArgs;
-use crate::{CliError, Common, SandboxArg, class_course, kit, seed, selection, session, update};
+use crate::{CliError, Common, class_course, kit, output, seed, selection, session, update};
+use moulinette_cohort::class::choice;
 use moulinette_cohort::{Class, CohortError, Settings, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_engine::grade::Grader;
-use moulinette_host::cache;
 use moulinette_model::advise;
-use moulinette_model::command_line::CommandLine;
 use moulinette_moodle::Address;
 
-/// The options for grading the uploads of a class that may be synced.
-#[derive(Debug, Clone, Copy, Args)]
-pub(super) struct GradingArgs {
-    /// Number of parallel jobs [default: the number of CPUs]
-    #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
-    jobs: Option<u16>,
-    /// How to isolate submissions [default: strict for a synced class, else auto]
-    #[arg(long, value_name = "MODE")]
-    sandbox: Option<SandboxArg>,
-}
-
-impl GradingArgs {
-    /// Fills in the default of `--sandbox`. Anybody in the course can upload to a synced class.
-    pub(super) fn host(self, is_synced: bool) -> HostArgs {
-        let default = if is_synced {
-            SandboxArg::Strict
-        } else {
-            SandboxArg::Auto
-        };
-        HostArgs {
-            jobs: self.jobs,
-            sandbox: self.sandbox.unwrap_or(default),
-        }
+/// Returns the course with which a command other than `rescore` works on `class`. `common` must
+/// have the folders of the class, from [`class_course::recall`].
+///
+/// A synced class gets its applied course, and a warning names the edits that are left out.
+///
+/// # Errors
+///
+/// Fails for a synced class if `--rubrics` names other rubrics, or if the applied course is lost.
+pub(super) fn load_for(class: &Class, common: &Common) -> Result<Course, CliError> {
+    let present = session::course(common);
+    if !class.state.is_synced() {
+        return present;
     }
 
-    /// Creates the grader of a synced class.
-    pub(super) fn grader(
-        self,
-        course: Course,
-        seed: u64,
-        common: &Common,
-    ) -> Result<Grader, CliError> {
-        let is_synced = true;
-        self.host(is_synced).grader(course, seed, common)
-    }
+    choice::require_remembered_rubrics(&class.dir, common.rubrics.as_deref())?;
+    let applied = AppliedCourse::read(class, common)?;
 
-    /// Returns the command that previews the edits of the course for the class or folder `dir`.
-    pub(super) fn advise_rescore(self, dir: &Path) -> CommandLine {
-        let command = advise!("rescore {}", dir.display());
-        match self.sandbox.and_then(|mode| mode.to_possible_value()) {
-            Some(mode) => command.option("--sandbox", mode.get_name()),
-            None => command,
-        }
+    let edits = match present {
+        Ok(course) => class.list_course_edits(&course).join("; "),
+        Err(error) => error.message().to_owned(),
+    };
+    if !edits.is_empty() {
+        let warning = format!(
+            "using the course that was last applied, without your edit ({edits}); `{}` previews \
+             the edit",
+            advise!("rescore {}", class.dir.display())
+        );
+        output::warn(&warning, common);
     }
+    Ok(applied.course)
 }
 
 /// A version of the course with the rubrics and exercises that a class has recorded.
@@ -70,29 +52,36 @@ pub(super) struct AppliedCourse {
 
 impl AppliedCourse {
     /// Reads the applied course of `class`. If the cache has lost its copy, the present course takes
-    /// the place of the copy, unless the two differ. The result is then `None`.
-    pub(super) fn read(class: &Class, common: &Common) -> Result<Option<Self>, CliError> {
-        let cache = locate_cache(common)?;
-        if let Some(course) = class
+    /// the place of the copy.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the copy is lost, and the present course differs.
+    pub(super) fn read(class: &Class, common: &Common) -> Result<Self, CliError> {
+        let cache = session::cache_root(common)?;
+        let copy = class
             .read_applied_course(&cache)
-            .map_err(CohortError::Host)?
-        {
-            return Self::select(course, class, common).map(Some);
+            .map_err(CohortError::Host)?;
+        if let Some(course) = copy {
+            return Self::select(course, class, common);
         }
 
-        let present = read_present(&class.dir, common)?;
-        if !class.has_applied_exercises_of(&present) {
-            return Ok(None);
-        }
-        let applied = Self::select(class.with_recorded_rubrics(present), class, common)?;
-        if !applied.fits(class, common)? {
-            return Ok(None);
+        let present = class.with_recorded_rubrics(read_present(&class.dir, common)?);
+        class.refuse_course_edits(&present)?;
+
+        let applied = Self::select(present, class, common)?;
+        if let Some(setting) = applied.find_difference(class, common)? {
+            return Err(CliError::Failed(format!(
+                "the cache has no copy of the course that was last applied, and {setting} has \
+                 changed; preview the change with `{}`, then add `--apply`",
+                advise!("rescore {}", class.dir.display())
+            )));
         }
 
         class
             .store_applied_course(&applied.course, &cache)
             .map_err(CohortError::Host)?;
-        Ok(Some(applied))
+        Ok(applied)
     }
 
     fn select(course: Course, class: &Class, common: &Common) -> Result<Self, CliError> {
@@ -104,16 +93,16 @@ impl AppliedCourse {
         Ok(Self { course, catalog })
     }
 
-    /// Returns whether this program, with this course, grades as `class` was graded.
-    pub(super) fn fits(&self, class: &Class, common: &Common) -> Result<bool, CliError> {
+    /// Names a setting in which this program, with this course, would grade differently than `class`
+    /// was graded.
+    pub(super) fn find_difference(
+        &self,
+        class: &Class,
+        common: &Common,
+    ) -> Result<Option<String>, CliError> {
         let settings = compute_settings(class, &self.course, &self.catalog, common)?;
-        Ok(class.state.settings.difference(&settings).is_none())
+        Ok(class.state.settings.difference(&settings))
     }
-}
-
-/// Returns the folder that holds the copies of applied courses.
-pub(super) fn locate_cache(common: &Common) -> Result<PathBuf, CliError> {
-    cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)
 }
 
 /// Reads the course of the class or folder `dir` as its files are now. `--rubrics` is left out,

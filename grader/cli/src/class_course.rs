@@ -1,9 +1,9 @@
-//! Supplies `--course` from the class that a command works on.
+//! Fills in `--course` and `--rubrics` with the [`choice`] of the class that a command works on.
 
 use std::path::Path;
 
-use super::{CliError, Common, class_rubrics, current_course};
-use moulinette_cohort::FolderLink;
+use super::{CliError, Common, current_course};
+use moulinette_cohort::class::choice;
 use moulinette_model::command_line;
 
 /// Returns a copy of the global options `common` with the course and the rubrics of `dir`, which is
@@ -11,10 +11,10 @@ use moulinette_model::command_line;
 ///
 /// # Errors
 ///
-/// Fails if [`recall_course`] or [`class_rubrics::choose`] fails.
+/// Fails if [`recall_course`] or [`choice::choose_rubrics`] fails.
 pub(super) fn recall(dir: &Path, common: &Common) -> Result<Common, CliError> {
     let mut common = recall_course(dir, common)?;
-    common.rubrics = class_rubrics::choose(dir, &common)?;
+    common.rubrics = choice::choose_rubrics(dir, common.rubrics.as_deref())?;
     Ok(common)
 }
 
@@ -33,26 +33,21 @@ pub(super) fn recall_course(dir: &Path, common: &Common) -> Result<Common, CliEr
         });
     }
 
-    if common.course.is_some() {
-        return Ok(common.clone());
+    let course = choice::choose_course(dir, common.course.as_deref())?;
+    if course.is_some() || is_class(dir) {
+        current_course::warn_if_unused(course.as_deref(), common);
     }
-
-    let Some(course) = FolderLink::Course.find(dir)? else {
-        if is_class(dir) {
-            current_course::warn_if_unused(None, common);
-        }
-        return Ok(common.clone());
-    };
-    current_course::warn_if_unused(Some(&course), common);
 
     // An advised command on a class needs no `--course` if the class has stored the paths in use.
     // That is assumed unless the user gave `--rubrics`.
-    command_line::update_context(|context| {
-        context.course = Some(course.clone());
-        context.is_stored_in_class = common.rubrics.is_none();
-    });
+    if course != common.course {
+        command_line::update_context(|context| {
+            context.course.clone_from(&course);
+            context.is_stored_in_class = common.rubrics.is_none();
+        });
+    }
     Ok(Common {
-        course: Some(course),
+        course,
         ..common.clone()
     })
 }
@@ -70,21 +65,4 @@ pub(super) fn for_grading(dir: &Path, common: &Common) -> Result<Common, CliErro
 /// Returns whether `dir` is a class directory.
 pub(super) fn is_class(dir: &Path) -> bool {
     dir.join("class.json").exists()
-}
-
-/// Like [`recall`], for replaying a scorecard. `class_dir` is the class directory that contains the
-/// scorecard, if there is one.
-///
-/// A course runs as trusted code, and anyone could send a scorecard inside a forged class. So the
-/// recorded folders are used only if the class was created at `class_dir`, and not copied there.
-pub(super) fn for_replay(class_dir: Option<&Path>, common: &Common) -> Result<Common, CliError> {
-    if let Some(dir) = class_dir
-        && !FolderLink::Course.is_from_elsewhere(dir)?
-        && !FolderLink::Rubrics.is_from_elsewhere(dir)?
-    {
-        return recall(dir, common);
-    }
-
-    current_course::refuse_to_guess(common)?;
-    Ok(common.clone())
 }

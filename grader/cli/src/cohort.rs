@@ -7,7 +7,8 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, class_course, class_rubrics, output, selection, session};
+use super::{CliError, Common, Exit, applied_course, class_course, output, selection, session};
+use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::{
     Class, CohortError, Completion, Concern, Input, Platform, Roster, RosterFiles, Settings,
     Update, Upload,
@@ -72,24 +73,35 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with before.
     let common = &class_course::for_grading(&args.output, common)?;
     if common.rubrics.is_some() {
-        let rubrics = class_rubrics::describe(common.rubrics.as_deref());
+        let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
         output::print(&format!("Using {rubrics}."))?;
     }
 
     // Validate the options before any work.
     let exports = args.exports.open(&args.output)?;
     if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
+        let classes = folder::list_classes(&args.output).unwrap_or_default();
+        let problem = match classes.last() {
+            Some(class) => format!(
+                "is a folder of classes; give one class, such as `{}`",
+                class.display()
+            ),
+            None => {
+                "holds no class yet; give a folder of submissions or an LMS download".to_owned()
+            }
+        };
         return Err(CliError::Usage(format!(
-            "`{}` holds no class yet; give a folder of submissions or an LMS download",
+            "`{}` {problem}",
             args.output.display()
         )));
     }
 
     let mut update = args.class_options.begin(&args.output, common)?;
 
-    args.crates.decide(&mut update.class, common)?;
+    let mut course = load_course(args, &update.class, common)?;
+    args.crates.decide(&mut update.class, &mut course, common)?;
 
-    let course = update.apply_rubrics(session::course(common)?)?;
+    let course = update.apply_rubrics(course)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
     update.class.refuse_old_scoring(&catalog)?;
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
@@ -109,6 +121,21 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // Fail, with this advice, if any student is left without a mark.
     let remedy = "fix the cause and run the same command again";
     update::require_no_gaps(students_without_mark, remedy)
+}
+
+/// Returns the course with which this run grades `class`. A synced class gets no edit of the course.
+fn load_course(args: &CohortArgs, class: &Class, common: &Common) -> Result<Course, CliError> {
+    let changes_assignment =
+        common.assignment.is_some() && common.assignment != class.state.assignment;
+    let selects_exercises = changes_assignment || !args.exercises.is_empty();
+    if !class.state.is_synced() || !selects_exercises {
+        return applied_course::load_for(class, common);
+    }
+
+    // The copy of the applied course may have only a draft of the newly selected exercises.
+    let present = session::course(common)?;
+    class.refuse_course_edits(&present)?;
+    Ok(present)
 }
 
 /// Saves this run's settings, uploads and roster in the class, and returns the grader for the

@@ -1,6 +1,6 @@
 //! The options of `grade` and `cohort` that allow or refuse the crates which students have added.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 use sandbox::SandboxMode;
@@ -10,9 +10,9 @@ use crate::{CliError, Common, kit, output, selection};
 use moulinette_cohort::Class;
 use moulinette_cohort::grading::extra_crates::{self, Requests};
 use moulinette_compile::kit::KitError;
+use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::config::crates::extra_folder;
-use moulinette_course::{Course, Origin};
 use moulinette_host::cache;
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::ids::ExerciseId;
@@ -29,8 +29,14 @@ pub(super) struct CrateArgs {
 }
 
 impl CrateArgs {
-    /// Records the refused crates in `class`, and adds the allowed crates to the course's folder.
-    pub(super) fn decide(&self, class: &mut Class, common: &Common) -> Result<(), CliError> {
+    /// Records the refused crates in `class`. Adds the allowed crates to `course`, which grades the
+    /// class, and to the course's folder.
+    pub(super) fn decide(
+        &self,
+        class: &mut Class,
+        course: &mut Course,
+        common: &Common,
+    ) -> Result<(), CliError> {
         if self.allow_crate.is_empty() && self.refuse_crate.is_empty() {
             return Ok(());
         }
@@ -48,8 +54,18 @@ impl CrateArgs {
         refused.retain(|name| !self.allow_crate.contains(name) || self.refuse_crate.contains(name));
         requests.retain(|(_, it)| !refused.iter().any(|name| it.is_named_by(name)));
 
-        let course = session::course(common)?;
-        let catalog = selection::catalog(&course, &class.exercises(), common)?;
+        if self.allow_crate.is_empty() {
+            return Ok(());
+        }
+
+        // An applied course lacks the crates that other classes have allowed, which must stay locked.
+        let root = locate_root(course, common)?;
+        *course = course
+            .clone()
+            .with_extra_crates(&root)
+            .map_err(CliError::failed)?;
+
+        let catalog = selection::catalog(course, &class.exercises(), common)?;
         let mut allowed = Requests::new();
         for name in &self.allow_crate {
             let selected = select(&requests, name)?;
@@ -62,9 +78,18 @@ impl CrateArgs {
         }
 
         if !allowed.is_empty() {
-            let locked = LockedCrates::lock(course, &allowed, common)?;
+            let locked = LockedCrates::lock(course.clone(), &allowed, common)?;
             locked.build(common)?;
             locked.save()?;
+            *course = locked.course;
+        }
+
+        // `sync` grades later uploads with the crates too.
+        if class.state.is_synced() {
+            let cache = session::cache_root(common)?;
+            class
+                .store_applied_course(course, &cache)
+                .map_err(CliError::failed)?;
         }
         Ok(())
     }
@@ -148,9 +173,18 @@ fn describe_unknown(name: &str) -> CliError {
     ))
 }
 
-/// Returns the folder in the cache that keeps the extra crates of the built-in course.
-pub(super) fn built_in_folder(cache: &Path) -> PathBuf {
-    cache.join("built-in-course")
+/// Returns the folder below which the extra crates of the course that `common` selects are saved.
+fn locate_root(course: &Course, common: &Common) -> Result<PathBuf, CliError> {
+    if course.handout().is_some() {
+        return Err(CliError::usage(
+            "a handout cannot build further crates; ask your instructor to allow the crate",
+        ));
+    }
+
+    match &common.course {
+        Some(root) => Ok(root.clone()),
+        None => Ok(cache::built_in_course(&session::cache_root(common)?)),
+    }
 }
 
 /// Extra crates that are locked, but not saved yet. They are saved only once they have been built.
@@ -166,15 +200,7 @@ impl LockedCrates {
     /// Downloads the `allowed` crates, and adds their manifests and lockfiles to `course`.
     fn lock(mut course: Course, allowed: &Requests, common: &Common) -> Result<Self, CliError> {
         let machine = Machine::new(common, SandboxMode::Auto)?;
-        let root = match course.origin() {
-            Origin::Directory(root) => root.clone(),
-            Origin::Embedded => built_in_folder(&machine.cache),
-            Origin::Handout(_) => {
-                return Err(CliError::usage(
-                    "a handout cannot build further crates; ask your instructor to allow the crate",
-                ));
-            }
-        };
+        let root = locate_root(&course, common)?;
 
         let mut exercises = Vec::new();
         for (id, request) in allowed {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, class_course, output, update};
+use super::{CliError, Common, Exit, applied_course, class_course, output, update};
 use moulinette_cohort::class::history;
 use moulinette_cohort::{Class, Update, state_numbers};
 use moulinette_model::advise;
@@ -100,7 +100,8 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     update.confirmed = args.confirm;
 
     // Score the restored class with the rubrics of that state.
-    let (course, catalog) = update::catalog(&mut update, common)?;
+    let course = applied_course::load_for(&update.class, common)?;
+    let (course, catalog) = update::catalog(&mut update, course, common)?;
     update.prepare(&course, &catalog)?;
     update::remember_course(&mut update, &course, &catalog, common)?;
 

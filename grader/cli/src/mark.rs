@@ -81,7 +81,10 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     };
 
     // The closure reads a class at its first use, and again when another command has changed it.
-    let global_options = common.clone();
+    let global_options = Common {
+        quiet: true,
+        ..common.clone()
+    };
     let reopen = move |dir: &Path| match open(dir, &global_options) {
         Ok(opened) => Ok(opened.marking),
         Err(error) => Err(error.message().into()),

@@ -5,7 +5,12 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::report::{AudienceArg, for_stdout, read_scorecard};
-use super::{CliError, Common, Exit, SandboxArg, class_course, output, selection, session};
+use super::{
+    CliError, Common, Exit, SandboxArg, applied_course, class_course, current_course, output,
+    selection, session,
+};
+use moulinette_cohort::Class;
+use moulinette_cohort::class::choice;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
@@ -80,8 +85,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     // Load the exercise as it was graded: for the same assignment, and from the class's course if
     // the scorecard lies in a class directory.
     let class_dir = card_path.and_then(sources::class_of);
-    let common = &class_course::for_replay(class_dir.as_deref(), common)?;
-    let course = session::course(common)?;
+    let (course, common) = load_course(class_dir.as_deref(), common)?;
+    let common = &common;
     let mut catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     if let Some(name) = &card.assignment {
         catalog.select_assignment(name).map_err(CliError::usage)?;
@@ -171,6 +176,21 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
             Ok(Exit::Below)
         }
     }
+}
+
+/// Returns the course for a scorecard, and the options that select that course. `class_dir` is the
+/// class directory that contains the scorecard, if there is one.
+fn load_course(class_dir: Option<&Path>, common: &Common) -> Result<(Course, Common), CliError> {
+    if let Some(dir) = class_dir
+        && choice::has_trusted_folders(dir)?
+    {
+        let common = class_course::recall(dir, common)?;
+        let course = applied_course::load_for(&Class::open(dir)?, &common)?;
+        return Ok((course, common));
+    }
+
+    current_course::refuse_to_guess(common)?;
+    Ok((session::course(common)?, common.clone()))
 }
 
 impl ReplayArgs {

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::applied_course::{self, GradingArgs};
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
+use super::grading_args::GradingArgs;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, class_course, class_rubrics, output, session};
-use moulinette_cohort::class::folder;
+use super::{CliError, Common, Exit, applied_course, class_course, output, session};
+use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::{Class, FolderLink, Settings};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -82,7 +82,7 @@ fn remember_for_new_classes(dir: &Path, common: &Common) -> Result<(), CliError>
 
     // With `--assignment`, the rubrics are meant for that assignment alone.
     if common.assignment.is_none() {
-        let rubrics = class_rubrics::choose(dir, common)?;
+        let rubrics = choice::choose_rubrics(dir, common.rubrics.as_deref())?;
         class_folder::remember(dir, FolderLink::Rubrics, rubrics.as_deref())?;
     }
     Ok(())
@@ -99,10 +99,10 @@ fn rescore_folder(
     let mut failures = Failures::default();
     if let Some(site) = site {
         let common = &Common {
-            rubrics: class_rubrics::choose(&args.dir, common)?,
+            rubrics: choice::choose_rubrics(&args.dir, common.rubrics.as_deref())?,
             ..common.clone()
         };
-        let rubrics = class_rubrics::describe(common.rubrics.as_deref());
+        let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
         output::print(&format!("Looking for new assignments, with {rubrics}."))?;
 
         // An invalid `course.toml` is reported once, and not for each class.
@@ -155,7 +155,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with.
     let common = &class_course::recall(dir, common)?;
-    let rubrics = class_rubrics::describe(common.rubrics.as_deref());
+    let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
     let exports = args.exports.open(dir)?;
 
     let mut change = None;
@@ -191,7 +191,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    let (course, catalog) = update::catalog(&mut pending, common)?;
+    let (course, catalog) = update::catalog(&mut pending, session::course(common)?, common)?;
     if let Some(change) = &change {
         change.bring_into(&mut pending, &course, args.grading, common)?;
     }

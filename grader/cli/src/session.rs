@@ -90,7 +90,7 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     } else if let Some(handout) = handout(common)? {
         Course::from_handout(handout)?
     } else if let Some(cache) = cache::locate(common.cache_dir.as_deref()) {
-        let folder = crate::crates::built_in_folder(&cache);
+        let folder = cache::built_in_course(&cache);
         Course::embedded(embedded)
             .with_extra_crates(&folder)
             .map_err(CliError::failed)?
@@ -113,10 +113,15 @@ pub(super) fn with_rubrics(course: Course, folder: Option<&Path>) -> Result<Cour
     }
 }
 
+/// Returns the cache directory, and creates the directory if need be.
+pub(super) fn cache_root(common: &Common) -> Result<PathBuf, CliError> {
+    cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)
+}
+
 /// Returns the cache directory and the installed toolchain. If this program is part of a handout,
 /// checks the handout for damage, and selects the Rust release that built the handout.
 pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain), CliError> {
-    let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
+    let cache = cache_root(common)?;
     let rustc = env::var_os("RUSTC");
     let toolchain = match handout(common)? {
         Some(handout) => {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, class_course, handout, output, selection, session};
+use super::{CliError, Common, Exit, applied_course, class_course, handout, output, selection};
 use moulinette_cohort::similarity;
 use moulinette_cohort::{Class, SIMILARITY_FOLDER};
 use moulinette_model::ids::ExerciseId;
@@ -26,7 +26,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
 
     // Without `--course`, use the course that the class was graded with.
     let common = &class_course::recall(&args.dir, common)?;
-    let course = session::course(common)?;
+    let course = applied_course::load_for(&class, common)?;
     if course.handout().is_some() {
         return Err(handout::needs_solutions("similarity"));
     }

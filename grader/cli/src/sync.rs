@@ -6,12 +6,12 @@ use std::time::Duration;
 use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
-use crate::applied_course::{self, GradingArgs};
 use crate::class_folder::{self, Failures, SyncedFolder};
+use crate::grading_args::GradingArgs;
 use crate::{
-    CliError, Common, Exit, class_course, class_rubrics, cohort, output, selection, session,
+    CliError, Common, Exit, applied_course, class_course, cohort, output, selection, session,
 };
-use moulinette_cohort::class::folder;
+use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::export::Withheld;
 use moulinette_cohort::{Class, FolderLink};
 use moulinette_course::catalog::read_rules;
@@ -153,15 +153,19 @@ fn require_synced(class: &Class, common: &Common) -> Result<(), CliError> {
 }
 
 /// Fails if the existing class or folder `dir` has lost its rubrics, or if `--rubrics` names other
-/// rubrics. Only `rescore` changes the rubrics of a synced class, because it has a preview.
+/// rubrics.
 fn require_remembered_in_all_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
+    let mut dirs = Vec::new();
     if folder::is_class(dir) || class_folder::read_site(dir)?.is_some() {
-        class_rubrics::require_remembered(dir, common)?;
+        dirs.push(dir.to_owned());
     }
     if common.rubrics.is_some() {
-        for class in class_folder::list_classes(dir)? {
-            class_rubrics::require_remembered(&class, common)?;
-        }
+        dirs.extend(class_folder::list_classes(dir)?);
+    }
+
+    for dir in dirs {
+        let chosen = choice::choose_rubrics(&dir, common.rubrics.as_deref())?;
+        choice::require_remembered_rubrics(&dir, chosen.as_deref())?;
     }
     Ok(())
 }

@@ -14,7 +14,6 @@ use moulinette_cohort::{
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
-use moulinette_host::cache;
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_report::{count, escape, sanitize};
@@ -86,7 +85,7 @@ pub(super) fn remember_course(
     update.remember_folder(FolderLink::Rubrics, common.rubrics.as_deref())?;
 
     if update.class.state.is_synced() && !update.is_preview() {
-        let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
+        let cache = session::cache_root(common)?;
         update
             .class
             .apply_course(course, &cache)
@@ -109,18 +108,22 @@ pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
     output::warn(&message, common);
 }
 
-/// Returns the course with the class's rubrics in place, and the catalog of the class's exercises.
+/// Returns `course` with the class's rubrics in place, and the catalog of the class's exercises.
 /// `update` holds the class that is being changed.
 ///
 /// Fails if `--assignment` names another assignment than the class has.
-pub(super) fn catalog(update: &mut Update, common: &Common) -> Result<(Course, Catalog), CliError> {
+pub(super) fn catalog(
+    update: &mut Update,
+    course: Course,
+    common: &Common,
+) -> Result<(Course, Catalog), CliError> {
     let assignment = update.class.state.assignment.clone();
     if common.assignment.is_some() && common.assignment != assignment {
         return Err(CliError::Usage(
             "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
         ));
     }
-    let course = update.apply_rubrics(session::course(common)?)?;
+    let course = update.apply_rubrics(course)?;
     let exercises = update.class.state.assigned_exercises(&read_rules(&course)?);
     let common = Common {
         assignment,

@@ -24,6 +24,7 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 mod applied_course;
+pub mod choice;
 mod enrolment;
 mod error;
 mod exercises;

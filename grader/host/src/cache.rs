@@ -70,6 +70,11 @@ pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
     )
 }
 
+/// Returns the folder in the cache `root` that keeps the extra crates of the built-in course.
+pub fn built_in_course(root: &Path) -> PathBuf {
+    root.join("built-in-course")
+}
+
 /// Creates and returns the cache directory that [`locate`] chooses. `given` is the directory that
 /// the user has named, if any.
 pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {

@@ -8,6 +8,7 @@ use crate::support::{Outcome, Site, assert_contains, copy, finish};
 use moulinette_moodle::testing::{self, StandIn, TOKEN};
 
 const RULES: &str = "course/rubrics/course.toml";
+const WEEK: &str = "classes/week-1";
 const ADOPT: &str = "new course course --starters starters --solutions solutions";
 
 /// A running `sync --every`, which is killed when it is dropped.
@@ -225,6 +226,9 @@ fn folder_remembers_its_rubrics() {
     let refused = run(&site, "sync classes --rubrics none").expect(2);
     assert_contains(&refused.stderr, "rescore classes --apply --rubrics none");
 
+    site.run(&format!("cohort -o {WEEK} --rubrics none"))
+        .expect(2);
+
     let mut daemon = Daemon::start(&site);
     let void = "[void]\n'spec/large' = 'Not in the statement.'\n";
     site.write(
@@ -271,4 +275,135 @@ fn folder_remembers_its_rubrics() {
     assert_contains(&printed, "/other`\nweek-2: unchanged");
     fs::remove_dir_all(site.path("other")).unwrap();
     run(&site, send).expect(2);
+}
+
+/// Returns a folder with the class `week-1`, whose first student waits for the crate `adler`.
+fn wait_for_crate(moodle: &StandIn) -> Site {
+    let now = moodle.site().now;
+    moodle.site().due = now + 1000;
+
+    let site = Site::new();
+    adopt(&site, "alpha", 2);
+    assign(&site, "week-1", "alpha", moodle);
+    upload_with_crate(moodle, 11);
+
+    let start = format!("sync classes --course course --moodle {}", moodle.base());
+    run(&site, &start).expect(0);
+    assert_eq!(site.grades(WEEK, "status")[0], "provisional");
+    site
+}
+
+fn upload_with_crate(moodle: &StandIn, user: u64) {
+    let [(manifest_path, manifest), (source_path, source)] = work("alpha", 2);
+    let manifest = manifest + "[dependencies]\nadler = '1'\n";
+    let source = format!("{source}pub use adler::adler32_slice; // {user}\n");
+
+    let mut site = moodle.site();
+    site.upload(
+        user,
+        &[(&manifest_path, &manifest), (&source_path, &source)],
+    );
+    site.now += 10;
+}
+
+/// Adds a test that all uploads fail, a sentence of the statement, and another scale.
+fn draft_edits(site: &Site) {
+    let test = "#[test]\nfn draft() { assert_eq!(alpha::same(7), 7); }\n";
+    site.write("course/reference/alpha/tests/draft.rs", test);
+    site.write("course/exercises/alpha/statement.md", "A draft.\n");
+    site.write(RULES, format!("scale = 20\n{}", site.read(RULES)));
+}
+
+/// Asserts that nothing of [`draft_edits`] has reached the class or Moodle.
+fn assert_no_draft(site: &Site, moodle: &StandIn) {
+    let materials = site.read("classes/week-1/materials.json");
+    assert!(!materials.contains("draft"));
+    assert!(
+        !site
+            .read("classes/week-1/applied-rubrics/course.toml")
+            .contains("scale = 20")
+    );
+
+    for row in moodle.site().grades.values() {
+        for (_, report) in row.files.values() {
+            assert!(!String::from_utf8_lossy(report).contains("same(7)"));
+        }
+    }
+}
+
+#[test]
+fn only_rescore_applies_an_edit_of_the_course() {
+    let moodle = StandIn::start(testing::Site::new(2));
+    let site = wait_for_crate(&moodle);
+    upload(&moodle, 12, "alpha");
+    run(&site, "sync classes").expect(0);
+    draft_edits(&site);
+
+    let state = site.json("classes/week-1/class.json")["revision"]["number"].take();
+    for arguments in [
+        format!("history {WEEK} --restore {state}"),
+        format!("cohort -o {WEEK} --refuse-crate adler@1"),
+        format!("cohort -o {WEEK} --regrade user-12"),
+        format!("replay {WEEK}/scorecards/user-12.json --check spec/small"),
+    ] {
+        let warning = site.run(&arguments).expect(0).stderr;
+        assert_contains(&warning, "without your edit (course.toml: scale");
+        assert_contains(&warning, "the files of an exercise");
+
+        run(&site, "sync classes").expect(0);
+        assert_no_draft(&site, &moodle);
+    }
+    assert_eq!(
+        site.grades(WEEK, "status mark"),
+        ["graded|0.00", "graded|100.00"]
+    );
+
+    // These options ask for more than the applied course has.
+    site.write("mine/course.toml", site.read(RULES));
+    for (option, problem) in [
+        ("--exercise alpha", "has not applied your edit"),
+        ("--rubrics mine", "uses the course's rubrics"),
+    ] {
+        let refused = site.run(&format!("cohort -o {WEEK} {option}")).expect(2);
+        assert_contains(&refused.stderr, problem);
+    }
+    let refused = site
+        .run("cohort -o classes --refuse-crate adler@1")
+        .expect(2);
+    assert_contains(&refused.stderr, "such as `classes/week-1`");
+
+    // Another cache has no copy of the applied course.
+    let refused = site
+        .run(&format!("cohort -o {WEEK} --cache-dir cache"))
+        .expect(2);
+    assert_contains(
+        &refused.stderr,
+        "your edit of the course (the files of an exercise)",
+    );
+    assert_no_draft(&site, &moodle);
+
+    let preview = run(&site, "rescore classes").expect(0).stdout;
+    assert_contains(&preview, "will also show these checks: alpha draft/draft");
+}
+
+#[test]
+#[ignore = "downloads and builds a crate"]
+fn allowed_crate_reaches_a_running_sync_without_other_edits() {
+    let moodle = StandIn::start(testing::Site::new(3));
+    let site = wait_for_crate(&moodle);
+    let mut daemon = Daemon::start(&site);
+    upload(&moodle, 12, "alpha");
+    daemon.wait_for("user-12: sent");
+
+    draft_edits(&site);
+    run(&site, &format!("cohort -o {WEEK} --allow-crate adler@1")).expect(0);
+    assert_contains(
+        &site.read("course/templates/extra-crates/alpha/Cargo.toml"),
+        "adler",
+    );
+
+    upload_with_crate(&moodle, 13);
+    daemon.wait_for("user-13: sent");
+    assert_eq!(site.grades(WEEK, "status mark"), ["graded|100.00"; 3]);
+    assert_no_draft(&site, &moodle);
 }

@@ -8,6 +8,7 @@ use std::{env, io};
 use clap::{Args, ValueEnum, value_parser};
 
 use super::display::Progress;
+use crate::applied_course::AppliedCourse;
 use crate::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
 use moulinette_cohort::{Class, CohortError, Completion, Settings, Slurm, Upload};
 use moulinette_course::Course;
@@ -222,7 +223,11 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
     let class = Class::open(&args.dir)?;
 
     // The submitting run has recorded its rubrics, and later edits must not reach a waiting task.
-    let course = class.with_recorded_rubrics(session::course(common)?);
+    let course = if class.state.is_synced() {
+        AppliedCourse::read(&class, common)?.course
+    } else {
+        class.with_recorded_rubrics(session::course(common)?)
+    };
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
 
     // A node with another compiler or course could give other marks than the rest of the class.

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::{CliError, Common, class_course, update};
+use crate::{CliError, Common, applied_course, class_course, update};
 use moulinette_cohort::decisions::marking::{FileTimes, Marking};
 use moulinette_cohort::{Class, FolderLink, Materials, Update};
 use moulinette_course::catalog::Catalog;
@@ -36,7 +36,7 @@ pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
 /// Chooses between the course and the parts of it that `class` has stored. Also returns a warning
 /// if the course exists, but is not used.
 ///
-/// The course is preferred, so that an edit of a rubric needs no rescoring.
+/// The course is preferred, so that an edit of a rubric needs no rescoring unless the class is synced.
 fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<String>), CliError> {
     let from_course = read_course(class, common);
 
@@ -87,7 +87,8 @@ fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> 
     let common = class_course::recall(&class.dir, common)?;
     let mut preview = Update::begin_preview(class.clone());
 
-    let (course, catalog) = update::catalog(&mut preview, &common)?;
+    let course = applied_course::load_for(class, &common)?;
+    let (course, catalog) = update::catalog(&mut preview, course, &common)?;
     let materials = update::collect_materials(class, &course, &catalog);
     Ok(CourseParts { catalog, materials })
 }

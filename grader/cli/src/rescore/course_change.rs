@@ -6,8 +6,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::applied_course::{self, AppliedCourse, GradingArgs};
-use crate::{CliError, Common, class_folder, cohort, kit, output, update};
+use crate::applied_course::{self, AppliedCourse};
+use crate::grading_args::GradingArgs;
+use crate::{CliError, Common, class_folder, cohort, kit, output, session, update};
 use moulinette_cohort::{Class, Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -29,10 +30,10 @@ pub(super) struct CourseChange {
 impl CourseChange {
     pub(super) fn find(class: &Class, common: &Common) -> Result<Self, CliError> {
         let mut preview = Update::begin_preview(class.clone());
-        let (course, catalog) = update::catalog(&mut preview, common)?;
+        let (course, catalog) = update::catalog(&mut preview, session::course(common)?, common)?;
 
         // This command is the remedy for an applied course that cannot be read.
-        let applied = AppliedCourse::read(class, common).unwrap_or_default();
+        let applied = AppliedCourse::read(class, common).ok();
         let recorded = &class.state.settings;
         let settings = applied_course::compute_settings(class, &course, &catalog, common)?;
         let mut needs_grading = recorded.difference(&settings).is_some();
@@ -44,7 +45,7 @@ impl CourseChange {
             && class.has_applied_exercises_of(&course)
             && let Some(applied) = &applied
         {
-            needs_grading = !applied.fits(class, common)?;
+            needs_grading = applied.find_difference(class, common)?.is_some();
         }
 
         let mut newly_shown = Vec::new();

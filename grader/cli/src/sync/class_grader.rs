@@ -6,9 +6,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
-use crate::applied_course::{self, AppliedCourse, GradingArgs};
+use crate::applied_course::{self, AppliedCourse};
+use crate::grading_args::GradingArgs;
 use crate::{CliError, Common, class_course, class_folder, session};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::{Class, FolderLink, Rubrics, Settings, Upload};
@@ -40,6 +41,8 @@ pub(super) struct ClassGrader<'a> {
 struct Loaded {
     /// The path of the course's copy.
     copy: PathBuf,
+    /// The time of the copy, which is written again when a crate is allowed.
+    modified: Option<SystemTime>,
     rubrics: Rubrics,
     catalog: Arc<Catalog>,
     grader: Grader,
@@ -55,7 +58,7 @@ impl<'a> ClassGrader<'a> {
             dir,
             grading,
             common,
-            cache: applied_course::locate_cache(common)?,
+            cache: session::cache_root(common)?,
             loaded: RefCell::default(),
             has_warned: Cell::default(),
             file_times: Cell::default(),
@@ -65,11 +68,14 @@ impl<'a> ClassGrader<'a> {
 
     fn load(&self, class: &Class) -> Result<Rc<Loaded>, SyncError> {
         let copy = class.locate_applied_course(&self.cache);
-        let is_current = |it: &Rc<Loaded>| it.copy == copy && it.rubrics == class.state.rubrics;
+        let modified = copy.metadata().and_then(|it| it.modified()).ok();
+        let is_current = |it: &Rc<Loaded>| {
+            it.copy == copy && it.modified == modified && it.rubrics == class.state.rubrics
+        };
 
         let loaded = match self.loaded.take().filter(is_current) {
             Some(loaded) => loaded,
-            None => match self.read(class, copy) {
+            None => match self.read(class, copy, modified) {
                 Ok(loaded) => Rc::new(loaded),
                 Err(error) => return Err(SyncError::Grader(error.message().to_owned())),
             },
@@ -78,16 +84,14 @@ impl<'a> ClassGrader<'a> {
         Ok(loaded)
     }
 
-    fn read(&self, class: &Class, copy: PathBuf) -> Result<Loaded, CliError> {
+    fn read(
+        &self,
+        class: &Class,
+        copy: PathBuf,
+        modified: Option<SystemTime>,
+    ) -> Result<Loaded, CliError> {
         let rescore = self.grading.advise_rescore(self.dir);
-        let Some(AppliedCourse { course, catalog }) = AppliedCourse::read(class, self.common)?
-        else {
-            return Err(CliError::Failed(format!(
-                "the course has changed, and the cache has no copy of the version that was last \
-                 applied; run `{rescore} --apply`"
-            )));
-        };
-
+        let AppliedCourse { course, catalog } = AppliedCourse::read(class, self.common)?;
         class.refuse_old_scoring(&catalog)?;
 
         let mut common = self.common.clone();
@@ -104,6 +108,7 @@ impl<'a> ClassGrader<'a> {
         let rubrics = class.state.rubrics.clone();
         Ok(Loaded {
             copy,
+            modified,
             rubrics,
             catalog,
             grader,

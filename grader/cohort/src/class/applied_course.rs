@@ -1,25 +1,27 @@
 //! Keeps the *applied course* of a synced class: the course as the instructor last applied it.
 //!
-//! `sync` grades with that version, because a half-made edit could publish a secret test. A course
-//! has solutions and runs as trusted code, while a class may be shared with markers. So the copy is
-//! in the cache, and the class has only a digest.
+//! All commands but `rescore` use that version, because a half-made edit could publish a secret test.
+//! A course has solutions and runs as trusted code, while a class may be shared with markers. So the
+//! copy is in the cache, and the class has only a digest.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use super::state::CourseVersion;
-use super::state_diff;
-use crate::Class;
+use super::{ClassError, state_diff};
 use crate::disk::storage;
+use crate::{Class, CohortError};
 use moulinette_course::Course;
 
 impl Class {
     /// Makes `course` the applied course in the state, and keeps a copy in the folder `cache`.
     pub fn apply_course(&mut self, course: &Course, cache: &Path) -> io::Result<()> {
-        self.state.course_version = Some(CourseVersion {
-            digest: course.digest_exercises(&self.exercises()),
-            exercises: course.entries("exercises"),
-        });
+        let mut exercises = course.entries("exercises");
+        exercises.extend(course.later_exercises.iter().cloned());
+        exercises.sort();
+
+        let digest = course.digest_exercises(&self.exercises());
+        self.state.course_version = Some(CourseVersion { digest, exercises });
 
         // An earlier copy has the versions of the dependencies that the class was graded with.
         if self.read_applied_course(cache)?.is_some() {
@@ -63,6 +65,17 @@ impl Class {
     pub fn has_applied_exercises_of(&self, course: &Course) -> bool {
         let version = self.state.course_version.as_ref();
         version.is_some_and(|it| it.digest == course.digest_exercises(&self.exercises()))
+    }
+
+    /// Fails, and names the edits, if `course` differs from the applied course for this class.
+    pub fn refuse_course_edits(&self, course: &Course) -> Result<(), CohortError> {
+        let edits = self.list_course_edits(course);
+        if edits.is_empty() {
+            return Ok(());
+        }
+
+        let dir = self.dir.clone();
+        Err(ClassError::UnappliedEdits { dir, edits }.into())
     }
 
     /// Describes each difference between `course` and the applied course that concerns this class.

@@ -52,6 +52,23 @@ pub enum ClassError {
     )]
     RubricsMoved { dir: PathBuf, folder: PathBuf },
     #[error(
+        "`{path}` is only a record; copy its files to a new folder, and give that folder to \
+         `--rubrics`"
+    )]
+    RecordAsRubrics { path: PathBuf },
+    #[error(
+        "`{dir}` uses {rubrics}; leave out `--rubrics`, or first run `{rescore}`",
+        rescore = advise!("rescore {} --apply", dir.display())
+    )]
+    OtherRubrics { dir: PathBuf, rubrics: String },
+    #[error(
+        "the class has not applied your edit of the course ({edits}); preview the edit with \
+         `{rescore}`, then add `--apply`",
+        edits = edits.join("; "),
+        rescore = advise!("rescore {}", dir.display())
+    )]
+    UnappliedEdits { dir: PathBuf, edits: Vec<String> },
+    #[error(
         "`{path}` was edited, but is only a record; nothing was changed. Move the file to the \
          folder that the class takes its rubrics from, or to a folder that you give with \
          `--rubrics`. To drop the edit, delete the file"

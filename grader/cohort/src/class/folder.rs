@@ -11,7 +11,7 @@ pub fn is_class(dir: &Path) -> bool {
 }
 
 /// Returns whether `path` is the folder `applied-rubrics/` of a class.
-pub fn is_record_of_rubrics(path: &Path) -> bool {
+pub(super) fn is_record_of_rubrics(path: &Path) -> bool {
     let path = path.canonicalize().unwrap_or_default();
     path.ends_with(APPLIED_RUBRICS) && path.parent().is_some_and(is_class)
 }

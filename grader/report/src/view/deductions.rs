@@ -131,7 +131,7 @@ pub fn lateness(late: &Lateness) -> String {
     };
 
     // An LMS may deduct a penalty of its own, so a report never says that lateness was free.
-    let is_free = late.lost == Points::ZERO && late.kept_percent == 100.0;
+    let is_free = late.lost == Points::ZERO && late.kept_percent >= 100.0;
     tr!(
         if is_free {
             "lateness-without-penalty"
