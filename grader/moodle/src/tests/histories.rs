@@ -278,22 +278,21 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
 
         let source = String::from_utf8_lossy(&files["/ex/src/lib.rs"].1).into_owned();
 
-        // A final report goes to the attempt that has the grade, which can be a later attempt.
-        let later = (attempt..=site.attempt(id)).rev();
-        let mut reports = later.map(|attempt| fixture.report(id, attempt));
-        let report = reports.find(|it| !it.is_empty()).unwrap_or_default();
+        // A final report goes to the attempt that has the grade, which can be another attempt.
+        let mut reports = fixture.visible_reports(id);
+        reports.push(fixture.report(id, attempt));
+        reports.retain(|report| !report.is_empty());
 
         // The final report on earlier work stays while a late upload waits for a decision.
         let notes = &fixture.column("notes")[(id - USERS[0]) as usize];
-        if notes.contains("after the first final report") && !report.is_empty() {
+        if notes.contains("after the first final report") && !reports.is_empty() {
             world.note("unaccepted upload");
             continue;
         }
-        assert!(
-            report.contains(source.trim()),
-            "user {id} lacks the report on {source}: {notes}\n{:#?}",
-            fixture.log.borrow()
-        );
+        let Some(report) = reports.iter().find(|it| it.contains(source.trim())) else {
+            let log = fixture.log.borrow();
+            panic!("user {id} lacks the report on {source}: {notes}\n{log:#?}");
+        };
         if report.contains("interim report") {
             let passes: u8 = source.trim().rsplit(' ').next().unwrap().parse().unwrap();
             let fails = (passes + world.corrections).is_multiple_of(2);
