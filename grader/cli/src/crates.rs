@@ -58,7 +58,7 @@ impl CrateArgs {
             return Ok(());
         }
 
-        // An applied course lacks the crates that other classes have allowed, which must stay locked.
+        // An applied course lacks the crates that other classes have allowed, which must stay.
         let root = locate_root(course, common)?;
         *course = course
             .clone()

@@ -349,7 +349,8 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
     let version = fields["grader"].as_str().unwrap_or_default();
     if let Some(("1" | "2" | "3", _)) = version.split_once('.') {
         return Err(CliError::Usage(format!(
-            "`{}` is a scorecard of moulinette {version}; use that version, or grade the submission again",
+            "`{}` is a scorecard of moulinette {version}; use that version, or grade the \
+             submission again",
             path.display()
         )));
     }

@@ -36,7 +36,8 @@ pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
 /// Chooses between the course and the parts of it that `class` has stored. Also returns a warning
 /// if the course exists, but is not used.
 ///
-/// The course is preferred, so that an edit of a rubric needs no rescoring unless the class is synced.
+/// The course is preferred, so that an edit of a rubric needs no rescoring. A synced class has
+/// its applied course.
 fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<String>), CliError> {
     let from_course = read_course(class, common);
 

@@ -1,8 +1,8 @@
 //! Keeps the *applied course* of a synced class: the course as the instructor last applied it.
 //!
-//! All commands but `rescore` use that version, because a half-made edit could publish a secret test.
-//! A course has solutions and runs as trusted code, while a class may be shared with markers. So the
-//! copy is in the cache, and the class has only a digest.
+//! All commands but `rescore` use that version, because a half-made edit could publish a secret
+//! test. A course has solutions and runs as trusted code, while a class may be shared with markers.
+//! So the copy is in the cache, and the class has only a digest.
 
 use std::io;
 use std::path::{Path, PathBuf};
