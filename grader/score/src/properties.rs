@@ -353,7 +353,7 @@ proptest! {
         let earned: Points = exercise.criteria.iter().map(|criterion| criterion.points.earned).sum();
         let lost: Points = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
         let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
-        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.scaled <= Some(cap.limit.min(cap.uncapped))));
+        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.scaled <= cap.limit.min(cap.uncapped)));
         let earned = exercise.cap.as_ref().map_or(earned, |cap| cap.scaled);
         prop_assert!(is_near(earned.saturating_sub(lost), exercise.percentage.plus(late), exercise.criteria.len()));
     }
