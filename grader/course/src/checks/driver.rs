@@ -172,8 +172,15 @@ impl StepWriter<'_> {
             None => self.code.push_with_origin(bytes(&step.name), "", "()"),
         }
 
-        // Not `move`: arguments may be read after the body, and rustc would suggest no clone.
-        self.code.push(">(|| ");
+        // The closure must only borrow an argument that is read after the body. `move` costs a
+        // clone that rustc would suggest, but any other text would change the key of older classes.
+        let is_owned = |index: &usize| !step.shapes[*index].is_mutable_reference();
+        let capture = if step.changed.iter().any(is_owned) {
+            ""
+        } else {
+            "move "
+        };
+        self.code.push(&format!(">({capture}|| "));
 
         if let Some(body) = &step.body {
             // In a method, `self` becomes `this`, and `Self` becomes the type `owner`.

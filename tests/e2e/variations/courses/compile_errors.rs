@@ -204,10 +204,13 @@ fn a_nearly_right_signature_costs_only_the_public_tests() {
     let settings = "[[requirement]]\nid = 'R1'\ntext = 'It counts.'";
     let example = course(settings, &[("src/lib.rs", reference), ("tests/a.rs", test)]);
 
-    let mut checks = String::new();
+    // The body of a check is a `move` closure, in which rustc 1.95 does not suggest a clone.
+    let helper = "fn sum(count: lists::Count) -> u32 { lists::read(&count) + count.0 }\n";
+
+    let mut checks = helper.to_owned();
     for (name, result) in [
         ("read", "lists::read(&count)"),
-        ("twice", "lists::read(&count) + count.0"),
+        ("twice", "sum(count)"),
         ("wide", "lists::wide(count.0)"),
         ("narrow", "lists::narrow(count.0)"),
         ("reset", "lists::reset(&mut count); count.0"),
