@@ -95,9 +95,13 @@ pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
     }
 }
 
-/// Returns whether `check` caps the mark, or shares a requirement with a wrong result that caps the
-/// mark or fails a stage. An ordinary check often shows the same bug in fewer calls.
+/// Returns whether `check` caps the mark. In unfinished work, it is enough to share a requirement
+/// with a wrong result that caps the mark or fails a stage.
 fn is_about_main_subject(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    if check.triggers_cap() || stages::find_current(exercise).is_none() {
+        return check.triggers_cap();
+    }
+
     let requirements = possible_requirements(exercise, check);
     let shares_requirement = |other: &CheckScore| {
         let of_other = possible_requirements(exercise, other);
@@ -109,7 +113,7 @@ fn is_about_main_subject(exercise: &ExerciseScore, check: &CheckScore) -> bool {
         .open()
         .filter(|it| it.triggers_cap() || is_in_stage(it))
         .filter(|it| !lacks_code(exercise, it));
-    check.triggers_cap() || main_failures.any(shares_requirement)
+    main_failures.any(shares_requirement)
 }
 
 /// Counts the things that the reader of `example` must examine: its steps and the different

@@ -345,7 +345,7 @@ fn a_rule_has_french_punctuation_after_its_requirement() {
     fail(&mut card, HIDDEN, &["R2"]).summary = "R2: ticks.".to_owned();
 
     let report = locale::with(Language::French, || render(&card, Format::Terminal));
-    assert!(report.contains("R2\u{a0}: ticks."), "{report}");
+    assert!(report.contains("R2 : ticks."), "{report}");
 }
 
 #[test]
