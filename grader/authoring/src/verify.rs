@@ -103,6 +103,8 @@ pub struct Verification {
     /// on the mutant and to pass on the reference. `None` if no test was tried, because the
     /// reference is wrong or was not selected.
     pub proven_tests: Option<usize>,
+    /// Whether any case or lazy solution was graded.
+    pub has_graded: bool,
     /// The number of verified crates whose results came from the cache.
     pub cached: usize,
 }
@@ -250,6 +252,7 @@ pub async fn exercise(
         cap_cases: Tally::of(&outcomes[plan.cap_cases]),
         samples: Tally::of(&outcomes[plan.samples]),
         proven_tests,
+        has_graded: !outcomes.is_empty() || selection.has_lazy_solutions(),
         cached: outcomes.iter().filter(|outcome| outcome.cached).count(),
     })
 }

@@ -182,6 +182,9 @@ fn verify_exercises(
     let is_full_run = common.assignment.is_none() && args.patterns.is_empty();
     let mut are_all_valid = true;
 
+    // For each exercise that was verified, whether `--case` has selected anything.
+    let mut selections = Vec::new();
+
     // The number of mutants for which a test was tried.
     let mut mutants = 0;
 
@@ -226,6 +229,8 @@ fn verify_exercises(
 
         let work = verify::exercise(grader, package, &catalog.rules, selection, &review);
         let verification = session::run_interruptible(grader, work)??;
+        selections.push(verification.has_graded);
+
         let is_whole_valid = review.problems.is_empty() && verification.problems.is_empty();
         let mut are_results_right = verification.problems.is_empty();
         if let Some(count) = verification.proven_tests {
@@ -286,6 +291,13 @@ fn verify_exercises(
         } else if args.mutants {
             output::print("  generated mutants are tried once the exercise is valid")?;
         }
+    }
+
+    let selects_nothing = !selections.is_empty() && !selections.contains(&true);
+    if are_all_valid && selects_nothing {
+        return Err(CliError::Usage(
+            "`--case` selects no case; give a part of the name of a mutant or a sample".to_owned(),
+        ));
     }
 
     // Print the share of mutants with a proven test, which is a test that fails on the mutant and

@@ -47,6 +47,13 @@ fn extend_new_course(files: &[(&str, &str)]) -> Site {
 }
 
 #[test]
+fn a_misspelt_case_is_refused() {
+    let site = extend_new_course(&[]);
+    let outcome = site.run("verify --case tmplate --course course").expect(2);
+    assert_contains(&outcome.stderr, "`--case` selects no case");
+}
+
+#[test]
 fn a_new_exercise_gets_all_its_errors_in_one_run() {
     let requirement = "[[requirement]]\nid = 'R2'\ntext = 'More.'\nconcepts = ['5.4.f/g']\n";
     let site = extend_new_course(&[
