@@ -51,7 +51,7 @@ fn trace_lookup(port: Port, user: UserNumber, answer: &Answer) {
     match answer {
         Ok(user) => trace::message(server, client, format_args!("Ok({})", user.email)),
         // The client may have made the error itself, for example if no server runs.
-        Err(code) => trace::local(client, format_args!("{:?}", Returned(Err(*code)))),
+        Err(code) => trace::local(client, format_args!("{:?}", Returned(Err(code.clone())))),
     }
 }
 
