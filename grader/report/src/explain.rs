@@ -10,7 +10,7 @@ use super::failures::{self, Failure, Section};
 use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
-use super::{Options, completion, gates, hand_marks, overall, replay, stages, view};
+use super::{Options, completion, gates, hand_marks, overall, replay_advice, stages, view};
 
 /// The most rows of calls in each failure of an exercise but the first.
 const MAX_CALL_ROWS: usize = 8;
@@ -201,7 +201,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         let example = section.failures[0].first();
         let command = view::explain_command(exercise, options).value(&example.id);
         page.text(0, DIM, &tr!("one-check-in-full", command = command));
-        replay::write_advice(page, card, exercise, options);
+        replay_advice::write(page, card, exercise, options);
         page.blank();
     }
 }
@@ -336,7 +336,7 @@ fn write_check(
     }
 
     // Suggest the command `replay` for a failed check, and the cargo command for a public test.
-    if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
+    if let Some((label, command)) = replay_advice::suggestion(card, exercise, check, options) {
         page.text(4, DIM, &label);
         page.code(6, PLAIN, &command.to_string());
     }

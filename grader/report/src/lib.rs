@@ -48,6 +48,7 @@ mod overall;
 mod page;
 mod reason;
 pub mod replay;
+mod replay_advice;
 pub mod results;
 mod stages;
 mod terminal;

@@ -8,7 +8,7 @@ use moulinette_model::points::Points;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, crates, gates, hand_marks, overall, replay, view};
+use super::{Options, crates, gates, hand_marks, overall, replay_advice, view};
 
 mod diagnostic;
 mod first_fix;
@@ -70,7 +70,7 @@ fn write_one_exercise(
         advice = format!("{}. {advice}", view::summary(exercise));
     }
     footer.text(0, DIM, &advice);
-    replay::write_advice(&mut footer, card, exercise, options);
+    replay_advice::write(&mut footer, card, exercise, options);
 
     // If the overall mark is the exercise's mark, one line has both the mark and the cap.
     let is_whole_mark = card.exercises.len() == 1 && card.mark.is_some();
@@ -138,7 +138,7 @@ fn write_overview(
     if let Some(exercise) = with_failure.or(to_fix.first()) {
         let command = view::explain_command(exercise, options);
         page.text(0, DIM, &tr!("details-and-hints", command = command));
-        replay::write_advice(page, card, exercise, options);
+        replay_advice::write(page, card, exercise, options);
     }
     write_result(page, card, None);
 }

@@ -9,7 +9,7 @@ use anstyle::Style;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
 use super::terminal::{self, Diagnostic};
-use super::{Format, Options, failures, find_shown_check, html, replay, stages, view};
+use super::{Format, Options, failures, find_shown_check, html, replay_advice, stages, view};
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
@@ -90,7 +90,7 @@ impl Log {
         let card = self.card.as_ref()?;
         let exercise = card.exercise(self.current()?)?;
         let (_, command) =
-            replay::suggestion(card, exercise, find_shown_check(exercise)?, options)?;
+            replay_advice::suggestion(card, exercise, find_shown_check(exercise)?, options)?;
         Some(command)
     }
 
@@ -322,7 +322,7 @@ impl Log {
         }
         footer.text(0, DIM, &sentences.join(" "));
         if !self.has_keys {
-            replay::write_advice(&mut footer, card, exercise, options);
+            replay_advice::write(&mut footer, card, exercise, options);
         }
         write_mark(&mut footer, card, exercise);
         footer

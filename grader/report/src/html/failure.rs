@@ -5,7 +5,7 @@ use maud::{Markup, html};
 use super::{listing, plot, prose, space_time, timeline};
 use crate::failures::Failure;
 use crate::reason::{Label, Row};
-use crate::{Options, escape, lints, replay, view};
+use crate::{Options, escape, lints, replay_advice, view};
 use moulinette_model::diagram::Diagram;
 use moulinette_model::lint::LintFinding;
 use moulinette_model::locale::tr;
@@ -69,7 +69,7 @@ pub(super) fn render(
         // These lines state the requirement and the invariant that the failure is about.
         @for line in view::subject(exercise, failure) { p { (prose(&line)) } }
         @for hint in hints { p.hint { (prose(&hint)) } }
-        @if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
+        @if let Some((label, command)) = replay_advice::suggestion(card, exercise, check, options) {
             p { (prose(&label)) }
             pre { (escape::line(&command.to_string())) }
         }
