@@ -376,7 +376,7 @@ runner::protocol! {
         /// Advances the time without a tick.
         fn wait(ms: u64) -> Vec<Action> => "node.handle_timer(..) // for each timer due within {ms} ms";
         /// Returns the other members, sorted.
-        fn members() -> Vec<Update> => "node.all_members() /* sorted */";
+        fn members() -> Vec<Update> => "node.all_members() /* sorted, without p0 */";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
         /// Returns the live members other than the local member, sorted.

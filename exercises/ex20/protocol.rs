@@ -316,7 +316,7 @@ runner::protocol! {
         /// Asks a new detector about a node that has been silent. Times are in hours.
         fn ask_new(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).{}", render_query(*node, *silence)) };
         /// Like `ask_new`, in milliseconds. Returns `None` if the host was too slow to tell.
-        fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await";
+        fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "Some(FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await)";
 
         /// Retries an operation that follows `attempts` and then repeats the last attempt.
         fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} let f = /* returns {attempts:?} in turn, then repeats the last */; handler.with_retry(f).await", render_handler(*count, *base_ms)) };
