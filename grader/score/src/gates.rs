@@ -111,11 +111,14 @@ pub fn require_tests(untested: &[ExerciseId], result: &mut GateResult) {
 /// option to every course.
 pub fn require_evidence(card: &Scorecard, results: &mut [GateResult]) {
     let lacks_checks = |result: &GateResult| result.outcome == GateOutcome::NotApplicable;
-    let all_lack_checks = results.iter().all(lacks_checks);
+
+    // A threshold of 0 judges nothing, and so cannot stand in for the missing checks.
+    let mut conditions = results.iter().filter(|it| it.gate != Gate::FailUnder(0.0));
+    let all_lack_checks = conditions.all(lacks_checks);
 
     for result in results {
-        let compares_nothing = result.gate == Gate::Baseline && lacks_checks(result);
-        if card.mark.is_none() || all_lack_checks || compares_nothing {
+        let needs_checks = all_lack_checks || result.gate == Gate::Baseline;
+        if card.mark.is_none() || (needs_checks && lacks_checks(result)) {
             result.outcome = GateOutcome::Undecided;
             result.causes.clear();
         }

@@ -135,6 +135,10 @@ fn a_gate_without_checks_is_undecided_unless_it_is_only_a_further_condition() {
     assert_eq!(outcomes(&[&critical]), [Undecided]);
     assert_eq!(outcomes(&[&threshold, &critical]), [Met, NotApplicable]);
     assert_eq!(outcomes(&[&threshold, &unrelated]), [Met, Undecided]);
+
+    let zero = fail_under(&now, 0.0);
+    assert_eq!(outcomes(&[&zero]), [Met]);
+    assert_eq!(outcomes(&[&zero, &critical]), [Met, Undecided]);
 }
 
 #[test]
