@@ -94,15 +94,21 @@ impl Trial {
                 .problems
                 .push(Problem::new(&cases[0].location, message));
         }
+
+        // The samples' verdicts mean nothing for a check that the reference fails.
+        if !trial.problems.is_empty() {
+            return Ok(trial);
+        }
+
         for ((path, expected, wanted), outcome) in samples.iter().zip(&outcomes[1..]) {
             trial.compare(path, expected, wanted, outcome);
         }
         Ok(trial)
     }
 
-    /// Notes the verdicts of a sample's `outcome` that are not the `wanted` ones. `expected` is the
-    /// content of the file at `path`.
-    fn compare(&mut self, path: &str, expected: &Expected, wanted: &Verdicts, outcome: &Outcome) {
+    /// Notes the verdicts of a sample's `outcome` that are not the `wanted` ones. `file` is the
+    /// sample's expected.toml, at `path`.
+    fn compare(&mut self, path: &str, file: &Expected, wanted: &Verdicts, outcome: &Outcome) {
         for check in &outcome.checks {
             let (id, verdict) = (&check.id, check.verdict);
             if wanted.get(id).is_none_or(|wanted| *wanted == verdict) {
@@ -110,10 +116,10 @@ impl Trial {
             }
 
             let obstacle = if matches!(verdict, Verdict::Inconclusive | Verdict::NotRun) {
-                "that decides nothing"
-            } else if expected.is_correct_work() {
+                "such a verdict is neither a pass nor a failure"
+            } else if file.is_correct_work() {
                 "the sample is correct work"
-            } else if expected.lists(id) {
+            } else if file.lists(id) {
                 "this file lists another verdict"
             } else {
                 let verdicts = self.unlisted.entry(path.to_owned()).or_default();

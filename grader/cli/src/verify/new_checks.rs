@@ -11,7 +11,7 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;
 
 /// Prints what the new tests of the exercise `id` need. `stored` is the `course` before its tests
-/// were listed again. Returns whether the reference and the samples have their expected verdicts.
+/// were listed again. Returns `false` if the reference or a sample has an unexpected verdict.
 pub(super) fn report(
     stored: &Course,
     course: &Course,

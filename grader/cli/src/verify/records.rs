@@ -51,8 +51,8 @@ impl<'a> Records<'a> {
             return false;
         }
 
-        // One general crate that cargo cannot find fails the build of every kit. The verification
-        // then reports the cause.
+        // A record that fits can still differ in the unused general crates. One such crate that
+        // cargo cannot find fails the build of every kit, and the verification reports the cause.
         let env = &grader.env;
         let resolve = || {
             env.kit

@@ -43,9 +43,9 @@ fn the_default_scorecard_has_the_students_view() {
 #[test]
 fn the_default_scorecard_replaces_only_a_plain_scorecard() {
     let site = new_course();
-    let assert_kept = |options: &str, reason| {
+    let assert_kept = |options: &str, status, reason| {
         let before = site.read(CARD);
-        let outcome = site.run(&format!("{GRADE}{options}")).expect(0);
+        let outcome = site.run(&format!("{GRADE}{options}")).expect(status);
         assert_contains(&outcome.stderr, reason);
         assert_eq!(site.read(CARD), before);
         fs::remove_file(site.path(CARD)).unwrap();
@@ -53,13 +53,15 @@ fn the_default_scorecard_replaces_only_a_plain_scorecard() {
 
     site.run(&format!("{GRADE} --report json=old.json"))
         .expect(0);
-    assert_kept(" --baseline ./scorecard.json", "is the baseline");
+
+    // The starter passes no check, so the gate has nothing to compare.
+    assert_kept(" --baseline ./scorecard.json", 70, "is the baseline");
     symlink("old.json", site.path(CARD)).unwrap();
-    assert_kept("", "is a link");
+    assert_kept("", 0, "is a link");
     fs::hard_link(site.path("old.json"), site.path(CARD)).unwrap();
-    assert_kept("", "is a link");
+    assert_kept("", 0, "is a link");
     site.write(CARD, r#"{"schema": "golf"}"#);
-    assert_kept("", "is not a scorecard");
+    assert_kept("", 0, "is not a scorecard");
 
     // Not even root can create a file in `/proc`.
     let mut command = site.command("grade --course");

@@ -234,7 +234,7 @@ fn path_crate_leaves_a_lint_undecided() {
         &ANSWER.replace("42", "loop { break 42 }"),
     );
 
-    let report = example.run("grade work --fail-under 90").expect(1).stdout;
+    let report = example.run("grade work --fail-under 90").expect(70).stdout;
     assert_contains(&report, "lints cannot read your crate `common`");
 
     let exercise = &grade(&example)["exercises"][0];
