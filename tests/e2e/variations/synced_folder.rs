@@ -353,9 +353,11 @@ fn only_rescore_applies_an_edit_of_the_course() {
         run(&site, "sync classes").expect(0);
         assert_no_draft(&site, &moodle);
     }
+
+    // The import of the refused crate costs the penalty for a compile error.
     assert_eq!(
         site.grades(WEEK, "status mark"),
-        ["graded|0.00", "graded|100.00"]
+        ["graded|90.00", "graded|100.00"]
     );
 
     // These options ask for more than the applied course has.
@@ -383,7 +385,7 @@ fn only_rescore_applies_an_edit_of_the_course() {
     assert_no_draft(&site, &moodle);
 
     let preview = run(&site, "rescore classes").expect(0).stdout;
-    assert_contains(&preview, "will also show these checks: alpha draft/draft");
+    assert_contains(&preview, "will also show these checks: alpha spec/draft");
 }
 
 #[test]
