@@ -134,10 +134,17 @@ fn a_new_test_takes_one_run_and_one_command() {
     site.write(spec, format!("{old_tests}/// R1: nothing.\n{wrong}"));
     let refused = site.run(accept).expect(1);
     assert_contains(&refused.stdout, "the reference must pass everything");
-    assert_contains(&refused.stdout, "the sample is correct work");
+    assert!(!refused.stdout.contains("by hand"), "{}", refused.stdout);
     assert_eq!(site.read(path), expected);
 
     site.write(spec, format!("{old_tests}/// R1: nothing.\n{test}"));
+    let perfect = "course/tests/submissions/example/perfect/src/lib.rs";
+    site.write(perfect, does_nothing.replace("Vec::new()", "vec![0]"));
+    let refused = site.run(accept).expect(1);
+    assert_contains(&refused.stdout, "the sample is correct work");
+    assert_eq!(site.read(path), expected);
+
+    site.write(perfect, &solution);
     let accepted = site.run(accept).expect(0);
     assert_contains(&accepted.stdout, line);
     assert_contains(&accepted.stdout, "3/3 samples as expected");
