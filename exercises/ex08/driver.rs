@@ -25,9 +25,10 @@ use ex08_protocol::{
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
-use runner::polling;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::{sort, sort_by_key};
+use runner::{panics, polling};
+use std::error::Error;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -142,6 +143,13 @@ async fn wait_for<T>(event: impl Future<Output = T>) -> Option<T> {
 /// Waits for the result of a call. Gives `NoResponse` if polling gives up.
 async fn await_response<T>(answer: impl Future<Output = Result<T, Status>>) -> Result<T, Code> {
     let answer = wait_for(answer).await.ok_or(Code::NoResponse)?;
+
+    // A handler that panics sends no status, so the client reports an error of the transport.
+    let transport_has_failed = answer.as_ref().is_err_and(|status| status.source().is_some());
+    if transport_has_failed {
+        panics::resume_first();
+    }
+
     answer.map_err(|status| from_tonic(status.code()))
 }
 

@@ -91,6 +91,14 @@ pub(crate) fn describe<L: Protocol>(
         .map(ToString::to_string)
         .unwrap_or_default();
     *counterexample.reason = violation.reason(&call);
+
+    // A library such as openraft survives the panic of a task, and only gives wrong results.
+    if let Some(todo) = &transcript.todo {
+        *counterexample.reason = Reason {
+            call: sanitize(&call),
+            ..Reason::from_panic(todo)
+        };
+    }
     counterexample.violation = counterexample.reason.message();
 
     if let Some(expected) = violation.expected_value()

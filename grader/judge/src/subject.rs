@@ -1,5 +1,6 @@
 //! The interface to an implementation under test.
 
+use runner::panics::Panic;
 use runner::wire::Answer;
 use runner::{Protocol, real_time};
 
@@ -70,6 +71,8 @@ pub struct Transcript<V> {
     pub gave_up: bool,
     /// The way in which the real clock has affected the script.
     pub real_time: real_time::Outcome,
+    /// The first `todo!()` that the script has reached, even in a task whose panic ends no step.
+    pub todo: Option<Panic>,
 }
 
 impl<V> Transcript<V> {
@@ -81,6 +84,7 @@ impl<V> Transcript<V> {
             termination: None,
             gave_up,
             real_time: real_time::Outcome::Unaffected,
+            todo: None,
         }
     }
 
@@ -91,6 +95,7 @@ impl<V> Transcript<V> {
             termination: Some(termination),
             gave_up: false,
             real_time: real_time::Outcome::Unaffected,
+            todo: None,
         }
     }
 

@@ -1,7 +1,7 @@
 //! Records where panics happen, and tells a panic's cause from its consequences.
 
 use std::fmt;
-use std::panic::PanicHookInfo;
+use std::panic::{PanicHookInfo, resume_unwind};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use serde::{Deserialize, Serialize};
@@ -11,6 +11,9 @@ pub(crate) const MAX_MESSAGE_BYTES: usize = 4096;
 
 /// The message of a panic whose payload has no text.
 pub(crate) const NO_MESSAGE: &str = "(the panic payload is not a string)";
+
+/// The start of the message with which `todo!()` panics.
+const TODO_MESSAGE: &str = "not yet implemented";
 
 /// The folder of the driver and the workloads, as the compiler names it.
 const DRIVER_FOLDER: &str = "runner/";
@@ -36,6 +39,12 @@ pub struct Panic {
     pub place: String,
 }
 
+impl Panic {
+    fn is_in_driver(&self) -> bool {
+        self.place.starts_with(DRIVER_FOLDER)
+    }
+}
+
 impl fmt::Display for Panic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message)
@@ -53,11 +62,14 @@ struct Seen {
     /// The first panic outside the driver. A driver may panic on purpose, to poison a lock.
     first: Option<Panic>,
     last: Option<Panic>,
+    /// The first panic of a `todo!()` since [`take_todo`], which [`forget`] keeps.
+    todo: Option<Panic>,
 }
 
 static SEEN: Mutex<Seen> = Mutex::new(Seen {
     first: None,
     last: None,
+    todo: None,
 });
 
 fn seen() -> MutexGuard<'static, Seen> {
@@ -75,10 +87,18 @@ pub(crate) fn record(info: &PanicHookInfo<'_>) {
     };
 
     let mut seen = seen();
-    if seen.first.is_none() && !panic.place.starts_with(DRIVER_FOLDER) {
+    if seen.first.is_none() && !panic.is_in_driver() {
         seen.first = Some(panic.clone());
     }
+    if seen.todo.is_none() && panic.message.starts_with(TODO_MESSAGE) {
+        seen.todo = Some(panic.clone());
+    }
     seen.last = Some(panic);
+}
+
+/// Returns the first `todo!()` that any thread or task has reached since the last call.
+pub(crate) fn take_todo() -> Option<Panic> {
+    seen().todo.take()
 }
 
 /// Forgets the recorded panics.
@@ -88,12 +108,25 @@ pub(crate) fn forget() {
     seen.last = None;
 }
 
+/// Ends the step with the first panic of a task or thread in this step, if there is such a panic.
+///
+/// A driver calls this function where a library turns the panic of a task into an ordinary error,
+/// as tonic does for a handler. The step then counts as a panic, and not as a wrong result.
+pub fn resume_first() {
+    let first = seen().first.clone();
+    if let Some(panic) = first {
+        resume_unwind(Box::new(panic.message));
+    }
+}
+
 /// Returns the panic to report for a call that has unwound with `message`.
 pub(crate) fn find_cause(message: String) -> Panic {
     let seen = seen();
-    if is_consequence(&message)
-        && let Some(first) = &seen.first
-    {
+
+    // A driver panics if it waits in vain for a task, as for the election of a leader.
+    let driver_has_panicked = seen.last.as_ref().is_some_and(Panic::is_in_driver);
+    let may_have_a_cause = driver_has_panicked || is_consequence(&message);
+    if may_have_a_cause && let Some(first) = &seen.first {
         return first.clone();
     }
 

@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::scripts::{Driver, Protocol, perform};
 use crate::trace::Event;
 use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
-use crate::{channel, polling, real_time, trace};
+use crate::{channel, panics, polling, real_time, trace};
 
 /// The time for which replies are buffered, to save context switches.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(1);
@@ -109,6 +109,7 @@ fn answer_script<L: Protocol>(
         done: true,
         gave_up,
         real_time: real_time::outcome(),
+        todo: panics::take_todo(),
     })?;
     // In a batch that is not stepwise, replies stay in the buffer until the buffer is large or old
     // enough.
@@ -144,6 +145,7 @@ impl Replies {
             done: false,
             gave_up: false,
             real_time: real_time::outcome(),
+            todo: None,
         })?;
         self.flush()
     }

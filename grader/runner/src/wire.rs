@@ -55,6 +55,8 @@ pub struct Reply<A> {
     pub gave_up: bool,
     /// The way in which the real clock has affected the script so far.
     pub real_time: real_time::Outcome,
+    /// The first `todo!()` that any thread or task has reached, once the script is `done`.
+    pub todo: Option<Panic>,
 }
 
 /// The result of a step.

@@ -1,10 +1,11 @@
 //! A call that hangs fails the same checks as a call that panics, and the message gives the cause.
+//! So does the message for a `todo!()` in a task, for which a call may wait in vain.
 
 use std::fs;
 
 use serde_json::Value;
 
-use crate::support::{copy, grade, repository, scratch};
+use crate::support::{assert_contains, copy, grade, repository, scratch};
 
 /// Grades the reference with `fault` at the start of a function, and returns the failed public and
 /// hidden checks.
@@ -83,4 +84,21 @@ fn an_endless_loop_fails_only_the_checks_that_reach_it() {
         fault,
         "CPU time limit",
     );
+}
+
+#[test]
+#[ignore = "builds the kits of ex08 and ex13"]
+fn a_placeholder_in_the_task_of_a_library_is_named() {
+    let handler_of_tonic = ["ex08", "tasks.rs", "async fn list_tasks("];
+    let network_of_openraft = ["ex13", "network.rs", "async fn vote("];
+
+    for site @ [_, file, _] in [handler_of_tonic, network_of_openraft] {
+        let failed = failures(site, "if std::hint::black_box(true) { todo!() }");
+
+        assert!(!failed.is_empty(), "{site:?}");
+        for check in failed {
+            assert_contains(&check["detail"].to_string(), "not yet implemented");
+            assert_contains(&check["reason"]["location"].to_string(), file);
+        }
+    }
 }

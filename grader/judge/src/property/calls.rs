@@ -194,7 +194,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         // Some faults, such as a step that does not compile, are reported without a script.
-        let is_shrunk = self.shrinks && failure.fault.has_script() && !failure.fault.is_todo();
+        let is_shrunk = self.shrinks && failure.fault.has_script() && !failure.is_todo();
         if is_shrunk {
             let cases = self.cases;
 

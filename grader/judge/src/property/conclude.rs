@@ -28,7 +28,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let mut is_shrunk = false;
         if self.shrinks
             && failure.fault.has_script()
-            && !failure.fault.is_todo()
+            && !failure.is_todo()
             && let Some(origin) = origin
         {
             failure = self.shrink_failure(failure, origin, found_after, property);

@@ -66,11 +66,6 @@ impl Fault {
             Some(Termination::Hung(Hang::Busy | Hang::Idle))
         )
     }
-
-    /// Returns whether a step has reached `todo!()`. A shorter script would tell the student no more.
-    pub(super) fn is_todo(&self) -> bool {
-        matches!(self, Self::Panicked { message, .. } if message.starts_with("not yet implemented"))
-    }
 }
 
 /// A failing script with its transcript.
@@ -108,6 +103,12 @@ impl<L: Protocol> Failure<L> {
             }
             _ => false,
         }
+    }
+
+    /// Returns whether the script has reached `todo!()`. A shorter script would tell the student no
+    /// more.
+    pub(super) fn is_todo(&self) -> bool {
+        self.transcript.todo.is_some()
     }
 
     fn panic_place(&self) -> Option<&str> {

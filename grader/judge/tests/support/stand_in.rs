@@ -69,6 +69,7 @@ pub fn serve_scripts<L: Protocol>(fault: &str, driver: Driver<L>) -> io::Result<
                 done: true,
                 gave_up: false,
                 real_time: runner::real_time::Outcome::Unaffected,
+                todo: None,
             };
             runner::perform::<L>(driver, steps, |answer| reply.answers.push(answer));
             match fault {

@@ -151,6 +151,7 @@ impl<L: Protocol> Remote<L> {
             return if is_complete {
                 Transcript {
                     real_time: reply.real_time,
+                    todo: reply.todo,
                     ..Transcript::completed(answers, reply.gave_up)
                 }
             } else {
