@@ -72,7 +72,7 @@ pub struct Transcript<V> {
     /// The way in which the real clock has affected the script.
     pub real_time: real_time::Outcome,
     /// The first `todo!()` that the script has reached, even in a task whose panic ends no step.
-    pub todo: Option<Panic>,
+    pub todo: Option<Box<Panic>>,
 }
 
 impl<V> Transcript<V> {

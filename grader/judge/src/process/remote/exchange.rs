@@ -151,7 +151,7 @@ impl<L: Protocol> Remote<L> {
             return if is_complete {
                 Transcript {
                     real_time: reply.real_time,
-                    todo: reply.todo,
+                    todo: reply.todo.map(Box::new),
                     ..Transcript::completed(answers, reply.gave_up)
                 }
             } else {
