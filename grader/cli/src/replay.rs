@@ -355,7 +355,7 @@ fn find_check<'c>(
         let shown = exercises
             .into_iter()
             .find_map(|it| Some((it, find_shown_check(it)?)));
-        return shown.ok_or_else(|| CliError::Usage(tr!("replay-nothing")));
+        return shown.ok_or_else(|| CliError::Usage(tr!("replay-name-a-check")));
     };
 
     let named = find_checks(&exercises, name).map_err(CliError::usage)?;

@@ -108,6 +108,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         let mut keyboard = Keyboard::default();
         while !stop.is_cancelled() {
             let mut long_text = None;
+            let mut is_replay = false;
             match keyboard.read() {
                 Ok(Some(Key::Char(b'h'))) => long_text = show_hint(&mut lock_log(), &status),
                 Ok(Some(Key::Char(b's'))) => {
@@ -119,6 +120,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
                     match command {
                         Some(command) => {
                             status.set(Some(tr!("watch-replaying")));
+                            is_replay = true;
                             long_text = Some(
                                 tools::replay(&command, common).unwrap_or_else(|it| it.to_string()),
                             );
@@ -133,7 +135,9 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
             }
 
             if let Some(text) = long_text {
-                let scroll = || pager::show(&text, &mut keyboard, || stop.is_cancelled());
+                // A replay describes the code before a save, so the next grading replaces the replay.
+                let must_close = || stop.is_cancelled() || (is_replay && status.has_deferred());
+                let scroll = || pager::show(&text, &mut keyboard, must_close);
                 if status.defer_output(scroll).is_err() {
                     stop.cancel();
                 }
@@ -298,6 +302,12 @@ impl Status {
 
     fn lock_deferred(&self) -> MutexGuard<'_, Option<String>> {
         self.deferred.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns whether a grading has printed something since the pager took the screen.
+    fn has_deferred(&self) -> bool {
+        let deferred = self.lock_deferred();
+        deferred.as_ref().is_some_and(|text| !text.is_empty())
     }
 
     /// Lets `work` use the screen alone. Grading goes on, and its output is printed afterwards.

@@ -65,8 +65,9 @@ pub fn explain(
     let mut page = Page::new(options);
     if let Some(name) = check {
         for (exercise, check) in find_checks(&exercises, name)? {
-            if let Some(voided) = exercise.voided.iter().find(|it| it.check.id == check.id) {
-                page.text(0, WARNING, &overall::voided_notice(exercise, voided));
+            let voided = exercise.voided.iter().filter(|it| it.check.id == check.id);
+            for notice in overall::describe_voided(exercise, voided) {
+                page.text(0, WARNING, &notice);
             }
             write_check(&mut page, card, exercise, check, options);
         }

@@ -121,7 +121,7 @@ pub(crate) fn submitted_mean(card: &Scorecard) -> Option<String> {
     ))
 }
 
-/// Gives the weight of each exercise in the mean, unless all weights are equal.
+/// Gives each weight in the mean that is not 1, unless all weights are equal.
 fn describe_weights(card: &Scorecard) -> Option<String> {
     let first = card.exercises.first()?;
     if card.exercises.iter().all(|it| it.weight == first.weight) {
@@ -129,7 +129,7 @@ fn describe_weights(card: &Scorecard) -> Option<String> {
     }
 
     let mut parts = Vec::new();
-    for exercise in &card.exercises {
+    for exercise in card.exercises.iter().filter(|it| it.weight.number() != 1.0) {
         parts.push(format!(
             "{} ×{}",
             exercise.id,
@@ -172,7 +172,7 @@ pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
 /// Returns the messages about the grading as a whole, which every format must show.
 pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
     let mut lines = crates::describe_lacking(&card.exercises);
-    lines.extend(list_notices(card, hand_marks::lines(card)));
+    lines.extend(list_notices(card, hand_marks::lines(card), |_, _| true));
     for exercise in &card.exercises {
         let declarations = completion::markdown(exercise);
         lines.extend(declarations.lines().map(str::to_owned));
@@ -192,24 +192,50 @@ pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
 
 /// Returns the [`general_notices`] that a terminal shows at the end: all but the lacking crates.
 pub(crate) fn closing_notices(card: &Scorecard) -> Vec<String> {
-    list_notices(card, Vec::new())
+    list_notices(card, Vec::new(), |_, _| true)
 }
 
-/// Returns the sentence that says that a check of `exercise` does not count, and why.
-pub(crate) fn voided_notice(exercise: &ExerciseScore, voided: &VoidedCheck) -> String {
-    tr!(
-        "voided",
-        exercise = exercise.id,
-        check = voided.check.id,
-        reason = voided.reason
-    )
+/// Returns the [`closing_notices`] for a summary, which names a check that does not count only if
+/// the check could be taken for a loss of points.
+pub(crate) fn summary_notices(card: &Scorecard) -> Vec<String> {
+    list_notices(card, Vec::new(), |exercise, voided| {
+        let has_failure = exercise.state == State::Graded && !view::is_solved(exercise);
+        has_failure && !voided.check.verdict.is_pass()
+    })
+}
+
+/// Says that the `voided` checks of `exercise` do not count, with one sentence for each reason.
+pub(crate) fn describe_voided<'c>(
+    exercise: &ExerciseScore,
+    voided: impl Iterator<Item = &'c VoidedCheck>,
+) -> Vec<String> {
+    let mut by_reason: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for voided in voided {
+        let names = by_reason.entry(&voided.reason).or_default();
+        names.push(voided.check.id.to_string());
+    }
+
+    let mut sentences = Vec::new();
+    for (reason, names) in by_reason {
+        sentences.push(tr!(
+            "voided",
+            exercise = exercise.id,
+            check = names.join(", "),
+            reason = reason
+        ));
+    }
+    sentences
 }
 
 /// Returns the messages about the grading as a whole: ungraded exercises, warnings about the
 /// sandbox and the upload, voided checks, adjustments, and remarks on how to read the mark.
 /// `hand_marks` has the lines about hand marks to include, and is empty if the report shows them
-/// elsewhere.
-fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
+/// elsewhere. `is_named` selects the voided checks.
+fn list_notices(
+    card: &Scorecard,
+    hand_marks: Vec<String>,
+    is_named: fn(&ExerciseScore, &VoidedCheck) -> bool,
+) -> Vec<String> {
     let mut lines = ungraded(card);
     if let Some(warning) = &card.sandbox.warning {
         lines.push(tr!("warning", text = translate_stored(warning)));
@@ -231,9 +257,8 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
 
     // A voided check is one that the rubric excludes from the mark.
     for exercise in &card.exercises {
-        for voided in &exercise.voided {
-            lines.push(voided_notice(exercise, voided));
-        }
+        let voided = exercise.voided.iter().filter(|it| is_named(exercise, it));
+        lines.extend(describe_voided(exercise, voided));
     }
     lines.extend(hand_marks);
     if card.automatic_only {

@@ -145,21 +145,10 @@ fn write_overview(
 
 /// Writes the hand marks and the messages about the grading as a whole.
 fn write_notices(page: &mut Page, card: &Scorecard) {
-    let mut notices = overall::closing_notices(card);
     for exercise in &card.exercises {
         hand_marks::write(page, exercise);
-
-        // A check that does not count needs a note only if it could be taken for a loss of points.
-        let has_failure = exercise.state == State::Graded && !view::is_solved(exercise);
-        for voided in &exercise.voided {
-            if !has_failure || voided.check.verdict.is_pass() {
-                let needless = overall::voided_notice(exercise, voided);
-                notices.retain(|notice| *notice != needless);
-            }
-        }
     }
-
-    for notice in &notices {
+    for notice in &overall::summary_notices(card) {
         page.text(0, WARNING, notice);
     }
     if let Some(line) = overall::forgeable_points_line(card) {

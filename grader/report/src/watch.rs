@@ -2,6 +2,7 @@
 //! The summary of a grading and the prompt below the summary fit a screen of 80 by 24.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use anstyle::Style;
@@ -53,10 +54,12 @@ pub struct Log {
     is_hint_awaited: bool,
     /// Whether the first thing to fix is on the screen already, so that only the mark is missing.
     has_shown_failure: bool,
+    /// The number of checks that the current grading has skipped after several timeouts.
+    skipped_checks: usize,
     /// The student's scorecard, once the current grading has ended.
     card: Option<Scorecard>,
-    /// The index of the current stage of each exercise, when its checks last ran.
-    earlier_stages: BTreeMap<ExerciseId, Option<usize>>,
+    /// The indices of the unfinished stages of each exercise, when its checks last ran.
+    earlier_stages: BTreeMap<ExerciseId, Range<usize>>,
 }
 
 impl Log {
@@ -154,9 +157,7 @@ impl Log {
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }
-            Update::StoppedEarly(count) => {
-                page.text(0, WARNING, &tr!("watch-stopped", count = count))
-            }
+            Update::StoppedEarly(count) => self.skipped_checks = count,
             Update::BeforeBudgets(id, card) => {
                 let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id)
@@ -177,8 +178,9 @@ impl Log {
                     self.write_summary(&mut page, &card, exercise, options);
                     self.hint = prompt::hint(&card, exercise);
                     if exercise.state == State::Graded {
-                        self.earlier_stages
-                            .insert(id.clone(), stages::find_current(exercise));
+                        let total = exercise.stages.len();
+                        let current = stages::find_current(exercise).unwrap_or(total);
+                        self.earlier_stages.insert(id.clone(), current..total);
                     }
                 }
             }
@@ -320,6 +322,10 @@ impl Log {
                 &tr!("watch-stage-finished", number = number),
             );
         }
+        if self.skipped_checks > 0 {
+            let notice = tr!("watch-stopped", count = self.skipped_checks);
+            footer.text(0, WARNING, &notice);
+        }
         footer.text(0, DIM, &sentences.join(" "));
         if !self.has_keys {
             replay_advice::write(&mut footer, card, exercise, options);
@@ -328,11 +334,11 @@ impl Log {
         footer
     }
 
-    /// Returns the number of the stage that was current before this grading, if its tests now pass.
+    /// Returns the number of the last finished stage, if this grading has finished any stage.
     fn find_finished_stage(&self, exercise: &ExerciseScore) -> Option<usize> {
-        let earlier = (*self.earlier_stages.get(&exercise.id)?)?;
-        let has_moved_on = stages::find_current(exercise).is_none_or(|it| it > earlier);
-        (has_moved_on && exercise.state == State::Graded).then_some(earlier + 1)
+        let earlier = self.earlier_stages.get(&exercise.id)?;
+        let finished = stages::find_current(exercise).unwrap_or(earlier.end);
+        (finished > earlier.start && exercise.state == State::Graded).then_some(finished)
     }
 }
 

@@ -167,6 +167,15 @@ fn keys_lead_through_the_unfinished_exercises() {
         keyboard.write_all(key).unwrap();
         watcher.expect(&[answer, "Waiting"]);
     }
+
+    // A save closes a replay.
+    site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { 3 }");
+    watcher.expect(&["Checking lab2", "Waiting"]);
+    keyboard.write_all(b"r").unwrap();
+    watcher.expect(&["still fails", "q back"]);
+    site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { todo!() }");
+    watcher.expect(&["Checking lab2", "Waiting"]);
+
     keyboard.write_all(b"q").unwrap();
     assert!(watcher.child.wait().unwrap().success());
     assert_eq!(

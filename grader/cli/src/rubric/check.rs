@@ -62,6 +62,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     lines.extend(describe_late_rule(&rules.late, rules.scale));
     lines.push(super::describe_pass_mark(rules));
     lines.extend(describe_caps(&catalog));
+    lines.extend(describe_compile_penalty(rules));
 
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
@@ -101,6 +102,15 @@ fn budget_warnings(package: &Package) -> Vec<String> {
         }
     }
     warnings
+}
+
+/// Gives the course's penalty for compile errors on the scale, since the file has points out of 100.
+fn describe_compile_penalty(rules: &CourseRules) -> Option<String> {
+    let scale = rules.scale;
+    let points = scale.points(rules.penalties.for_deferred_errors()?);
+    Some(format!(
+        "A compile error costs its function, and {points} of {scale} points"
+    ))
 }
 
 /// Returns a line for each cap in `catalog`, with the points that capped work needs to pass.

@@ -124,7 +124,9 @@ fn explain(state: &ClassState, student: &Student, new: &Outcome, changes: &[Chan
             let causes = list_causes(state, student, old, new, attempt, changes).join(", ");
             let has_other_parts = old.marks.changed_exercises(&new.marks).next().is_some();
             if old.marks.overall == new.marks.overall && has_other_parts {
-                return format!("{causes}; the marks of exercises differ, but not their mean");
+                return format!(
+                    "{causes}; the marks of exercises differ, but not the overall mark"
+                );
             }
             causes
         }

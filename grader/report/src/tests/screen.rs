@@ -351,8 +351,9 @@ fn a_rule_has_french_punctuation_after_its_requirement() {
 #[test]
 fn watch_redraws_the_screen_and_marks_a_finished_stage() {
     let after = one_exercise();
-    let before = unfinished("R1");
-    assert_fits(&before, &["Stage 1 of 1. Begin."]);
+    let mut before = unfinished("R1");
+    before.exercises[0].stages.extend_from_within(..);
+    assert_fits(&before, &["Stage 1 of 2. Begin."]);
 
     let mut log = Log::new(true);
     for (card, is_marked) in [(&before, false), (&after, true), (&after, false)] {
@@ -361,8 +362,20 @@ fn watch_redraws_the_screen_and_marks_a_finished_stage() {
             &Options::default(),
         );
         assert!(screen.starts_with("\x1b[H\x1b[2J"), "{screen}");
-        assert_eq!(screen.contains("The tests of stage 1 pass"), is_marked);
+        assert_eq!(screen.contains("The tests of stage 2 pass"), is_marked);
     }
+}
+
+#[test]
+fn watch_explains_skipped_checks_beside_the_mark() {
+    let card = one_exercise();
+    let options = Options::default();
+
+    let mut log = Log::new(true);
+    log.render(Update::StoppedEarly(24), &options);
+    let screen = log.render(Update::Finished(&card.exercises[0].id, &card), &options);
+
+    assert!(screen.contains("Checks not run: 24"), "{screen}");
 }
 
 #[test]

@@ -29,6 +29,15 @@ const ASSIGNMENTS: &str =
     [[assignment]]\nname = 'resit'\nexercises = ['ex00', 'ex01']\ndue = 2027-06-30T12:00:00";
 
 #[test]
+fn rubric_check_gives_the_compile_penalty_on_the_scale() {
+    let scratch = scratch();
+    write_course(scratch.path(), "scale = 20", "");
+
+    let output = run(scratch.path(), "rubric check r").expect(0).stdout;
+    assert_contains(&output, "costs its function, and 2 of 20 points");
+}
+
+#[test]
 fn rubric_check_lists_files_dates_and_worthless_checks() {
     let scratch = scratch();
     let root = scratch.path();
