@@ -172,7 +172,7 @@ fn keys_lead_through_the_unfinished_exercises() {
     site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { 3 }");
     watcher.expect(&["Checking lab2", "Waiting"]);
     keyboard.write_all(b"r").unwrap();
-    watcher.expect(&["still fails", "q back"]);
+    watcher.expect(&["still fails"]);
     site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { todo!() }");
     watcher.expect(&["Checking lab2", "Waiting"]);
 

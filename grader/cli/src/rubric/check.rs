@@ -104,9 +104,14 @@ fn budget_warnings(package: &Package) -> Vec<String> {
     warnings
 }
 
-/// Gives the course's penalty for compile errors on the scale, since the file has points out of 100.
+/// Gives the course's penalty for compile errors on the scale, if that differs from the file's
+/// points out of 100.
 fn describe_compile_penalty(rules: &CourseRules) -> Option<String> {
     let scale = rules.scale;
+    if scale.maximum() == Points::FULL {
+        return None;
+    }
+
     let points = scale.points(rules.penalties.for_deferred_errors()?);
     Some(format!(
         "A compile error costs its function, and {points} of {scale} points"
