@@ -52,7 +52,7 @@ variations:
     MOULINETTE_TESTS_LACKING: namespaces user-namespaces mount-namespace operation-unshare
   script:
     - rustup component add clippy rustfmt
-    - bash .ci/run variations
+    - bash .ci/run variations other_courses
 
 audit:
   extends: .grader

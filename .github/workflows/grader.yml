@@ -29,7 +29,7 @@ jobs:
         command:
           - bash .ci/run lint
           - cargo test --locked
-          - bash .ci/run variations
+          - bash .ci/run variations other_courses
     env:
       RUSTUP_TOOLCHAIN: "1.95.0"
     steps:
