@@ -277,7 +277,8 @@ fn folder_remembers_its_rubrics() {
     run(&site, send).expect(2);
 }
 
-/// Returns a folder with the class `week-1`, whose first student waits for the crate `adler`.
+/// Returns a folder with the class `week-1`, whose first student waits for the crate `adler2`. The
+/// grader depends on that crate, so allowing the crate needs no network.
 fn wait_for_crate(moodle: &StandIn) -> Site {
     let now = moodle.site().now;
     moodle.site().due = now + 1000;
@@ -295,8 +296,8 @@ fn wait_for_crate(moodle: &StandIn) -> Site {
 
 fn upload_with_crate(moodle: &StandIn, user: u64) {
     let [(manifest_path, manifest), (source_path, source)] = work("alpha", 2);
-    let manifest = manifest + "[dependencies]\nadler = '1'\n";
-    let source = format!("{source}pub use adler::adler32_slice; // {user}\n");
+    let manifest = manifest + "[dependencies]\nadler2 = '2'\n";
+    let source = format!("{source}pub use adler2::adler32_slice; // {user}\n");
 
     let mut site = moodle.site();
     site.upload(
@@ -342,7 +343,7 @@ fn only_rescore_applies_an_edit_of_the_course() {
     let state = site.json("classes/week-1/class.json")["revision"]["number"].take();
     for arguments in [
         format!("history {WEEK} --restore {state}"),
-        format!("cohort -o {WEEK} --refuse-crate adler@1"),
+        format!("cohort -o {WEEK} --refuse-crate adler2@2"),
         format!("cohort -o {WEEK} --regrade user-12"),
         format!("replay {WEEK}/scorecards/user-12.json --check spec/small"),
     ] {
@@ -370,7 +371,7 @@ fn only_rescore_applies_an_edit_of_the_course() {
         assert_contains(&refused.stderr, problem);
     }
     let refused = site
-        .run("cohort -o classes --refuse-crate adler@1")
+        .run("cohort -o classes --refuse-crate adler2@2")
         .expect(2);
     assert_contains(&refused.stderr, "such as `classes/week-1`");
 
@@ -389,7 +390,7 @@ fn only_rescore_applies_an_edit_of_the_course() {
 }
 
 #[test]
-#[ignore = "downloads and builds a crate"]
+#[ignore = "builds a crate"]
 fn allowed_crate_reaches_a_running_sync_without_other_edits() {
     let moodle = StandIn::start(testing::Site::new(3));
     let site = wait_for_crate(&moodle);
@@ -398,10 +399,10 @@ fn allowed_crate_reaches_a_running_sync_without_other_edits() {
     daemon.wait_for("user-12: sent");
 
     draft_edits(&site);
-    run(&site, &format!("cohort -o {WEEK} --allow-crate adler@1")).expect(0);
+    run(&site, &format!("cohort -o {WEEK} --allow-crate adler2@2")).expect(0);
     assert_contains(
         &site.read("course/templates/extra-crates/alpha/Cargo.toml"),
-        "adler",
+        "adler2",
     );
 
     upload_with_crate(&moodle, 13);

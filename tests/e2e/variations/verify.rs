@@ -159,16 +159,16 @@ fn unchanged_cases_come_from_the_cache() {
     fs::write(&mutants, &six).expect("written");
     verify();
     let again = verify();
-    // The reference, the template and the mutants; the course has no samples.
+    // The reference, the template, the three stages that still have a test, and the mutants.
     assert!(again.contains("6/6 mutants caught"), "{again}");
-    assert!(again.ends_with("8 results from the cache"), "{again}");
+    assert!(again.ends_with("11 results from the cache"), "{again}");
 
     // No earlier run has cached this mutant. A process ID would repeat after a reboot.
     let unique = RandomState::new().hash_one(0).to_string();
     fs::write(&mutants, six + &mutant(&unique)).expect("written");
     let more = verify();
     assert!(more.contains("7/7 mutants caught"), "{more}");
-    assert!(more.ends_with("8 results from the cache"), "{more}");
+    assert!(more.ends_with("11 results from the cache"), "{more}");
 
     // Without the reference no test can be proven, so a count of 0 would mislead.
     let arguments = ["verify", "--quiet", "ex00", "--case", &unique, "--course"].map(AsRef::as_ref);
@@ -221,13 +221,15 @@ fn both_sides_of_the_cap_are_verified() {
     let found = problems("core");
     assert!(found.contains("`VectorClock::get` is unwritten"), "{found}");
 
-    // The invariant's check also believes a `get` that always answers 0.
+    // The invariant's check also believes a side function `get` that always answers 0.
+    let side_get = "[side.'VectorClock::get']\nsteps = ['get']\nneeded_by = ['spec/test_merge']\n";
+    edit("exercises/ex00/exercise.toml", &|text| text + side_get);
     let arguments = ["verify", "ex00", "--case", "lazy", "--course"].map(AsRef::as_ref);
     let lazy = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
     assert!(lazy.contains("side-cap/VectorClock::get"), "{lazy}");
 
     edit("exercises/ex00/exercise.toml", &|text| {
-        text.replace(
+        text.replace(side_get, "").replace(
             "core = [",
             "core = [\"VectorClock::get\", \"VectorClock::gone\",",
         )
