@@ -67,6 +67,8 @@ pub struct Driver {
 
 impl Default for Driver {
     fn default() -> Self {
+        panics::start_recording();
+
         Self {
             runtime: Runtime::new(Flavor::CurrentThread),
             address: None,

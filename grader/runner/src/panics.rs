@@ -1,8 +1,8 @@
 //! Records where panics happen, and tells a panic's cause from its consequences.
 
 use std::fmt;
-use std::panic::{PanicHookInfo, resume_unwind};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::panic::{PanicHookInfo, resume_unwind, set_hook, take_hook};
+use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 
 use serde::{Deserialize, Serialize};
 
@@ -108,7 +108,21 @@ pub(crate) fn forget() {
     seen.last = None;
 }
 
+/// Records panics from now on, even outside a runner, as in the test that a replay writes.
+pub fn start_recording() {
+    static STARTED: Once = Once::new();
+
+    STARTED.call_once(|| {
+        let earlier_hook = take_hook();
+        set_hook(Box::new(move |info| {
+            record(info);
+            earlier_hook(info);
+        }));
+    });
+}
+
 /// Ends the step with the first panic of a task or thread in this step, if there is such a panic.
+/// The driver's constructor must call [`start_recording`].
 ///
 /// A driver calls this function where a library turns the panic of a task into an ordinary error,
 /// as tonic does for a handler. The step then counts as a panic, and not as a wrong result.
