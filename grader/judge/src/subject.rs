@@ -41,12 +41,10 @@ pub trait Subject<L: Protocol> {
     /// scripts. Called before each check and before shrinking.
     fn reset_total_time(&mut self) {}
 
-    /// Like [`Self::reset_total_time`], before a burst. Until the next reset, reaching a limit is
-    /// no fault of the subject: the script is not repeated, and later scripts keep their full
+    /// Says whether the following scripts are bursts. A burst has the full limits, and reaching a
+    /// limit is no fault of the subject: the script is not repeated, and later scripts keep their
     /// limits.
-    fn begin_burst(&mut self) {
-        self.reset_total_time();
-    }
+    fn set_in_burst(&mut self, _is_in_burst: bool) {}
 
     /// Gives the following scripts their full time limits. A hang shortens the limits for the sake
     /// of shrinking, so this must be called before scripts that can decide a verdict.

@@ -2,12 +2,19 @@
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
-use judge::Timeouts;
-use judge::wire::{Event, Request, Status};
+use judge::wire::{Event, Needs, Request, Status};
+use judge::{Launcher, StoredScript, Timeouts};
 
 #[expect(dead_code, reason = "other tests use the rest")]
 #[path = "support/client.rs"]
 mod client;
+
+/// Returns the needs that give the check `name` timeouts of its own.
+fn own_timeouts(name: &str, cpu_ms: u64, idle_ms: u64) -> Needs {
+    let mut needs = Needs::default();
+    needs.entry(name.to_owned()).or_default().timeouts = Some(Timeouts { cpu_ms, idle_ms });
+    needs
+}
 
 /// Runs the check `name` under its own timeouts, and returns the verdict.
 fn check(name: &str, cpu_ms: u64, idle_ms: u64) -> Status {
@@ -17,12 +24,16 @@ fn check(name: &str, cpu_ms: u64, idle_ms: u64) -> Status {
     } = &mut request
     {
         *timeouts = Timeouts::default();
-        needs.entry(name.to_owned()).or_default().timeouts = Some(Timeouts { cpu_ms, idle_ms });
+        *needs = own_timeouts(name, cpu_ms, idle_ms);
     }
+    ask_for_verdict(&request)
+}
 
-    match client::ask(&request).remove(0) {
-        Event::Check { verdict, .. } => verdict,
-        other => panic!("{other:?}"),
+fn ask_for_verdict(request: &Request) -> Status {
+    let events = client::ask(request);
+    match events[..] {
+        [.., Event::Check { verdict, .. }, Event::Done] => verdict,
+        _ => panic!("{events:?}"),
     }
 }
 
@@ -36,6 +47,22 @@ fn a_script_has_the_timeouts_of_its_check() {
 fn a_burst_keeps_the_full_limits() {
     // A burst that reached a timeout would pass, because its panic comes last.
     assert_eq!(check("dawdles_in_a_burst", 10, 5000), Status::Failed);
+}
+
+#[test]
+fn a_replayed_burst_keeps_the_full_limits() {
+    let name = "dawdles_in_a_burst";
+    let steps = r#"[{"spoil":{"how":"Dawdle"}},{"spoil":{"how":"Panic"}}]"#.to_owned();
+    let request = Request::Replay {
+        launcher: Launcher::new(client::launcher(""), None),
+        reference: None,
+        cases: vec![(name.to_owned(), StoredScript { part: 0, steps })],
+        needs: own_timeouts(name, 10, 5000),
+        timeouts: Timeouts::default(),
+        detailed: true,
+    };
+
+    assert_eq!(ask_for_verdict(&request), Status::Failed);
 }
 
 #[test]

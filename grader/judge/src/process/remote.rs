@@ -341,12 +341,10 @@ impl<L: Protocol> Subject<L> for Remote<L> {
     fn reset_total_time(&mut self) {
         self.initial_usage = self.usage();
         self.initial_script = self.next_script;
-        self.is_in_burst = false;
     }
 
-    fn begin_burst(&mut self) {
-        self.reset_total_time();
-        self.is_in_burst = true;
+    fn set_in_burst(&mut self, is_in_burst: bool) {
+        self.is_in_burst = is_in_burst;
     }
 
     fn restore_limits(&mut self) {

@@ -33,14 +33,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.record_steps(script, StepUse::Generated);
         }
 
-        self.subject.begin_burst();
-        self.is_in_burst = true;
+        self.set_in_burst(true);
         let verdict = self.every(shrink::never([script]), property);
-        self.is_in_burst = false;
-
-        // A slow burst must not use up the time of the rest of the check.
-        self.subject.reset_total_time();
+        self.set_in_burst(false);
         verdict
+    }
+
+    fn set_in_burst(&mut self, is_in_burst: bool) {
+        self.is_in_burst = is_in_burst;
+        self.subject.set_in_burst(is_in_burst);
+
+        // A burst and the rest of its check must not use up each other's time.
+        self.subject.reset_total_time();
     }
 
     /// Returns whether `fault` is a limit that a burst has reached.

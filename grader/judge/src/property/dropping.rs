@@ -144,9 +144,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // A hang has shortened the limits, and has used up much of the check's time.
         if failure.fault.termination().is_some() {
             self.subject.restore_limits();
-            if !self.is_in_burst {
-                self.subject.reset_total_time();
-            }
+            self.subject.reset_total_time();
         }
         if failure.fault.has_script() {
             self.drops.latest = Some(failure);
