@@ -135,8 +135,10 @@ pub fn resume_first() {
 
 /// Returns the panic to report for a call that has unwound with `message`.
 pub(crate) fn find_cause(message: String) -> Panic {
-    let seen = seen();
+    find_cause_among(&seen(), message)
+}
 
+fn find_cause_among(seen: &Seen, message: String) -> Panic {
     // A driver panics if it waits in vain for a task, as for the election of a leader.
     let driver_has_panicked = seen.last.as_ref().is_some_and(Panic::is_in_driver);
     let may_have_a_cause = driver_has_panicked || is_consequence(&message);
@@ -158,4 +160,42 @@ pub(crate) fn find_cause(message: String) -> Panic {
 /// Cuts `text` to [`MAX_MESSAGE_BYTES`].
 pub(crate) fn truncate(text: &str) -> String {
     text[..text.floor_char_boundary(MAX_MESSAGE_BYTES)].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn panic_at(place: &str, message: &str) -> Panic {
+        Panic {
+            message: message.to_owned(),
+            place: place.to_owned(),
+        }
+    }
+
+    /// Returns the panic to report for `last`, if a task has panicked with `first`.
+    fn find_cause_after(first: &Panic, last: &Panic) -> Panic {
+        let seen = Seen {
+            first: Some(first.clone()),
+            last: Some(last.clone()),
+            todo: None,
+        };
+        find_cause_among(&seen, last.message.clone())
+    }
+
+    #[test]
+    fn a_task_is_the_cause_of_a_later_panic_in_the_driver() {
+        let task = panic_at("src/node.rs:7", "index out of bounds");
+        let driver = panic_at("runner/driver.rs:20", "no leader was elected");
+
+        assert_eq!(find_cause_after(&task, &driver), task);
+    }
+
+    #[test]
+    fn a_task_is_not_the_cause_of_a_later_panic_in_the_submission() {
+        let task = panic_at("src/node.rs:7", "index out of bounds");
+        let call = panic_at("src/lib.rs:20", "unknown node");
+
+        assert_eq!(find_cause_after(&task, &call), call);
+    }
 }
