@@ -13,6 +13,8 @@ pub const SECRET_FILE: &str = "tests/more.rs";
 pub const IMPOSSIBLE_TEST: &str = "impossible_square";
 /// The test with `#[should_panic]`.
 pub const PANIC_TEST: &str = "overflow_of_double";
+/// The test that expects the program to fail.
+pub const FAILURE_TEST: &str = "failing_program";
 
 /// Stands in for the library's functions. `PROGRAM` is the name of the program.
 const THROUGH_PROGRAM: &str = r#"

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::combination::{Change, Combination, Kind, Mistake};
-use crate::course_tests::{IMPOSSIBLE_TEST, PANIC_TEST};
+use crate::combination::{Combination, Kind, Mistake};
+use crate::course_tests::{FAILURE_TEST, IMPOSSIBLE_TEST, PANIC_TEST};
 use crate::package::Work;
 
 pub const PASSED: &str = "passed";
@@ -135,22 +135,26 @@ fn excuse(
         return Some(TODO);
     }
 
-    let is_allowed = if needs_double(combination, test) {
-        actual == Some(NOT_COMPILED)
-    } else {
-        actual == Some(PASSED)
-    };
     let lacks_function = mistake == Some(Mistake::Missing) && expected.is_none();
+    let is_allowed = actual == Some(verdict_without_double(combination, test));
     (lacks_function && is_allowed).then_some(PARTIAL_CREDIT)
 }
 
-/// Returns whether `test` needs `double` to exist. A program does not compile without the function.
-fn needs_double(combination: &Combination, test: &str) -> bool {
-    let is_all_in_program = !combination.has_library()
-        && (combination.change != Change::Library || combination.kind == Kind::Unit);
-    let starts_program =
-        test.ends_with("program") || (combination.starts_program() && test.ends_with("square"));
-    test.ends_with("double") || starts_program || is_all_in_program
+/// Returns the verdict of `test` on work that lacks `double`. A program calls that function, so the
+/// program's `main` is graded as `todo!()`, and always fails.
+fn verdict_without_double(combination: &Combination, test: &str) -> &'static str {
+    let calls_function = test.ends_with("double") || test.ends_with("square");
+    let calls_through_program = combination.starts_program() && combination.kind != Kind::Unit;
+    let starts_program = test.ends_with("program") || (calls_function && calls_through_program);
+    let expects_failure = [FAILURE_TEST, PANIC_TEST].contains(&test);
+
+    if starts_program && !expects_failure {
+        FAILED
+    } else if !starts_program && test.ends_with("double") {
+        NOT_COMPILED
+    } else {
+        PASSED
+    }
 }
 
 /// Returns a problem if cargo does not find the right work right, and the wrong work wrong.
