@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use serde_json::{from_value, json};
 use textwrap::core::display_width;
 
 use super::requirements::{cap_by, fail, solved};
@@ -383,6 +384,25 @@ fn unequal_weights_are_shown() {
     let mut card = student();
     card.exercises[1].weight = 2.5.try_into().unwrap();
     for format in [Format::Terminal, Format::Html, Format::Markdown] {
-        assert!(render(&card, format).contains("ex01 ×2.5"));
+        let report = render(&card, format);
+        assert!(report.contains("ex01 ×2.5"), "{report}");
+        assert!(!report.contains("ex00 ×1"), "{report}");
     }
+}
+
+#[test]
+fn voided_checks_with_one_reason_share_a_sentence() {
+    let mut card = one_exercise();
+    let exercise = &mut card.exercises[0];
+    for reason in ["unclear", "too slow", "unclear"] {
+        let voided = json!({ "reason": reason, "check": exercise.checks.remove(0) });
+        exercise.voided.push(from_value(voided).unwrap());
+    }
+
+    let report = render(&card, Format::Html);
+    assert_eq!(report.matches("Does not count").count(), 2, "{report}");
+
+    let voided = &card.exercises[0].voided;
+    let shared = format!("{}, {}: unclear", voided[0].check.id, voided[2].check.id);
+    assert!(report.contains(&shared), "{report}");
 }
