@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use moulinette_course::rust::tokens::has_any_word;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{RunError, replay};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, StoredScript};
 use moulinette_model::verdict::Verdict;
 
-use super::{Failure, Problem, Prover, Subject, Version};
+use super::{Failure, Problem, Prover, Subject, Version, test_of};
 use crate::verify::results::list_steps;
 
 impl Failure<'_> {
@@ -21,7 +22,7 @@ impl Failure<'_> {
 
 impl Prover<'_> {
     /// Replays `failure` on its mutant, as the command `replay` does. Returns a problem unless the
-    /// failure recurs.
+    /// failure recurs, or [may depend on the real clock](may_depend_on_clock).
     pub(super) async fn replay_on_mutant(
         &self,
         failure: &Failure<'_>,
@@ -30,6 +31,9 @@ impl Prover<'_> {
         let Some((id, script)) = failure.to_replay() else {
             return Ok(None);
         };
+        if may_depend_on_clock(&failure.record, &self.package.driver) {
+            return Ok(None);
+        }
 
         let context = self.stage.context().await?;
         let (programs, options) = self.prepare(failure.case, mutant);
@@ -108,6 +112,18 @@ impl Prover<'_> {
     }
 }
 
+/// Returns whether the failure in `record` may depend on the time that has really passed. Shrinking
+/// leaves such a script with just enough pauses to reach a deadline, so a faster replay can pass.
+///
+/// `driver` has the path and the text of each file of the exercise's driver.
+fn may_depend_on_clock(record: &CheckRecord, driver: &[(String, String)]) -> bool {
+    let mut texts = driver.iter().map(|(_, text)| text);
+    let has_real_deadlines = texts.any(|text| has_any_word(text, &["real_time"]));
+
+    // The judge offers a test for a wrong answer only if the clock has not affected the script.
+    has_real_deadlines && record.verdict == Verdict::Failed && test_of(record).is_none()
+}
+
 /// Removes and returns the first script of each check, because a judge gives one result per check.
 fn take_one_per_check(replays: &mut Vec<(CheckId, StoredScript)>) -> Vec<(CheckId, StoredScript)> {
     let mut seen = BTreeSet::new();
@@ -132,4 +148,33 @@ fn describe_untrue(
         list_steps(&failure.record)
     );
     Problem::new(&failure.case.location, message)
+}
+
+#[cfg(test)]
+mod tests {
+    use moulinette_engine::run::checks;
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn only_an_untested_wrong_answer_with_real_deadlines_may_depend_on_the_clock() {
+        let with_deadlines = "use runner::{real_time, trace};";
+        let without_deadlines = "use runner::trace; // Needs no real_time.";
+
+        for (code, verdict, test, expected) in [
+            (with_deadlines, Verdict::Failed, None, true),
+            (with_deadlines, Verdict::Failed, Some("panic!()"), false),
+            (with_deadlines, Verdict::TimedOut, None, false),
+            (without_deadlines, Verdict::Failed, None, false),
+        ] {
+            let driver = [("driver.rs".to_owned(), code.to_owned())];
+            let found = json!({ "steps": [], "violation": "", "found_after": 1, "test": test });
+            let mut record = checks::record("hidden/lease".parse().unwrap(), verdict, "");
+            record.counterexample = Some(from_value(found).unwrap());
+
+            let actual = may_depend_on_clock(&record, &driver);
+            assert_eq!(actual, expected, "{code} {verdict} {test:?}");
+        }
+    }
 }
