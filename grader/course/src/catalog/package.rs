@@ -13,6 +13,7 @@ use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::files::assignment_part::Parts;
 use crate::loading::skeleton;
+use crate::rust::tokens::has_any_word;
 use crate::starters::portable_manifest::{PortableManifest, starter_id};
 use crate::starters::published_starters;
 use crate::suite::listing::Listing;
@@ -87,6 +88,13 @@ impl Package {
     pub fn has_checks_beside_judge(&self) -> bool {
         let mut paths = self.driver.iter().map(|(path, _)| path);
         paths.any(|path| path == checks::DRIVER_MODULE_FILE)
+    }
+
+    /// Returns whether scripts have deadlines on the real clock, for which a driver must use the
+    /// module `runner::real_time`.
+    pub fn has_real_deadlines(&self) -> bool {
+        let mut texts = self.driver.iter().map(|(_, text)| text);
+        texts.any(|text| has_any_word(text, &["real_time"]))
     }
 
     /// Returns whether every check other than the lints names a requirement.

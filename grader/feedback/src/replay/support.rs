@@ -56,12 +56,11 @@ impl Support<'_> {
         self.add(path, rewritten);
     }
 
-    /// Writes `mod.rs`. The driver must have been copied, because the driver's imports show whether
-    /// scripts have deadlines on the real clock.
+    /// Writes `mod.rs`.
     fn write_root(&mut self) {
         let mut mod_rs = include_str!("support.rs.in").to_owned();
 
-        let has_real_deadlines = self.rewriter.runner_items.contains("real_time");
+        let has_real_deadlines = self.context.package.has_real_deadlines();
         mod_rs += &format!("\nconst HAS_REAL_DEADLINES: bool = {has_real_deadlines};\n");
 
         if self.context.package.has_checks_beside_judge() {

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use moulinette_course::rust::tokens::has_any_word;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{RunError, replay};
 use moulinette_model::ids::CheckId;
@@ -31,7 +30,7 @@ impl Prover<'_> {
         let Some((id, script)) = failure.to_replay() else {
             return Ok(None);
         };
-        if may_depend_on_clock(&failure.record, &self.package.driver) {
+        if may_depend_on_clock(&failure.record, self.package.has_real_deadlines()) {
             return Ok(None);
         }
 
@@ -114,12 +113,7 @@ impl Prover<'_> {
 
 /// Returns whether the failure in `record` may depend on the time that has really passed. Shrinking
 /// leaves such a script with just enough pauses to reach a deadline, so a faster replay can pass.
-///
-/// `driver` has the path and the text of each file of the exercise's driver.
-fn may_depend_on_clock(record: &CheckRecord, driver: &[(String, String)]) -> bool {
-    let mut texts = driver.iter().map(|(_, text)| text);
-    let has_real_deadlines = texts.any(|text| has_any_word(text, &["real_time"]));
-
+fn may_depend_on_clock(record: &CheckRecord, has_real_deadlines: bool) -> bool {
     // The judge offers a test for a wrong answer only if the clock has not affected the script.
     has_real_deadlines && record.verdict == Verdict::Failed && test_of(record).is_none()
 }
@@ -158,23 +152,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_untested_wrong_answer_with_real_deadlines_may_depend_on_the_clock() {
-        let with_deadlines = "use runner::{real_time, trace};";
-        let without_deadlines = "use runner::trace; // Needs no real_time.";
+    fn four_shipped_exercises_have_real_deadlines() {
+        let mut packages = moulinette_course::testing::built_in_catalog().packages;
+        packages.retain(|_, package| package.has_real_deadlines());
 
-        for (code, verdict, test, expected) in [
-            (with_deadlines, Verdict::Failed, None, true),
-            (with_deadlines, Verdict::Failed, Some("panic!()"), false),
-            (with_deadlines, Verdict::TimedOut, None, false),
-            (without_deadlines, Verdict::Failed, None, false),
+        let ids = Vec::from_iter(packages.keys().map(ToString::to_string));
+        assert_eq!(ids, ["ex05", "ex06", "ex09", "ex10"]);
+    }
+
+    #[test]
+    fn only_an_untested_wrong_answer_with_real_deadlines_may_depend_on_the_clock() {
+        for (has_deadlines, verdict, test, expected) in [
+            (true, Verdict::Failed, None, true),
+            (true, Verdict::Failed, Some("panic!()"), false),
+            (true, Verdict::TimedOut, None, false),
+            (false, Verdict::Failed, None, false),
         ] {
-            let driver = [("driver.rs".to_owned(), code.to_owned())];
             let found = json!({ "steps": [], "violation": "", "found_after": 1, "test": test });
             let mut record = checks::record("hidden/lease".parse().unwrap(), verdict, "");
             record.counterexample = Some(from_value(found).unwrap());
 
-            let actual = may_depend_on_clock(&record, &driver);
-            assert_eq!(actual, expected, "{code} {verdict} {test:?}");
+            let actual = may_depend_on_clock(&record, has_deadlines);
+            assert_eq!(actual, expected, "{has_deadlines} {verdict} {test:?}");
         }
     }
 }
