@@ -484,7 +484,9 @@ mod tests {
     #[test]
     fn shipped_statements_show_every_requirement_and_criterion() {
         let course = moulinette_course::testing::built_in_course();
-        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
+        for (id, mut package) in moulinette_course::testing::built_in_catalog().packages {
+            package.drop_extensions(&course).unwrap();
+
             let source = course
                 .text(&format!("exercises/{id}/statement.md"))
                 .unwrap();

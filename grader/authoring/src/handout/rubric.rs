@@ -141,7 +141,9 @@ mod tests {
     #[test]
     fn every_rubric_round_trips_and_can_be_redacted() {
         let course = moulinette_course::testing::built_in_course();
-        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
+        for (id, mut package) in moulinette_course::testing::built_in_catalog().packages {
+            package.drop_extensions(&course).unwrap();
+
             let parse = |text: &str| {
                 config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap()
             };
