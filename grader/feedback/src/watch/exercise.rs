@@ -12,7 +12,7 @@ use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
 use moulinette_engine::run::streaming::Streaming;
 use moulinette_engine::run::{self, RunError, replay};
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::locale::{self, Translator};
+use moulinette_model::locale::{self, Translator, tr};
 use moulinette_model::run_results::{CheckRecord, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -103,7 +103,7 @@ impl<'a> Watched<'a> {
             finished = self.run_functional(&build, started, &too_slow) => finished?,
             () = too_slow.notified() => {}
         }
-        if self.has_too_many_timeouts() {
+        if self.must_stop_early() {
             self.skip_remaining_checks();
         } else {
             let has_failure = self.current_results.borrow().iter().any(fails);
@@ -144,30 +144,32 @@ impl<'a> Watched<'a> {
         build.programs.to_results(checks)
     }
 
-    fn has_too_many_timeouts(&self) -> bool {
+    /// Returns whether too many checks have timed out. The tests of the stages run regardless,
+    /// because the report needs their results to find the current stage.
+    fn must_stop_early(&self) -> bool {
         let current = self.current_results.borrow();
         let timeouts = current.iter().filter(|it| it.verdict == Verdict::TimedOut);
-        timeouts.count() >= MAX_TIMEOUTS
+        if timeouts.count() < MAX_TIMEOUTS {
+            return false;
+        }
+
+        let stages = &self.package.exercise.stages;
+        let is_stage_test = |id| stages.iter().any(|stage| stage.has_test(id));
+        let mut awaited = self.list_checks_without_result();
+        !awaited.any(is_stage_test)
+    }
+
+    /// Returns the checks that have no result in the current run.
+    fn list_checks_without_result(&self) -> impl Iterator<Item = &CheckId> {
+        let ids = self.package.checks.iter().map(|check| &check.id);
+        ids.filter(|id| !self.current_results.borrow().iter().any(|it| it.id == **id))
     }
 
     /// Makes each check without a result inconclusive, so that the mark is shown as a range.
     fn skip_remaining_checks(&self) {
-        let detail = "not run, because `watch` stops after several timeouts";
-        let mut skipped = Vec::new();
-        for check in &self.package.checks {
-            let has_result = self
-                .current_results
-                .borrow()
-                .iter()
-                .any(|it| it.id == check.id);
-            if !has_result {
-                skipped.push(run::checks::record(
-                    check.id.clone(),
-                    Verdict::Inconclusive,
-                    detail,
-                ));
-            }
-        }
+        let detail = tr!("watch-skipped");
+        let skip = |id: &CheckId| run::checks::record(id.clone(), Verdict::Inconclusive, &detail);
+        let skipped = Vec::from_iter(self.list_checks_without_result().map(skip));
 
         if !skipped.is_empty() {
             (self.show)(Update::StoppedEarly(skipped.len()));
@@ -216,8 +218,8 @@ impl<'a> Watched<'a> {
     /// watch mode began.
     ///
     /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
-    /// Results are added to `self.current_results` as they arrive. `too_slow` is notified once too
-    /// many checks have timed out.
+    /// Results are added to `self.current_results` as they arrive. `too_slow` is notified once the
+    /// run [must stop early](Self::must_stop_early).
     async fn run_functional(
         &self,
         build: &Build,
@@ -233,7 +235,7 @@ impl<'a> Watched<'a> {
             options,
             report: &|record| {
                 self.record(record);
-                if self.has_too_many_timeouts() {
+                if self.must_stop_early() {
                     too_slow.notify_one();
                 }
             },

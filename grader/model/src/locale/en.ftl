@@ -581,6 +581,7 @@ watch-fixed = fixed
 watch-broke = broke
 watch-failing = fails
 watch-stopped = Stopped early after several timeouts. Checks not run: { $count }. The command `grade` runs them all.
+watch-skipped = not run, because `watch` stops after several timeouts
 watch-public = Public tests: { $passed } of { $total } pass.
 watch-replayed = Earlier counterexamples: { $passed } of { $total } pass.
 watch-all-fixed = Fixed: { $count }.

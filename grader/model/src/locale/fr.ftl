@@ -585,6 +585,7 @@ watch-fixed = réparé
 watch-broke = cassé
 watch-failing = échoue
 watch-stopped = Arrêt anticipé après plusieurs dépassements de délai. Vérifications non exécutées : { $count }. La commande `grade` les exécute toutes.
+watch-skipped = non exécutée, car `watch` s'arrête après plusieurs dépassements de délai
 watch-public = Tests publics réussis : { $passed } sur { $total }.
 watch-replayed = Contre-exemples précédents réparés : { $passed } sur { $total }.
 watch-all-fixed = Échecs réparés : { $count }.

@@ -1,7 +1,7 @@
 //! The order of work, and the next step that reports choose by it.
 
 use super::{Example, course};
-use crate::support::assert_contains;
+use crate::support::{Watcher, assert_contains, command};
 
 const STAGES: &str = "
     [[stage]]
@@ -99,6 +99,31 @@ fn replay_runs_the_failure_that_the_report_shows() {
         "my print",
     );
     assert_contains(&replay(TODO).expect(2).stderr, "nothing to replay");
+}
+
+#[test]
+fn watch_names_the_stage_that_hangs_although_earlier_stages_run_last() {
+    let names = Vec::from_iter((0..8).map(|number| format!("early{number}")));
+    let test = |name| format!("#[test] fn {name}() {{ assert_eq!(lists::two(), 2) }}\n");
+    let tests = String::from_iter(names.iter().map(test)) + TESTS;
+
+    let stages = STAGES.replace("tests = ['two']", &format!("tests = {names:?}"));
+    let example = course(
+        &format!("limits.cpu_ms = 300\n{stages}"),
+        &[
+            ("src/lib.rs", &library(["1", "2", "3"])),
+            ("tests/a.rs", &tests),
+        ],
+    );
+    example.write(
+        "work/lists",
+        &[("src/lib.rs", &library(["1", "loop {}", TODO]))],
+    );
+
+    let mut watch = command();
+    watch.args(["watch", "work", "--course", "course"]);
+    watch.current_dir(example.path());
+    Watcher::piped(watch).expect(&["Stage 2 of 3. Count on.", "timed out", "Waiting"]);
 }
 
 #[test]
