@@ -4,8 +4,9 @@ use insta::assert_snapshot;
 use moulinette_model::reason::{Location, Reason};
 
 use super::{Format, Options, render, student};
-use crate::explain;
+use crate::{explain, view};
 use moulinette_model::points::Points;
+use moulinette_model::run_results::CounterexampleStep;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 use moulinette_score::scorecard::CapScore;
 
@@ -297,6 +298,17 @@ fn the_summary_does_not_repeat_a_call_of_several_statements() {
     let summary = render(&card, Format::Terminal);
 
     assert_eq!(summary.matches("sum(&list)").count(), 1, "{summary}");
+}
+
+#[test]
+fn a_call_that_must_only_return_has_no_diff() {
+    let step = CounterexampleStep {
+        call: "clock.tick();".to_owned(),
+        actual: "a long panic ".repeat(20),
+        expected: Some(String::new()),
+    };
+
+    assert_eq!(view::step(&step)[1], "// expected: returns normally");
 }
 
 #[test]

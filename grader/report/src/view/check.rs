@@ -213,7 +213,9 @@ pub fn step(step: &CounterexampleStep) -> Vec<String> {
 /// Returns whether `step` has an expected and an actual value that are too long to compare by eye.
 pub fn needs_diff(step: &CounterexampleStep) -> bool {
     let is_long = |value: &str| value.chars().count() > MAX_INLINE_CHARS;
-    let expected = step.expected.as_deref();
+
+    // A call that must only return has no value to compare.
+    let expected = step.expected.as_deref().filter(|value| !value.is_empty());
     expected.is_some_and(|expected| is_long(expected) || is_long(&step.actual))
 }
 
