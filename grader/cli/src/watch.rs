@@ -136,7 +136,8 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
 
             if let Some(text) = long_text {
                 // A replay describes the code before a save, so the next grading replaces the replay.
-                let must_close = || stop.is_cancelled() || (is_replay && status.has_deferred());
+                let must_close =
+                    || stop.is_cancelled() || (is_replay && status.has_deferred_output());
                 let scroll = || pager::show(&text, &mut keyboard, must_close);
                 if status.defer_output(scroll).is_err() {
                     stop.cancel();
@@ -305,7 +306,7 @@ impl Status {
     }
 
     /// Returns whether a grading has printed something since the pager took the screen.
-    fn has_deferred(&self) -> bool {
+    fn has_deferred_output(&self) -> bool {
         let deferred = self.lock_deferred();
         deferred.as_ref().is_some_and(|text| !text.is_empty())
     }

@@ -51,8 +51,8 @@ impl<'a> Records<'a> {
             return false;
         }
 
-        // A record that fits can still differ in the unused general crates. One such crate that
-        // cargo cannot find fails the build of every kit, and the verification reports the cause.
+        // A record outlasts an edit of the general crates that its exercise does not use. But if
+        // cargo cannot find such a crate, no kit builds, and a verification must report the cause.
         let env = &grader.env;
         let resolve = || {
             env.kit

@@ -115,7 +115,9 @@ impl Prover<'_> {
 /// leaves such a script with just enough pauses to reach a deadline, so a faster replay can pass.
 fn may_depend_on_clock(record: &CheckRecord, has_real_deadlines: bool) -> bool {
     // The judge offers a test for a wrong answer only if the clock has not affected the script.
-    has_real_deadlines && record.verdict == Verdict::Failed && test_of(record).is_none()
+    let is_wrong_answer = record.verdict == Verdict::Failed;
+    let has_written_test = test_of(record).is_some();
+    has_real_deadlines && is_wrong_answer && !has_written_test
 }
 
 /// Removes and returns the first script of each check, because a judge gives one result per check.
@@ -161,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_untested_wrong_answer_with_real_deadlines_may_depend_on_the_clock() {
+    fn only_a_wrong_answer_without_a_written_test_may_depend_on_the_clock() {
         for (has_deadlines, verdict, test, expected) in [
             (true, Verdict::Failed, None, true),
             (true, Verdict::Failed, Some("panic!()"), false),
