@@ -306,7 +306,7 @@ impl Builder<'_> {
             let stands = is_final(&outcome);
             Ok(vec![failed_call::Call::new(outcome, stands)])
         };
-        let is_crowded = || retry::is_crowded(self.directory);
+        let is_crowded = || retry::is_crowded(self.sandbox, self.directory);
         let settled = retry::settle(1, call, || control.compile(), is_crowded)?.remove(0);
 
         // Note the failed calls in the scorecard.

@@ -57,13 +57,13 @@ fn blame_full_disk(check_runs: &mut [CheckRun]) {
 }
 
 /// Returns whether other jobs of the grader can make a check fail: by taking its network ports, by
-/// inflating its measured CPU time, or by using up the resources of a small host.
+/// inflating its measured CPU time, or by using up shared resources.
 fn is_crowded(context: &Context) -> bool {
     let sandbox = context.sandbox();
     let uses_network = context.package.exercise.network != Network::None;
     let shares_ports = uses_network && !isolation::has(sandbox, "namespaces");
     let counts_waiting = !isolation::has_exact_cpu_clock(sandbox);
-    shares_ports || counts_waiting || retry::is_crowded(&context.env.scratch)
+    shares_ports || counts_waiting || retry::is_crowded(sandbox, &context.env.scratch)
 }
 
 /// Returns the record of the last run of a check, with the earlier runs listed as its repetitions.

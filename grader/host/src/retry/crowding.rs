@@ -1,11 +1,12 @@
-//! Finds out whether the host is so small that the grader's jobs may starve each other.
+//! Finds out whether the grader's jobs may starve each other on this host.
 
 use std::fs;
 use std::path::Path;
 
 use nix::sys::resource::{Resource, getrlimit};
+use sandbox::Sandbox;
 
-use crate::advice;
+use crate::{advice, isolation};
 
 const CGROUPS: &str = "/sys/fs/cgroup";
 
@@ -15,9 +16,16 @@ const AMPLE_TASKS: u64 = 1024;
 const AMPLE_MEMORY_BYTES: u64 = 2 << 30;
 const AMPLE_DISK_BYTES: u64 = 512 << 20;
 
-/// Returns whether the host is so small that the grader's jobs may starve each other: this process
-/// has a low limit on threads or memory, or the disk of the folder `scratch` has little space.
-pub fn is_crowded(scratch: &Path) -> bool {
+/// Returns whether the grader's jobs may starve each other: the threads of one job count towards
+/// the limit of another job, this process has a low limit on threads or memory, or the disk of the
+/// folder `scratch` has little space.
+pub fn is_crowded(sandbox: &dyn Sandbox, scratch: &Path) -> bool {
+    let counts_tasks_by_job =
+        isolation::has(sandbox, "user") || isolation::has(sandbox, "namespaces");
+    if !counts_tasks_by_job {
+        return true;
+    }
+
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let limit = |controller, file| lowest_limit(Path::new(CGROUPS), &groups, controller, file);
 
@@ -57,7 +65,16 @@ fn lowest_limit(root: &Path, groups: &str, controller: &str, file: &str) -> u64 
 
 #[cfg(test)]
 mod tests {
+    use sandbox::{SandboxError, ScriptedSandbox};
+
     use super::*;
+
+    #[test]
+    fn jobs_that_share_a_user_may_starve_each_other() {
+        let without_layers = ScriptedSandbox::new(|_| Err(SandboxError::Interrupted));
+
+        assert!(is_crowded(&without_layers, &std::env::temp_dir()));
+    }
 
     #[test]
     fn the_limit_of_a_parent_group_counts_in_both_versions() {

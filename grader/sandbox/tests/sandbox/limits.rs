@@ -3,12 +3,14 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use nix::sys::resource::{Resource::RLIMIT_NPROC, getrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use sandbox::{Clock, Job, Profile, Resource, Sandbox, Termination, Watchdog};
+use sandbox::{Clock, Job, LayerName, Profile, Resource, Sandbox, Termination, Watchdog};
 
 use crate::support::{
     full, has_users, lacks_layer, limits, program, run, run_at, sandbox, scratch, shell, text,
+    without,
 };
 
 #[test]
@@ -219,6 +221,21 @@ fn a_program_that_may_have_one_task_cannot_fork() {
     let outcome = sandbox().run(&job).unwrap();
     assert!(!outcome.termination.success());
     assert_eq!(text(&outcome.stdout), "");
+}
+
+/// The test only reads the limit, because so many threads would disturb the other tests.
+#[test]
+fn a_compiler_that_shares_its_user_leaves_room_for_thousands_of_threads() {
+    let dir = scratch();
+    let mut job = shell(dir.path(), "exec bash -c 'ulimit -u'");
+    job.profile = Profile::Compile;
+
+    let sandbox = without(&[LayerName::User, LayerName::Namespaces]);
+    let outcome = sandbox.run(&job).unwrap();
+    let limit: u64 = text(&outcome.stdout).trim().parse().unwrap();
+
+    let (_, limit_of_host) = getrlimit(RLIMIT_NPROC).unwrap();
+    assert!(limit >= limit_of_host.min(4096), "{limit}");
 }
 
 #[test]

@@ -22,6 +22,8 @@ const LOCKED_MEMORY: u64 = 64 << 10;
 /// The number of tasks (processes and threads) that a host is assumed to have if `/proc/loadavg`
 /// does not give the number.
 const ASSUMED_HOST_TASKS: u64 = 1 << 15;
+/// The number of tasks that other jobs of the same user may start while a compiler runs.
+const ROOM_FOR_OTHER_JOBS: u64 = 1 << 13;
 
 /// One resource limit.
 pub(super) struct Rlimit {
@@ -112,6 +114,10 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     // limit must leave room for their tasks.
     let tasks = if counts_only_own_tasks(policy) {
         limits.tasks
+    } else if policy.profile == Profile::Compile {
+        // A compiler starts its threads late, and a refused thread would cost the whole exercise.
+        // It runs no code of the submission, so its limit need not be tight.
+        limits.tasks + tasks_of_host() + ROOM_FOR_OTHER_JOBS
     } else {
         limits.tasks + tasks_of_host()
     };
