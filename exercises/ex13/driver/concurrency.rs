@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use ex13::{RaftNode, Request};
 use ex13_protocol::{Action, Completed, LEADER, NO_SNAPSHOTS, Reply, TimedAction};
-use runner::aio::Call;
-use tokio::task::{LocalSet, yield_now};
+use runner::aio::{Call, yield_now};
+use tokio::task::LocalSet;
 use tokio::time::{sleep, timeout};
 
 use super::cluster::Cluster;

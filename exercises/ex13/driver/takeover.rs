@@ -72,7 +72,7 @@ async fn wait_for_election(storage: &MemStorage) -> bool {
         sleep(Duration::from_millis(1)).await;
 
         for _ in 0..POLLS_PER_INSTANT {
-            tokio::task::yield_now().await;
+            runner::aio::yield_now().await;
             if stored_leader(storage).await == Some(NEW_LEADER) {
                 return true;
             }

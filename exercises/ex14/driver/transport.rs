@@ -134,7 +134,7 @@ fn arrive(network: &mut Network, from: NodeAddr, recipient: Id, message: Kademli
 
 async fn yield_times(times: u8) {
     for _ in 0..times {
-        tokio::task::yield_now().await;
+        runner::aio::yield_now().await;
     }
 }
 

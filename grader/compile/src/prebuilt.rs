@@ -55,6 +55,7 @@ pub fn acceptor(context: &Context) -> Result<PathBuf, PrepareError> {
         name: "acceptor",
         main: checks::acceptor::source(&context.env.course, &context.package.exercise.id),
         checks: Vec::new(),
+        has_std_hooks: false,
     };
     build_once(context, "acceptor", Purpose::Checking, |builder, crates| {
         Ok(builder.program(&scaffold, crates)?.path)

@@ -4,6 +4,7 @@
 //! hidden checks by calling the submission. The *workloads* are the operations whose cost budgets
 //! measure. The runner is not optimised, because compiling takes longer than running it.
 
+use crate::std_hooks;
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
 use moulinette_model::exercise::BudgetUnit;
@@ -29,6 +30,8 @@ pub struct Scaffold {
     /// The file name and the text of each module file of the crate, such as the driver and the
     /// workloads. Partial compilation may edit these files.
     pub(crate) checks: Vec<(String, String)>,
+    /// Whether `main.rs` contains [`std_hooks::SOURCE`].
+    pub(crate) has_std_hooks: bool,
 }
 
 /// Generates the sources of a runner for the exercise `package`: its `main.rs`, and the module
@@ -78,11 +81,13 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     main +=
         &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
     main += include_str!("hash_keys.rs.in");
+    main += std_hooks::SOURCE;
 
     Scaffold {
         name: "runner",
         main,
         checks,
+        has_std_hooks: true,
     }
 }
 
@@ -112,5 +117,6 @@ pub fn control(crates: &[&str], main: &str) -> Scaffold {
         name: "control",
         main: format!("{main}\n{}", imports.concat()),
         checks: Vec::new(),
+        has_std_hooks: false,
     }
 }

@@ -13,8 +13,13 @@ use tokio::task::JoinError;
 
 use crate::schedule::engine::Executor;
 use crate::schedule::{Raced, Schedule};
+use crate::std_hooks;
 
+mod busy_wait;
 mod waiters;
+
+pub(crate) use busy_wait::Throttled;
+pub use busy_wait::yield_now;
 
 /// A boxed future.
 pub type Boxed<'a, T = ()> = Pin<Box<dyn Future<Output = T> + 'a>>;
@@ -26,7 +31,8 @@ pub type BoxedSend<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 pub enum Flavor {
     /// One thread and real time.
     CurrentThread,
-    /// One thread and virtual time, which advances when all tasks are idle.
+    /// One thread and virtual time, which advances when all tasks are idle. A loop of `yield_now`
+    /// counts as idle, except in a task that the submission has spawned.
     Paused,
     /// This many worker threads and real time.
     MultiThread(usize),
@@ -36,6 +42,7 @@ pub enum Flavor {
 pub struct Runtime {
     /// `None` only during `drop`.
     inner: Option<tokio::runtime::Runtime>,
+    is_paused: bool,
 }
 
 /// Time after which shutdown abandons blocking tasks.
@@ -51,6 +58,7 @@ impl Runtime {
     pub fn new(flavor: Flavor) -> Self {
         Self {
             inner: Some(build(flavor)),
+            is_paused: flavor == Flavor::Paused,
         }
     }
 
@@ -84,7 +92,8 @@ impl Runtime {
 
     /// Calls tokio's `block_on` with a type-erased future, so that it is compiled only once.
     fn drive(&self, future: Pin<&mut dyn Future<Output = ()>>) {
-        self.inner().block_on(future);
+        let _clock = std_hooks::set_clock_paused(self.is_paused);
+        self.inner().block_on(Throttled::new(future));
     }
 
     fn inner(&self) -> &tokio::runtime::Runtime {
@@ -111,9 +120,12 @@ impl Runtime {
         b: impl FnOnce() -> B + Send,
     ) -> Raced<T> {
         let executor = Executor::new(self.inner());
+        let is_paused = self.is_paused;
+        let _clock = std_hooks::set_clock_paused(is_paused);
+
         Raced::collect(
-            || finish(&executor, a),
-            || finish(&executor, b),
+            || finish(&executor, is_paused, a),
+            || finish(&executor, is_paused, b),
             |operations| executor.run(schedule, operations),
         )
     }
@@ -173,10 +185,25 @@ fn build(flavor: Flavor) -> tokio::runtime::Runtime {
 }
 
 /// Creates the future of one operation of a race, and runs it to its end on this thread.
-fn finish<F: Future>(executor: &Executor<'_>, start: impl FnOnce() -> F) -> F::Output {
+fn finish<F: Future>(
+    executor: &Executor<'_>,
+    is_paused: bool,
+    start: impl FnOnce() -> F,
+) -> F::Output {
     let mut output = None;
-    executor.block_on(pin!(async { output = Some(start().await) }));
+    let operation = async { output = Some(start().await) };
+    drive_operation(executor, is_paused, pin!(operation));
     output.expect("a future that ended has an output")
+}
+
+/// The part of [`finish`] that is not generic, and is therefore compiled only once.
+fn drive_operation(
+    executor: &Executor<'_>,
+    is_paused: bool,
+    operation: Pin<&mut dyn Future<Output = ()>>,
+) {
+    let _clock = std_hooks::set_clock_paused(is_paused);
+    executor.block_on(pin!(Throttled::new(operation)));
 }
 
 /// Waits at `barrier`, then performs `operations` in order, and returns each result with its
@@ -203,7 +230,7 @@ async fn record_calls<T>(
         });
 
         // Yield, so that the programs interleave even if every operation completes at once.
-        tokio::task::yield_now().await;
+        yield_now().await;
     }
     calls
 }

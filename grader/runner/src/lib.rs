@@ -99,6 +99,8 @@ pub mod schedule;
 mod scripts;
 mod serving;
 pub mod sorting;
+#[doc(hidden)]
+pub mod std_hooks;
 #[cfg(feature = "tokio")]
 pub mod task;
 pub mod trace;

@@ -1,11 +1,11 @@
 //! The entry point of a runner.
 
-use std::io;
+use std::io::{self, Write};
 use std::process::ExitCode;
 
 use crate::caught::install_panic_hook;
 use crate::work::Table;
-use crate::{debugging, work};
+use crate::{debugging, std_hooks, work};
 
 /// The exit status for a command line that names no available mode.
 const USAGE_ERROR: u8 = 2;
@@ -50,6 +50,12 @@ pub fn run(runner: &Runner) -> ExitCode {
         return ExitCode::from(USAGE_ERROR);
     }
 
+    // Only a replay shows what a script prints. A budget must still measure the cost of printing.
+    let is_measured = mode.as_deref() == Some("work");
+    if !debugging::is_on() && !is_measured {
+        std_hooks::discard_prints();
+    }
+
     let result = match (mode.as_deref(), scripts) {
         (Some("scripts"), Some(serve_scripts)) => serve_scripts(),
         (Some("trace"), Some(serve_scripts)) => {
@@ -63,7 +69,7 @@ pub fn run(runner: &Runner) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("runner: {error}");
+            let _ = writeln!(io::stderr(), "runner: {error}");
             ExitCode::from(CHANNEL_ERROR)
         }
     }

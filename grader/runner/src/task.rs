@@ -11,6 +11,8 @@ use std::task::{Context, Poll};
 
 use tokio::task::{JoinError, JoinHandle};
 
+use crate::aio::Throttled;
+
 type Output = Box<dyn Any + Send>;
 
 /// Starts a task on the current runtime, like `tokio::spawn`.
@@ -60,7 +62,7 @@ impl Handle {
     // An inlined function would be compiled with the driver.
     #[inline(never)]
     fn spawn(future: Pin<Box<dyn Future<Output = Output> + Send>>) -> Self {
-        Self(tokio::spawn(future))
+        Self(tokio::spawn(Throttled::new(future)))
     }
 
     #[inline(never)]

@@ -11,6 +11,7 @@ use super::{BuildError, Builder, Crates, flag, write};
 use crate::diagnostics::{self, Message};
 use crate::partial::{Editable, Editors, Losses, Role};
 use crate::scaffold::Scaffold;
+use crate::std_hooks;
 use moulinette_host::workdir::{Workdir, take_over};
 use moulinette_model::run_results::CompileError;
 
@@ -59,6 +60,13 @@ impl Builder<'_> {
         job.args.extend(
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
         );
+
+        if scaffold.has_std_hooks {
+            std_hooks::redirect(&mut job, self.toolchain).map_err(|source| BuildError::Read {
+                path: self.toolchain.root().to_owned(),
+                source,
+            })?;
+        }
 
         // If the exercise has hidden checks or budgets, the scaffold imports two more prebuilt
         // crates: the runner's library, and the protocol that defines the steps of the checks.

@@ -1,0 +1,227 @@
+//! Lets a paused clock advance while a future waits in a loop of `yield_now`.
+//!
+//! Tokio advances a paused clock only while all tasks are idle, and such a *busy wait* is never
+//! idle. The wait would end on a real clock, so it must end here too. A future that keeps waking
+//! itself is therefore suspended until the clock has moved. Polls are counted, and not timed, so the
+//! result does not depend on the host.
+
+use std::cell::Cell;
+use std::future::Future;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::task::{Context, Poll, Wake, Waker};
+use std::time::Duration;
+
+use tokio::time::{Instant, Sleep};
+
+use crate::std_hooks;
+
+/// The number of yields at one instant that make a busy wait.
+const YIELDS_BEFORE_FIRST_SUSPENSION: u32 = 200;
+/// The number of yields at each later instant of a busy wait.
+const YIELDS_BETWEEN_SUSPENSIONS: u32 = 16;
+
+/// A suspension lasts the time of the wait so far, divided by this number. A long wait thus takes
+/// few polls, and ends only a little late.
+const SUSPENSION_DIVISOR: u32 = 16;
+const MIN_SUSPENSION: Duration = Duration::from_millis(1);
+const MAX_SUSPENSION: Duration = Duration::from_secs(10);
+
+thread_local! {
+    /// Whether the current poll has reached [`yield_now`].
+    static HAS_DRIVER_YIELDED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Like `tokio::task::yield_now`, but never part of a busy wait. A driver that yields many times
+/// must use this function, or a paused clock would advance.
+pub async fn yield_now() {
+    HAS_DRIVER_YIELDED.set(true);
+    tokio::task::yield_now().await;
+}
+
+/// A future that polls `inner`, and suspends `inner` during a busy wait on a paused clock.
+pub(crate) struct Throttled<F> {
+    inner: F,
+    /// The waker that `inner` gets.
+    relay: Option<Arc<Relay>>,
+    /// The paused clock's time at the last poll of `inner`.
+    polled_at: Option<Instant>,
+    /// The number of yields in a row at `polled_at`.
+    yields: u32,
+    /// The start of the current busy wait, if there is one.
+    waiting_since: Option<Instant>,
+    suspension: Option<Pin<Box<Sleep>>>,
+}
+
+impl<F: Future + Unpin> Throttled<F> {
+    pub(crate) fn new(inner: F) -> Self {
+        Self {
+            inner,
+            relay: None,
+            polled_at: None,
+            yields: 0,
+            waiting_since: None,
+            suspension: None,
+        }
+    }
+
+    /// Returns whether a suspension goes on. Any wake-up after the clock has moved ends the
+    /// suspension, because a timer of `inner` may have expired.
+    fn is_suspended(&mut self, context: &mut Context<'_>) -> bool {
+        let Some(suspension) = &mut self.suspension else {
+            return false;
+        };
+
+        let has_clock_moved = self.polled_at != Some(Instant::now());
+        !has_clock_moved && suspension.as_mut().poll(context).is_pending()
+    }
+
+    /// Returns the waker for `inner`, which passes wake-ups on to `outer`.
+    fn relay_to(&mut self, outer: &Waker) -> Arc<Relay> {
+        self.relay.take_if(|relay| !relay.outer.will_wake(outer));
+
+        let relay = self.relay.get_or_insert_with(|| {
+            Arc::new(Relay {
+                outer: outer.clone(),
+                is_woken_by_task: AtomicBool::new(false),
+            })
+        });
+        Arc::clone(relay)
+    }
+
+    /// Counts a poll that has left `inner` pending, and starts a suspension after too many yields.
+    fn count_poll(&mut self, has_progressed: bool) {
+        let now = Instant::now();
+        let has_clock_moved = self.polled_at.replace(now) != Some(now);
+        let was_suspended = self.suspension.take().is_some();
+
+        let has_slept = has_clock_moved && !was_suspended;
+        if has_progressed || has_slept {
+            self.waiting_since = None;
+        }
+        if has_progressed || has_clock_moved {
+            self.yields = 0;
+        }
+        self.yields += 1;
+
+        let max_yields = match self.waiting_since {
+            Some(_) => YIELDS_BETWEEN_SUSPENSIONS,
+            None => YIELDS_BEFORE_FIRST_SUSPENSION,
+        };
+        if self.yields >= max_yields {
+            let waited = now - *self.waiting_since.get_or_insert(now);
+            let time = (waited / SUSPENSION_DIVISOR).clamp(MIN_SUSPENSION, MAX_SUSPENSION);
+            self.suspension = Some(Box::pin(tokio::time::sleep(time)));
+        }
+    }
+}
+
+impl<F: Future + Unpin> Future for Throttled<F> {
+    type Output = F::Output;
+
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<F::Output> {
+        let this = self.get_mut();
+        if !std_hooks::is_clock_paused() {
+            return Pin::new(&mut this.inner).poll(context);
+        }
+        if this.is_suspended(context) {
+            return Poll::Pending;
+        }
+
+        let relay = this.relay_to(context.waker());
+        let is_woken_by_task = relay.is_woken_by_task.swap(false, Relaxed);
+        let waker = Waker::from(relay);
+
+        HAS_DRIVER_YIELDED.set(false);
+        let poll = Pin::new(&mut this.inner).poll(&mut Context::from_waker(&waker));
+        if poll.is_pending() {
+            // Tokio also makes a task yield after it has done much work without waiting.
+            let has_used_budget = !tokio::task::coop::has_budget_remaining();
+            this.count_poll(is_woken_by_task || has_used_budget || HAS_DRIVER_YIELDED.get());
+        }
+        poll
+    }
+}
+
+/// A waker that notes whether a task has called it. Tokio calls the waker of a future that has
+/// yielded outside any task.
+struct Relay {
+    outer: Waker,
+    is_woken_by_task: AtomicBool,
+}
+
+impl Wake for Relay {
+    fn wake(self: Arc<Self>) {
+        if tokio::task::try_id().is_some() {
+            self.is_woken_by_task.store(true, Relaxed);
+        }
+        self.outer.wake_by_ref();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::timeout;
+
+    use super::*;
+    use crate::aio::{Flavor, Runtime};
+    use crate::schedule::Schedule;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    /// Returns the time that passes on a paused clock while `future` runs.
+    fn measure(future: impl Future<Output = ()>) -> Duration {
+        Runtime::new(Flavor::Paused).block_on(async {
+            let start = Instant::now();
+            future.await;
+            start.elapsed()
+        })
+    }
+
+    async fn yield_for(time: Duration) {
+        let deadline = Instant::now() + time;
+        while Instant::now() < deadline {
+            tokio::task::yield_now().await;
+        }
+    }
+
+    #[test]
+    fn a_timeout_ends_a_busy_wait_on_time() {
+        let waited = measure(async {
+            assert!(timeout(MINUTE, yield_for(2 * MINUTE)).await.is_err());
+        });
+        assert_eq!(waited, MINUTE);
+    }
+
+    #[test]
+    fn a_busy_wait_for_a_deadline_ends_soon_after_the_deadline() {
+        let in_task = async { crate::task::spawn(yield_for(MINUTE)).await.unwrap() };
+        for waited in [measure(yield_for(MINUTE)), measure(in_task)] {
+            assert!((MINUTE..MINUTE * 11 / 10).contains(&waited), "{waited:?}");
+        }
+    }
+
+    #[test]
+    fn a_busy_wait_in_a_race_ends() {
+        let runtime = Runtime::new(Flavor::Paused);
+        let wait = || yield_for(MINUTE);
+        runtime.race(Schedule::default(), wait, wait);
+    }
+
+    #[test]
+    fn work_takes_no_time() {
+        let waited = measure(async {
+            for _ in 0..1000 {
+                yield_now().await;
+            }
+            for _ in 0..1000 {
+                tokio::spawn(async {}).await.unwrap();
+            }
+            for _ in 0..100_000 {
+                tokio::task::coop::consume_budget().await;
+            }
+        });
+        assert_eq!(waited, Duration::ZERO);
+    }
+}
