@@ -325,10 +325,11 @@ impl Build<'_> {
         }
 
         // In a quick build of the judge, only the packages whose speed can change a verdict stay
-        // optimised.
+        // optimised, and proptest, whose random generator would take up to a third of a grading.
         if self.has_judge && self.confined.is_none() && self.judge_build == JudgeBuild::Unoptimised
         {
-            let optimised = self.always_optimised(metadata);
+            let mut optimised = self.always_optimised(metadata);
+            optimised.extend(judge_build::find_proptest(metadata).map(|it| &it.id));
             command.args(judge_build::unoptimised_args(metadata, &optimised));
         }
 

@@ -127,13 +127,14 @@ pub(super) fn unoptimised_args(
 /// The judge steers generators to the ends of their ranges. There, the float sampler of proptest 1.12
 /// fails a debug assertion for ranges such as `0.1..0.9`, although its result is right.
 pub(super) fn proptest_args(metadata: &Metadata) -> Vec<String> {
-    let mut args = Vec::new();
-    for package in &metadata.packages {
-        if package.name.as_str() == "proptest" {
-            args.push(override_profile(package, "debug-assertions=false"));
-        }
-    }
-    args
+    let turn_off = |package| override_profile(package, "debug-assertions=false");
+    find_proptest(metadata).map(turn_off).collect()
+}
+
+/// Returns each version of proptest among the Cargo packages of a kit.
+pub(super) fn find_proptest(metadata: &Metadata) -> impl Iterator<Item = &cargo_metadata::Package> {
+    let packages = metadata.packages.iter();
+    packages.filter(|package| package.name.as_str() == "proptest")
 }
 
 /// Returns cargo's argument that applies `setting`, a `KEY=VALUE` of a profile, to one `package`.
