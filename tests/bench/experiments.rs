@@ -1,6 +1,6 @@
 //! Experiments on the checks of a course. See `docs/testing.md`.
 //!
-//! They grade in this process, and never use cached results.
+//! They grade in this process. Those that measure budgets never use cached results.
 
 use std::env;
 use std::io::{self, Write as _};
@@ -16,6 +16,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
+use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_host::scheduler::{HostSlots, ScheduledSandbox, Scheduler, block_on};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::{cache, signals};
@@ -27,6 +28,9 @@ use crate::Result;
 
 pub mod added_faults;
 pub mod budgets;
+pub mod gaps;
+pub mod guarantees;
+mod marks;
 pub mod slowdown;
 pub mod variants;
 
@@ -92,6 +96,17 @@ impl Setup {
             cache: None,
         };
         Ok(Self { grader, catalog })
+    }
+
+    /// Like [`Self::new`], for an experiment that only needs the marks of the default checks.
+    fn for_marks(options: &Options) -> Result<Self> {
+        let mut setup = Self::new(options)?;
+        setup.catalog = Catalog::read(&setup.grader.env.course, &options.exercises)?;
+        setup.grader.options.shrink = false;
+
+        let cache = cache::root(options.cache.as_deref())?;
+        setup.grader.cache = Some(ResultCache::new(&cache, false));
+        Ok(setup)
     }
 
     /// Runs `experiment` on each exercise, `at_once` of them at a time, and prints each report when

@@ -53,6 +53,10 @@ enum Command {
     Variants(experiments::variants::Variants),
     /// Check that a harmless panic or a `todo!()` does not raise the mark of a safety mutant
     AddedFaults(experiments::added_faults::AddedFaults),
+    /// Check that an empty body earns little more than `todo!()`, in each function of a stage
+    Gaps(experiments::gaps::Gaps),
+    /// Check that mutants which break a guarantee without a cap lose at least 5 points
+    Guarantees(experiments::guarantees::Guarantees),
     /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
     Budgets(experiments::budgets::Budgets),
     /// Check that the mark of each reference never rises as it is slowed down
@@ -73,6 +77,8 @@ fn main() -> ExitCode {
         Command::Sync(sync) => sync.run(),
         Command::Variants(variants) => variants.run(),
         Command::AddedFaults(faults) => faults.run(),
+        Command::Gaps(gaps) => gaps.run(),
+        Command::Guarantees(guarantees) => guarantees.run(),
         Command::Budgets(budgets) => budgets.run(),
         Command::Slowdown(slowdown) => slowdown.run(),
     };

@@ -52,6 +52,7 @@ mod written_tests;
 
 use case::{Outcome, VerifyCase};
 pub use crates::describe_unlocked_general;
+pub use lazy::gaps;
 use mutants::Mutant;
 pub use results::score_results;
 pub use review::Review;

@@ -52,7 +52,7 @@ pub struct Outcome {
     /// Whether the results came from the cache.
     pub(super) cached: bool,
     /// The results of the checks, if the sources compiled.
-    pub(super) checks: Vec<CheckRecord>,
+    pub checks: Vec<CheckRecord>,
     /// The findings, such as compiler warnings, if the sources compiled.
     pub(super) findings: Vec<Finding>,
     /// Whether the sources failed to compile.

@@ -24,12 +24,14 @@ use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
+use moulinette_submission::load::Sources;
 
 mod all_functions;
 mod answers;
 mod bodies;
 mod experiment;
 mod functions;
+pub mod gaps;
 mod literal;
 mod one_function;
 mod program;
@@ -178,6 +180,16 @@ fn read_subject<'a>(
     rules: &'a CourseRules,
 ) -> Subject<'a> {
     let reference = reference::sources(&grader.env.course, package);
+    read_solution(grader, package, rules, reference)
+}
+
+/// Like [`read_subject`], with any right solution as the `reference`.
+fn read_solution<'a>(
+    grader: &'a Grader,
+    package: &'a Package,
+    rules: &'a CourseRules,
+    reference: Sources,
+) -> Subject<'a> {
     let starter = reference::starter(&grader.env.course, package);
 
     let targets = package.suite.targets.iter();

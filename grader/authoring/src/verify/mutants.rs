@@ -226,6 +226,11 @@ impl Mutant {
         }
     }
 
+    /// Returns the name that mutants.toml gives the mutant.
+    pub fn name(&self) -> &str {
+        &self.declared.name
+    }
+
     /// Returns whether the mistake must violate an invariant.
     pub fn breaks_safety(&self) -> bool {
         self.declared.safety

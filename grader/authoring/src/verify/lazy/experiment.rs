@@ -105,7 +105,7 @@ impl Subject<'_> {
         ids.filter(|id| id.kind() != CheckKind::Lint).collect()
     }
 
-    fn paste(&self, solution: &Solution) -> Sources {
+    pub(super) fn paste(&self, solution: &Solution) -> Sources {
         solution::paste(&self.reference, &self.functions, solution)
     }
 }

@@ -53,6 +53,11 @@ impl Function {
         index >= self.first_answer
     }
 
+    /// Returns whether the function is a `new` or a `default`.
+    pub(super) fn is_constructor(&self) -> bool {
+        self.constructor_arguments.is_some()
+    }
+
     /// Returns whether the body with this `index` is right, although it looks lazy. The body may be
     /// the reference's own, the reference may return an empty value itself, or a constructor may
     /// store all its arguments in an empty value.
