@@ -60,6 +60,30 @@ fn every_statement_teaches_before_it_grades() {
 }
 
 #[test]
+fn a_statement_says_that_its_checks_pause_the_clock() {
+    let mut silent = Vec::new();
+    for id in crate::support::catalog().packages.keys() {
+        let files = checkout().texts(&format!("exercises/{id}"));
+        let pauses_clock = files.iter().any(|(path, text)| {
+            let is_check = path.starts_with("driver") || path == "spec.rs";
+            is_check && (text.contains("Flavor::Paused") || text.contains("start_paused"))
+        });
+
+        let notices = [
+            ("statement.md", "pause tokio's clock"),
+            ("statement.fr.md", "en pause l'horloge de tokio"),
+        ];
+        for (file, notice) in notices {
+            let words = Vec::from_iter(files[file].split_whitespace());
+            if pauses_clock && !words.join(" ").contains(notice) {
+                silent.push(format!("exercises/{id}/{file}: add \"{notice}\""));
+            }
+        }
+    }
+    assert!(silent.is_empty(), "{silent:#?}");
+}
+
+#[test]
 fn every_public_item_of_a_starter_has_a_doc_comment() {
     let mut places = Vec::new();
     for (path, source) in checkout().texts("templates") {
