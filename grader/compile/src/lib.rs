@@ -24,6 +24,7 @@ pub mod child_limits;
 pub mod context;
 pub mod control;
 pub mod crate_code;
+pub mod deferral;
 pub mod diagnostics;
 mod doctests;
 pub mod general_crates;

@@ -17,7 +17,7 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{Lint, LintFinding, Tool, UNTOUCHED};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::Verdict;
-use moulinette_submission::policy::Admitted;
+use moulinette_submission::policy::{Admitted, RemovedPart};
 
 mod alignment;
 mod bans;
@@ -220,7 +220,9 @@ impl<'a> Linter<'a> {
     /// placeholder. No tool has read that function's body, which may break the rule.
     fn find_replaced_function(&self, lint: &Lint, scope: &Scope<'a>) -> Option<Linted> {
         self.admitted.removed.iter().find_map(|removed| {
-            let name = removed.function.as_deref()?;
+            let RemovedPart::Body(name) = &removed.part else {
+                return None;
+            };
             let (path, file) = self.code.files.get_key_value(removed.file.as_str())?;
 
             let mut fragments = file.outline.fragments.iter();
@@ -229,7 +231,7 @@ impl<'a> Linter<'a> {
                 removed.lines.contains(&line) && scope.contains(path, &it.bytes)
             })?;
 
-            let message = msg!("lint-replaced-function", name = name);
+            let message = msg!("lint-replaced-function", name = name.as_str());
             Some(Linted {
                 findings: vec![self.code.finding(path, &covered.bytes, UNTOUCHED, message)],
                 ..Linted::new(lint, Verdict::NotRun)

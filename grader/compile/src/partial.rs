@@ -32,7 +32,7 @@
 //!   field is removed, and the type of a field becomes `()`.
 //!
 //! Before a driver is edited so, it gets the compiler's `fixes` for nearly right signatures. The
-//! module [`deferral`] makes similar edits in the submission itself.
+//! module [`deferral`](crate::deferral) makes similar edits in the submission itself.
 //!
 //! # The steps of a round
 //!
@@ -49,12 +49,11 @@ use std::ops::Range;
 
 use crate::diagnostics::Message;
 
-pub mod deferral;
 mod editors;
 mod fixes;
 mod hits;
 mod identifiers;
-mod imports;
+pub(crate) mod imports;
 mod losses;
 mod macros;
 mod parts;

@@ -35,6 +35,10 @@ pub const UNCHANGED_STARTER: &str = "unchanged-starter";
 /// the function as its argument `name`.
 pub const REPLACED_FUNCTION: &str = "replaced-function";
 
+/// The rule of the finding that a whole function or a `mod` line was left out. The message has the
+/// item as its argument `name`.
+pub const REMOVED_ITEM: &str = "removed-item";
+
 /// The outcome of one check.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,

@@ -49,15 +49,39 @@ pub struct Admitted {
     pub removed: Vec<RemovedCode>,
 }
 
-/// A function's body or an import that was removed from the grader's copy of a submission.
+/// Code that was removed from the grader's copy of a submission.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RemovedCode {
-    /// The name of the function, as `Type::method` or `function`, or `None` for an import.
-    pub function: Option<String>,
+    /// The kind of code, with its name.
+    pub part: RemovedPart,
     /// The path in [`Sources::all_files`].
     pub file: String,
-    /// The lines of the function or the import, from 1.
+    /// The lines of the whole item, from 1.
     pub lines: RangeInclusive<u32>,
+}
+
+/// The kind of [`RemovedCode`]. A function is named as `Type::method` or `function`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RemovedPart {
+    /// The body of the function with this name, which has become a placeholder.
+    Body(String),
+    /// The whole function with this name.
+    Function(String),
+    /// The `mod` line of the module with this name.
+    Module(String),
+    /// A `use` item, or one of its names.
+    Import,
+}
+
+impl RemovedCode {
+    /// Returns whether this is a whole function, and `earlier` the body of that function.
+    pub fn supersedes(&self, earlier: &Self) -> bool {
+        let is_same_function = matches!(
+            (&self.part, &earlier.part),
+            (RemovedPart::Function(name), RemovedPart::Body(earlier_name)) if name == earlier_name
+        );
+        is_same_function && self.file == earlier.file && self.lines == earlier.lines
+    }
 }
 
 impl Admitted {
@@ -83,6 +107,17 @@ impl Admitted {
                     .insert(name.clone(), code.sources().clone());
             }
         }
+    }
+
+    /// Returns whether [`Self::edit`] has changed a file of this crate.
+    pub fn is_edited(&self) -> bool {
+        !self.unedited.is_empty()
+    }
+
+    /// Returns the text of each file of this crate, as it was before any edit.
+    pub fn submitted_texts(&self) -> impl Iterator<Item = &String> {
+        let files = self.sources.files.iter();
+        files.map(|(path, text)| self.unedited.get(path).unwrap_or(text))
     }
 
     /// Returns the parsed manifest.

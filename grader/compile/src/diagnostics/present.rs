@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::excerpt::{own_file, trim, without_directory};
-use super::{Level, Message, plain};
+use super::{Level, Message, Span, plain};
 use moulinette_model::locale::msg;
 use moulinette_model::message;
 use moulinette_model::run_results::CompileError;
@@ -23,6 +23,13 @@ const MAX_FINDING_CHARS: usize = 400;
 
 /// The compiler's message for a crate without documentation, which has no code of its own.
 const UNDOCUMENTED_CRATE: &str = "missing documentation for the crate";
+
+/// The start of the label at the `.await` across which a future holds a value that is not `Send`.
+/// That error has no code.
+const AWAIT_LABEL: &str = "await occurs here";
+
+/// The code of the error that a type has two methods with one name.
+const DUPLICATE_METHOD: &str = "E0592";
 
 /// Returns the errors among the compiler's `messages`, with their source excerpts. Paths
 /// are made relative to `directory`, which holds the student's files.
@@ -52,9 +59,25 @@ fn compile_error(error: &Message, directory: &Path) -> CompileError {
 
 /// Returns the value of [`CompileError::origin`].
 fn find_origin(error: &Message, directory: &Path) -> Option<(String, usize)> {
-    // An error about two places, such as a use after a move, is at the later place.
-    let primary = error.spans.iter().filter(|span| span.primary);
-    let outermost = primary.filter_map(|span| span.places().last());
+    // A future that is not `Send` is reported where it is spawned, but the fault is at the `.await`
+    // of a note.
+    let notes = error.related.iter();
+    let awaits = notes.filter(|span| span.label.starts_with(AWAIT_LABEL));
+
+    // Of two methods with one name in different `impl` blocks, the first is the primary span.
+    let is_duplicate = error.code == DUPLICATE_METHOD;
+    let own = error.spans.iter().filter(|it| it.primary || is_duplicate);
+
+    locate_last(awaits, directory).or_else(|| locate_last(own, directory))
+}
+
+/// Returns the file and the offset of the last of `spans`, if that span is in the student's files.
+/// An error about two places, such as a use after a move, is at the later place.
+fn locate_last<'s>(
+    spans: impl Iterator<Item = &'s Span>,
+    directory: &Path,
+) -> Option<(String, usize)> {
+    let outermost = spans.filter_map(|span| span.places().last());
     let place = outermost.max_by_key(|place| place.bytes.start)?;
     Some((own_file(place.file, directory)?, place.bytes.start))
 }

@@ -30,7 +30,7 @@ impl UseItem {
 
 /// Returns the byte range of the smallest branch around `offset` with its comma, or else `item`,
 /// which is the range of a `use` item in `text`.
-pub(super) fn find_branch(text: &str, item: &Range<usize>, offset: usize) -> Range<usize> {
+pub(crate) fn find_branch(text: &str, item: &Range<usize>, offset: usize) -> Range<usize> {
     let tokens = Tokens::read(&text[item.clone()]);
     let start_of = |at| item.start + tokens.bytes(at).start;
 

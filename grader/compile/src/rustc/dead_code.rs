@@ -2,6 +2,7 @@
 //!
 //! A starter may have private items that only the tests use. The library is compiled without the
 //! tests, so the compiler calls those items unused, and also each helper of those items.
+//! The same happens to the helpers and imports of code that the grader has removed.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -14,9 +15,17 @@ use moulinette_submission::sources::words;
 
 const DEAD_CODE: &str = "dead_code";
 
-/// Removes the `messages` that call an item of the starter unused. If there are such messages,
-/// another item is reported only if no code names that item. `root` has the files of `admitted`.
+/// The compiler's other lints that can fire because the grader has removed the only use of a name.
+const UNUSED_NAMES: [&str; 3] = ["unused_imports", "unused_macros", "unused_macro_rules"];
+
+/// Removes the `messages` that call an item of the starter unused. If there are such messages, or
+/// if the grader has removed code, another item is reported only if no submitted code names that
+/// item. `root` has the files of `admitted`.
 pub(super) fn remove_unavoidable(messages: &mut Vec<Message>, admitted: &Admitted, root: &Path) {
+    // Removed code can use an import without naming it, as a call of a trait's method does.
+    if admitted.is_edited() {
+        messages.retain(|it| !UNUSED_NAMES.contains(&it.code.as_str()));
+    }
     if !messages.iter().any(|it| it.code == DEAD_CODE) {
         return;
     }
@@ -28,12 +37,12 @@ pub(super) fn remove_unavoidable(messages: &mut Vec<Message>, admitted: &Admitte
 
     let given = list_defined_names(&read_starter(admitted.exercise()));
     let mut unused = messages.iter().flat_map(|it| list_unused(it, &files, root));
-    if !unused.any(|name| given.contains(name)) {
+    if !admitted.is_edited() && !unused.any(|name| given.contains(name)) {
         return;
     }
 
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for word in files.values().flat_map(|text| words(text)) {
+    for word in admitted.submitted_texts().flat_map(|text| words(text)) {
         *counts.entry(word).or_default() += 1;
     }
     let is_removable = |name: &str| !given.contains(name) && counts.get(name) == Some(&1);

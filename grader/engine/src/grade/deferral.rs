@@ -1,13 +1,13 @@
 //! Builds the part of a student's work that compiles.
 //!
 //! The compiler reports its errors in phases, so the broken code is removed in rounds. See
-//! [`moulinette_compile::partial::deferral`] for the edits.
+//! [`moulinette_compile::deferral`] for the edits.
 
 use super::build::{findings_of, shorten_errors};
 use super::{Build, BuildMode, BuildStage};
 use crate::run::RunError;
+use moulinette_compile::deferral::remove_broken_code;
 use moulinette_compile::diagnostics::MAX_SHOWN_ERRORS;
-use moulinette_compile::partial::deferral::remove_broken_code;
 use moulinette_compile::programs::Built;
 use moulinette_compile::{program_stand_in, reference};
 use moulinette_course::suite::COMPILES;
@@ -16,15 +16,15 @@ use moulinette_model::crates::CrateRequest;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::scope::Scope;
-use moulinette_model::verdict::{Finding, FindingKind, REPLACED_FUNCTION};
-use moulinette_submission::policy::{Admitted, RemovedCode};
+use moulinette_model::verdict::{Finding, FindingKind, REMOVED_ITEM, REPLACED_FUNCTION};
+use moulinette_submission::policy::{Admitted, RemovedCode, RemovedPart};
 
 /// The most times that work is edited and compiled again.
-const MAX_ROUNDS: usize = 12;
+const MAX_ROUNDS: usize = 16;
 
 impl BuildStage<'_> {
-    /// Like [`Self::compile`], but removes the function bodies and the imports that do not compile, if
-    /// this stage defers errors. Also returns the sources that the result belongs to.
+    /// Like [`Self::compile`], but removes the functions, imports and `mod` lines that do not
+    /// compile, if this stage defers errors. Also returns the sources that the result belongs to.
     pub(super) async fn compile_deferring_errors(
         &self,
         submitted: Admitted,
@@ -146,12 +146,15 @@ fn add_new_errors(shown: &mut Vec<CompileError>, mut errors: Vec<CompileError>) 
 }
 
 fn note_removal(code: &RemovedCode) -> Finding {
-    let (rule, message) = match code.function.as_deref() {
-        Some(name) => (
+    let left_out = |name: &str| (REMOVED_ITEM, msg!("compile-removed-item", name = name));
+    let (rule, message) = match &code.part {
+        RemovedPart::Body(name) => (
             REPLACED_FUNCTION,
-            msg!("compile-replaced-function", name = name),
+            msg!("compile-replaced-function", name = name.as_str()),
         ),
-        None => ("removed-import", msg!("compile-removed-import")),
+        RemovedPart::Function(name) => left_out(name),
+        RemovedPart::Module(name) => left_out(&format!("mod {name}")),
+        RemovedPart::Import => ("removed-import", msg!("compile-removed-import")),
     };
     Finding {
         kind: FindingKind::CompileError,

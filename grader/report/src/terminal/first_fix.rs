@@ -159,19 +159,19 @@ fn write_compile_error(page: &mut Page, card: &Scorecard, exercise: &ExerciseSco
         page.text(2, DIM, &note);
     }
 
-    let replaced = exercise.replaced_functions();
+    let removed = exercise.removed_items().join(", ");
+    let replaced = exercise.replaced_functions().join(", ");
+    if removed.is_empty() && replaced.is_empty() {
+        let mut findings = exercise.findings.iter();
+        if let Some(finding) = findings.find(|it| it.kind == FindingKind::CompileError) {
+            page.text(2, WARNING, &view::finding(finding));
+        }
+    }
+    if !removed.is_empty() {
+        page.text(2, WARNING, &tr!("removed-items", names = removed));
+    }
     if !replaced.is_empty() {
-        page.text(
-            2,
-            WARNING,
-            &tr!("replaced-functions", names = replaced.join(", ")),
-        );
-    } else if let Some(finding) = exercise
-        .findings
-        .iter()
-        .find(|it| it.kind == FindingKind::CompileError)
-    {
-        page.text(2, WARNING, &view::finding(finding));
+        page.text(2, WARNING, &tr!("replaced-functions", names = replaced));
     }
 
     let mut remarks = view::deductions(exercise);

@@ -2,15 +2,22 @@
 
 use super::ExerciseScore;
 use moulinette_model::crates::{CrateRequest, RequestKind};
-use moulinette_model::verdict::{FindingKind, REPLACED_FUNCTION};
+use moulinette_model::verdict::{FindingKind, REMOVED_ITEM, REPLACED_FUNCTION};
 
 impl ExerciseScore {
     /// Returns the names of the functions that were graded as placeholders.
     pub fn replaced_functions(&self) -> Vec<&str> {
-        let findings = self
-            .findings
-            .iter()
-            .filter(|it| it.rule == REPLACED_FUNCTION);
+        self.list_names(REPLACED_FUNCTION)
+    }
+
+    /// Returns the names of the functions and `mod` lines that were left out.
+    pub fn removed_items(&self) -> Vec<&str> {
+        self.list_names(REMOVED_ITEM)
+    }
+
+    /// Returns the argument `name` of each finding with this `rule`.
+    fn list_names(&self, rule: &str) -> Vec<&str> {
+        let findings = self.findings.iter().filter(|it| it.rule == rule);
         let names = findings.filter_map(|it| it.message.args.get("name"));
         names.map(|name| name.text.as_str()).collect()
     }

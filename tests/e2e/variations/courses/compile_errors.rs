@@ -73,12 +73,73 @@ fn removed_code_gains_nothing_and_other_errors_give_zero() {
         ("pub fn two() -> u8 { 'two' × 1 }", 40.0),
         ("pub fn two() -> u8 { std::process::exit(0; }", 35.0),
         ("pub fn two() -> u8 { unsafe { let } }", 0.0),
-        ("pub fn two() -> Absent { 2 }", 0.0),
+        ("pub fn two() -> Absent { 2 }", 40.0),
+        ("pub unsafe fn two() -> Absent { 2 }", 0.0),
+        ("pub trait Two { fn two() -> Absent; }", 0.0),
+        ("pub const TWO: Absent = 2;", 0.0),
         ("pub fn two() -> u8 { 2 ", 0.0),
         ("pub struct Id(Absent);", 0.0),
     ] {
         assert_eq!(submit(&example, code).0["mark"], mark, "{code}");
     }
+}
+
+#[test]
+fn an_item_that_still_does_not_compile_is_left_out() {
+    let code = "mod forgotten;
+        pub use forgotten::Thing;
+        use std::Pin;
+        pub struct Id;
+        impl Id { pub fn get(&self) -> u8 { 2 } }
+        pub fn two() -> u8 { Id.get() }
+        impl Id { pub fn get(&self) -> u8 { 3 } }
+        pub fn two() -> u8 { 3 }
+        /// A comment.
+        pub fn later(a: &str, b: &str) -> &str { a.max(b) }
+        pub fn caller() { later(\"a\", \"b\"); }
+        pub fn pinned(_: Pin<Box<u8>>) {}
+        pub fn declared() -> u8;
+        pub fn closure() -> impl Fn() -> u8 { || absent }";
+    let example = deferring_course("");
+    let graded = submit(&example, code);
+    assert_eq!(graded.0["mark"], 90.0, "{:#}", graded.0);
+
+    let report = example.run("grade student --fail-under 10").expect(1);
+    let text = Vec::from_iter(report.stdout.split_whitespace()).join(" ");
+    assert_contains(
+        &text,
+        "Graded without: mod forgotten, Id::get, two, later, pinned, declared, closure",
+    );
+    assert_eq!(list_names(&graded, "replaced-function"), ["caller"]);
+}
+
+/// rustc 1.95 reports this error in `two`, and names `hold` only in a note.
+#[test]
+fn a_future_that_is_not_send_costs_the_function_that_holds_the_value() {
+    let code = "fn spawn(_: impl Future + Send) {}
+        async fn hold() { let shared = std::rc::Rc::new(1); async {}.await; drop(shared) }
+        pub fn two() -> u8 { spawn(async { hold().await }); 2 }";
+    let graded = submit(&deferring_course(""), code);
+
+    assert_eq!(graded.0["mark"], 90.0);
+    assert_eq!(list_names(&graded, "replaced-function"), ["hold"]);
+}
+
+#[test]
+fn code_that_only_removed_code_used_costs_nothing() {
+    let lint = "[[lint]]\nid = 'unused'\nclippy = ['all']\n";
+    let code = "use std::fmt::Write;
+        fn helper() -> u8 { 2 }
+        pub fn two() -> u8 { 2 }
+        pub fn other(_: Absent) { write!(String::new(), \"{}\", helper()).unwrap() }";
+    submit(&deferring_course(lint), code)
+        .assert_verdicts("one=passed two=passed lint/unused=passed");
+
+    let graded = submit(&deferring_course(""), &format!("{code}\nfn spare() {{}}"));
+    let findings = graded.0["exercises"][0]["findings"].as_array().unwrap();
+    let warnings = Vec::from_iter(findings.iter().filter(|it| it["kind"] == "warning"));
+    assert_eq!(warnings.len(), 1, "{warnings:#?}");
+    assert_contains(&warnings[0].to_string(), "`spare` is never used");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Defers the compile errors of a submission: a function that does not compile becomes a placeholder,
-//! and so fails only when it is called. An import that does not compile is removed.
+//! and so fails only when it is called. A function that still does not compile is removed, and so is
+//! an import or a `mod` line with an error.
 //!
 //! The edits are made in the grader's copy of the files, and keep the line numbers. They never mend
 //! the student's code. The checks' `Editor` cannot make these edits, since it needs valid syntax.
@@ -7,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::imports::find_branch;
+use crate::partial::imports::find_branch;
 use crate::rustc::to_compiled_text;
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::item_path::join;
@@ -17,10 +18,29 @@ use moulinette_course::rust::source_edit::{Patch, instead, line_at, patch};
 use moulinette_course::rust::tokens::{has_any_word, with_lexer, words};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::run_results::CompileError;
-use moulinette_submission::policy::{Admitted, RemovedCode};
+use moulinette_submission::policy::{Admitted, RemovedCode, RemovedPart};
+
+#[cfg(test)]
+mod tests;
 
 /// The most lexical errors of one file that a round looks at.
 const MAX_LEXICAL_ERRORS: usize = 256;
+
+/// The words with which an item can start. No line of a signature starts with such a word, except
+/// the first line.
+const ITEM_STARTS: [&str; 11] = [
+    "async",
+    "enum",
+    "fn",
+    "impl",
+    "macro_rules",
+    "mod",
+    "pub",
+    "static",
+    "struct",
+    "trait",
+    "use",
+];
 
 /// The phase of the compiler that finds an error. An error of an earlier phase can cause false errors
 /// in other functions, so a round handles only the earliest phase.
@@ -28,7 +48,10 @@ const MAX_LEXICAL_ERRORS: usize = 256;
 enum Phase {
     /// An error without a code, as most syntax errors are.
     Syntax,
+    /// An error in an import or a `mod` line.
     Import,
+    /// An error in a function, outside its body.
+    Signature,
     Other,
 }
 
@@ -39,7 +62,7 @@ struct Removal {
     code: RemovedCode,
 }
 
-/// Removes from `admitted` the function bodies and the imports that have `errors`, and records them
+/// Removes from `admitted` the code that has `errors`, and records that code
 /// in [`Admitted::removed`]. Returns whether any code was removed. Further rounds may be needed.
 pub fn remove_broken_code(admitted: &mut Admitted, errors: &[CompileError]) -> bool {
     let mut places_by_file: BTreeMap<&str, Vec<(usize, Phase)>> = BTreeMap::new();
@@ -74,9 +97,11 @@ pub fn remove_broken_code(admitted: &mut Admitted, errors: &[CompileError]) -> b
         let patches = of_file.iter().map(|it| it.patch.clone()).collect();
         admitted.edit(path, &patch(&files[path], patches));
     }
-    admitted
-        .removed
-        .extend(removals.into_iter().map(|it| it.code));
+    for Removal { code, .. } in removals {
+        // The removal of a function supersedes the replacement of its body.
+        admitted.removed.retain(|earlier| !code.supersedes(earlier));
+        admitted.removed.push(code);
+    }
     true
 }
 
@@ -108,8 +133,8 @@ fn plan_file(
         let mut own_places = places
             .iter()
             .filter(|(offset, _)| as_compiled.bytes.contains(offset));
-        let mut add = |phase, patch: Patch, function| {
-            let code = describe(path, text, item.keyword_start..patch.0.end, function);
+        let mut add = |phase, patch: Patch, part| {
+            let code = describe(path, text, item.keyword_start..patch.0.end, part);
             removals.push(Removal { phase, patch, code });
         };
 
@@ -117,27 +142,94 @@ fn plan_file(
             for (offset, phase) in own_places {
                 let offset = item.keyword_start + offset.saturating_sub(as_compiled.keyword_start);
                 if *phase != Phase::Syntax {
-                    add(Phase::Import, remove_import(text, item, offset), None);
+                    let patch = remove_import(text, item, offset);
+                    add(Phase::Import, patch, RemovedPart::Import);
                     continue;
                 }
 
                 if let Some(patch) = remove_invalid_import(text, item, offset) {
-                    add(Phase::Syntax, patch, None);
+                    add(Phase::Syntax, patch, RemovedPart::Import);
                 }
                 break;
             }
-        } else if item.keyword == "fn"
+        } else if item.keyword == "mod"
             && let Some((_, phase)) = own_places.next()
-            && let Some(patch) = replace_body(&submitted, item, exercise)
-            && changes_text(&patch, text)
+            && let Some(bytes) = locate_declaration(&submitted, item)
         {
-            // An error in the signature counts too, since an empty body is reported there. If the
-            // body was not at fault, the error remains.
-            let owner = parent.and_then(Item::owner_name).unwrap_or_default();
-            add(*phase, patch, Some(join(owner, &shorten(&item.name))));
+            let part = RemovedPart::Module(shorten(&item.name));
+            add(Phase::Import.min(*phase), remove(text, bytes), part);
+        } else if item.keyword == "fn"
+            && let Some((_, phase)) = own_places.clone().next()
+            && let Some((patch, part)) = plan_function(text, &submitted, item, parent, exercise)
+        {
+            let is_in_body = |offset| as_compiled.body.iter().any(|it| it.contains(offset));
+            if own_places.all(|(offset, _)| is_in_body(offset)) {
+                add(*phase, patch, part);
+            } else {
+                add(Phase::Signature.min(*phase), patch, part);
+            }
         }
     }
     removals
+}
+
+/// Returns the edit of a `function` that has an error, and the part that the edit removes. `masked`
+/// is `text` without its lexical errors, and `parent` is the item around the function.
+///
+/// The body is replaced first, wherever the error is, since an empty body is reported in the
+/// signature. If the body was not at fault, the error remains, and the function is removed.
+fn plan_function(
+    text: &str,
+    masked: &str,
+    function: &Item,
+    parent: Option<&Item>,
+    exercise: &Exercise,
+) -> Option<(Patch, RemovedPart)> {
+    let owner = parent.and_then(Item::owner_name).unwrap_or_default();
+    let name = join(owner, &shorten(&function.name));
+    let hides_unsafe_code = |bytes: &Range<usize>| {
+        !exercise.may_use(Module::Unsafe) && has_any_word(&masked[bytes.clone()], &["unsafe"])
+    };
+
+    let declaration = locate_declaration(masked, function);
+    if declaration.is_none() {
+        let patch = replace_body(masked, function)?;
+        if hides_unsafe_code(&patch.0) {
+            return None;
+        }
+        if changes_text(&patch, text) {
+            return Some((patch, RemovedPart::Body(name)));
+        }
+    }
+
+    // A trait without one of its functions would be another trait.
+    let bytes = declaration.unwrap_or(function.bytes.clone());
+    let is_in_trait = parent.is_some_and(|it| it.keyword == "trait");
+    if is_in_trait || hides_unsafe_code(&bytes) {
+        return None;
+    }
+    Some((remove(text, bytes), RemovedPart::Function(name)))
+}
+
+/// Returns the bytes of a function or a module that has no body of its own. Without its semicolon,
+/// such an `item` seems to include the next item, which is left out of the result.
+fn locate_declaration(text: &str, item: &Item) -> Option<Range<usize>> {
+    let header_end = item.body.as_ref().map_or(item.bytes.end, |body| body.start);
+    let header = &text[item.keyword_start..header_end];
+
+    let mut offset = item.keyword_start;
+    for (index, line) in header.split_inclusive('\n').enumerate() {
+        let code = line.trim_start();
+        let first_word = words(code).next().filter(|word| code.starts_with(word));
+        let starts_item = first_word.is_some_and(|word| ITEM_STARTS.contains(&word));
+        let starts_attribute = code.starts_with("///") || code.starts_with("#[");
+
+        if index > 0 && (starts_item || starts_attribute) {
+            return Some(item.bytes.start..offset - 1);
+        }
+        offset += line.len();
+    }
+    item.body.is_none().then(|| item.bytes.clone())
 }
 
 /// Returns `false` for the patch of a function that an earlier round has replaced.
@@ -145,14 +237,19 @@ fn changes_text((bytes, replacement): &Patch, text: &str) -> bool {
     text[bytes.clone()] != *replacement
 }
 
-fn describe(path: &str, text: &str, bytes: Range<usize>, function: Option<String>) -> RemovedCode {
+fn describe(path: &str, text: &str, bytes: Range<usize>, part: RemovedPart) -> RemovedCode {
     let first_line = line_at(text, bytes.start) as u32;
     let last_line = line_at(text, bytes.end) as u32;
     RemovedCode {
-        function,
+        part,
         file: path.to_owned(),
         lines: first_line..=last_line,
     }
+}
+
+/// Returns the patch that leaves only the line ends of the `bytes` of `text`.
+fn remove(text: &str, bytes: Range<usize>) -> Patch {
+    (bytes.clone(), instead(&text[bytes], "", ""))
 }
 
 /// Returns the patch that removes the name at `offset` from the `use` item `import`.
@@ -164,7 +261,7 @@ fn remove_import(text: &str, import: &Item, offset: usize) -> Patch {
     if import.imports.iter().all(|it| is_removed(&it.last_token)) {
         branch = import.bytes.clone();
     }
-    (branch.clone(), instead(&text[branch], "", ""))
+    remove(text, branch)
 }
 
 /// Returns the patch that removes an `import` with a syntax error at `offset`, if the import's end is
@@ -179,18 +276,13 @@ fn remove_invalid_import(text: &str, import: &Item, offset: usize) -> Option<Pat
     };
 
     let is_one_line = !text.get(import.keyword_start..end)?.contains('\n');
-    let bytes = import.bytes.start..end;
-    is_one_line.then(|| (bytes.clone(), instead(&text[bytes], "", "")))
+    is_one_line.then(|| remove(text, import.bytes.start..end))
 }
 
-/// Returns the patch that makes `function` a placeholder. Returns `None` if the function has no
-/// body, or if the patch would hide forbidden unsafe code from the compiler.
-fn replace_body(text: &str, function: &Item, exercise: &Exercise) -> Option<Patch> {
+/// Returns the patch that makes `function` a placeholder, if the function has a body.
+fn replace_body(text: &str, function: &Item) -> Option<Patch> {
     let bytes = function.body.clone()?;
     let body = &text[bytes.clone()];
-    if !exercise.may_use(Module::Unsafe) && has_any_word(body, &["unsafe"]) {
-        return None;
-    }
 
     let placeholder = choose_placeholder(&text[function.keyword_start..bytes.start]);
     Some((bytes, instead(body, &format!("{{ {placeholder} "), "}")))
