@@ -97,6 +97,25 @@ pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
     warnings
 }
 
+/// Returns a warning for each critical check that needs a side function. If an invariant lists such
+/// a check, [`problems`] names the check instead.
+pub(super) fn warn_of_needed_side_functions(package: &Package) -> Vec<Warning> {
+    let critical = &package.rubric.critical().checks;
+    let message = "a critical check needs a side function, so work without that function is capped; \
+        take the check out of the rubric's `critical`, or move the function to `core`";
+
+    let mut warnings = Vec::new();
+    for check in package.checks.iter().filter(|it| critical.contains(&it.id)) {
+        let functions = side_functions::needs(package, check);
+        if check.invariants.is_empty() && !functions.is_empty() {
+            let names = Vec::from_iter(functions).join("`, `");
+            let warning = Warning::new("critical-side", &check.id, message);
+            warnings.push(warning.with_detail(format!("needs `{names}`")));
+        }
+    }
+    warnings
+}
+
 /// Returns the cases that test the cap, which limits the points of work that fails a critical
 /// check. Here a *case* is a crate that `verify` grades, with its expected results.
 ///
@@ -172,7 +191,9 @@ fn uncapped_case<'p>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::verify::Warnings;
     use moulinette_course::catalog::Catalog;
+    use moulinette_model::exercise::FunctionSteps;
     use moulinette_model::rubric::Critical;
 
     #[test]
@@ -207,5 +228,31 @@ mod tests {
         package.rubric = package.rubric.with_critical(critical);
         assert_eq!(scopes(&package), original);
         assert_ne!(warn_of_unexplained_checks(&package), []);
+    }
+
+    #[test]
+    fn a_critical_check_that_needs_a_side_function_is_named_without_invariants() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex26".parse().unwrap()]).unwrap();
+        let mut package = catalog.packages.into_values().next().unwrap();
+        assert_eq!(warn_of_needed_side_functions(&package), []);
+
+        let critical = package.rubric.critical().checks.first().unwrap();
+        let function = FunctionSteps {
+            steps: Vec::new(),
+            needed_by: vec![critical.to_string()],
+        };
+        let expected = format!("`{critical}`: needs `total`");
+        package.exercise.side.insert("total".to_owned(), function);
+
+        // The check of an invariant is a problem, and so needs no warning.
+        assert_eq!(warn_of_needed_side_functions(&package), []);
+
+        for check in &mut package.checks {
+            check.invariants.clear();
+        }
+        let warnings = warn_of_needed_side_functions(&package);
+        let lines = Warnings::new(&package.exercise, warnings, false).lines();
+        assert_eq!(lines[1].trim(), expected);
     }
 }

@@ -34,6 +34,7 @@ impl Review {
         let mut warnings = files::warn_of_unlinked_tests(package);
         warnings.extend(translations::warn_of_missing(course, package, rules));
         warnings.extend(cap::warn_of_unexplained_checks(package));
+        warnings.extend(cap::warn_of_needed_side_functions(package));
         warnings.extend(crates::warn_of_unlocked(course, &package.exercise));
         Self { problems, warnings }
     }
