@@ -126,7 +126,7 @@ impl GateArgs {
     ) -> Vec<GateResult> {
         let mut results = Vec::new();
         if let Some(threshold) = threshold {
-            let mut result = gates::fail_under(card, threshold.number());
+            let mut result = gates::fail_under(card, threshold.number(), &catalog.rules);
             if threshold > Points::ZERO {
                 gates::require_tests(&list_untested(card, course, catalog), &mut result);
             }

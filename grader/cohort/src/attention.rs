@@ -31,6 +31,8 @@ pub enum Concern {
     /// A public item of the submission gives the tests a type that the student wrote. The student
     /// controls how that type is compared, so it could pass any assertion.
     Signature,
+    /// The student fails, but would pass without a cap.
+    Capped,
     /// An upload contains no exercise.
     Empty,
     /// A hand mark, a comment, an adjustment or a choice is not applied, because it was made for

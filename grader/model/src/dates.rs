@@ -4,17 +4,24 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 
 use super::ids::ExerciseId;
-use super::rules::{Assignment, CourseRules, HiddenResults};
+use super::rules::{Assignment, CourseRules, DeductFrom, HiddenResults};
 
-/// The error that no assignment is selected, while the assignments of an exercise disagree on its
-/// due date.
+/// The error that no assignment is selected, while several due dates could apply to one mark.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the due date of {exercise} differs between the assignments `{}`; choose one with `--assignment`", .assignments.join("`, `"))]
-pub struct AmbiguousDueDate {
-    /// The exercise.
-    exercise: ExerciseId,
-    /// The names of the exercise's assignments that have dates.
-    pub assignments: Vec<String>,
+pub enum AmbiguousDueDate {
+    /// The assignments of an exercise disagree on its due date.
+    #[error("the due date of {exercise} differs between the assignments `{}`; choose one with `--assignment`", .assignments.join("`, `"))]
+    OfExercise {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// The names of the exercise's assignments that have dates.
+        assignments: Vec<String>,
+    },
+    /// Late points come from the overall mark, but two of its exercises have different due dates.
+    #[error(
+        "`late.deduct_from = \"mark\"` in course.toml needs one due date, but the dates of {0} and {1} differ; choose an assignment with `--assignment`"
+    )]
+    OfMark(ExerciseId, ExerciseId),
 }
 
 impl CourseRules {
@@ -78,7 +85,7 @@ impl CourseRules {
         for assignment in self.dated(exercise) {
             let has_same_due = self.due_of(assignment) == due;
             if !has_same_due {
-                return Err(AmbiguousDueDate {
+                return Err(AmbiguousDueDate::OfExercise {
                     exercise: exercise.clone(),
                     assignments: self
                         .dated(exercise)
@@ -88,6 +95,26 @@ impl CourseRules {
             }
         }
         Ok(())
+    }
+
+    /// Checks that the `exercises` of an overall mark have the same due date, if late work loses
+    /// its points from that mark.
+    pub fn require_common_due_date<'a>(
+        &self,
+        exercises: impl IntoIterator<Item = &'a ExerciseId>,
+    ) -> Result<(), AmbiguousDueDate> {
+        if self.late.deduct_from != DeductFrom::Mark {
+            return Ok(());
+        }
+
+        let mut exercises = exercises.into_iter();
+        let Some(first) = exercises.next() else {
+            return Ok(());
+        };
+        match exercises.find(|other| self.due(other) != self.due(first)) {
+            Some(other) => Err(AmbiguousDueDate::OfMark(first.clone(), other.clone())),
+            None => Ok(()),
+        }
     }
 
     fn due_of(&self, assignment: &Assignment) -> Option<Timestamp> {

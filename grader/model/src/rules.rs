@@ -58,6 +58,9 @@ pub struct CourseRules {
     pub extensions: bool,
     /// Whether the mark of work that lacks a completion is final. Only a class can set this.
     pub requires_completions: bool,
+    /// Whether the mark is computed without caps. A class sets this to learn whom a cap fails, and
+    /// publishes no such mark.
+    pub ignores_caps: bool,
     /// The values of `--refuse-crate`. No mark waits for these crates.
     pub refused_crates: Vec<String>,
     /// The penalties that apply unless a rubric overrides them.
@@ -154,7 +157,7 @@ pub enum LettersError {
 
 /// The deduction for late work.
 ///
-/// After the grace period, an exercise loses `percent_per_day` or `points_per_day` for each started
+/// After the grace period, a mark loses `percent_per_day` or `points_per_day` for each started
 /// calendar day since the due date, but keeps at least `floor`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LatePolicy {
@@ -164,6 +167,8 @@ pub struct LatePolicy {
     pub percent_per_day: f64,
     /// Points out of 100 lost for each started day.
     pub points_per_day: Exact,
+    /// The mark to which the deduction, `max_days` and `floor` apply.
+    pub deduct_from: DeductFrom,
     /// Work that is more days late than this scores 0.
     pub max_days: u32,
     /// The smallest percentage of the mark that is kept by work that is at most `max_days` late.
@@ -172,6 +177,17 @@ pub struct LatePolicy {
     pub due: Option<Timestamp>,
     /// One student's due dates, by exercise. Only a class sets these, from its roster.
     pub personal_dues: BTreeMap<ExerciseId, Timestamp>,
+}
+
+/// Selects the mark from which late work loses its points.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum DeductFrom {
+    /// The mark of each late exercise, down to 0. An exercise without points thus loses nothing.
+    #[default]
+    Exercise,
+    /// The overall mark, once. The marks of the exercises stay as they are.
+    Mark,
 }
 
 impl CourseRules {
@@ -230,6 +246,7 @@ impl Default for CourseRules {
             lacks_time_zone: false,
             extensions: false,
             requires_completions: false,
+            ignores_caps: false,
             refused_crates: Vec::new(),
             penalties: Penalties::default(),
             lints: Vec::new(),
@@ -248,6 +265,7 @@ impl LatePolicy {
             grace_minutes: 0,
             percent_per_day: 0.0,
             points_per_day: Exact::ZERO,
+            deduct_from: DeductFrom::default(),
             max_days: u32::MAX,
             floor: 0.0,
             due: None,

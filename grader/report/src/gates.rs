@@ -79,12 +79,20 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
         (GateOutcome::Undecided, _) => tr!("gate-undecided", names = names),
         // In the remaining cases, the gate failed.
         _ if result.causes.iter().any(|it| it.checks.is_empty()) => names,
-        (_, Gate::FailUnder(threshold)) => tr!(
-            "gate-mark-below",
-            threshold = card.scale.gate_threshold(threshold)
-        ),
+        (_, Gate::FailUnder(percent)) => describe_low_mark(card, percent),
         (_, Gate::FailOnCritical) => tr!("gate-critical", names = names),
         (_, Gate::Baseline) => tr!("gate-regressions", names = names),
+    }
+}
+
+/// Says that the mark of `card` is below a threshold of `percent`.
+fn describe_low_mark(card: &Scorecard, percent: f64) -> String {
+    let threshold = card.scale.gate_threshold(percent);
+    let is_rounded_up = card.mark.is_some_and(|mark| mark >= threshold);
+    if is_rounded_up {
+        tr!("gate-unrounded-mark-below", threshold = threshold)
+    } else {
+        tr!("gate-mark-below", threshold = threshold)
     }
 }
 

@@ -18,7 +18,8 @@ use super::{gates, json, markdown, overall, view};
 
 #[derive(Serialize)]
 struct Results {
-    /// The overall score. It is the sum of the tests' scores, unless the overall mark was adjusted.
+    /// The overall score. It is the sum of the tests' scores, unless the overall mark was adjusted
+    /// or has lost late points.
     score: Points,
     /// The duration of the grading, in seconds.
     execution_time: u64,
@@ -49,12 +50,13 @@ pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
         .map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
 
     // The scores of the tests are rounded so that they add up to the overall score. That is not
-    // possible if the overall mark was adjusted, since such an adjustment belongs to no exercise.
+    // possible after an adjustment or a late deduction that belongs to no exercise.
     let is_adjusted = card
         .adjustments
         .iter()
         .any(|applied| applied.exercise.is_none());
-    let required_sum = if is_adjusted { None } else { overall_score };
+    let is_sum_of_tests = !is_adjusted && card.late_deduction.is_none();
+    let required_sum = if is_sum_of_tests { overall_score } else { None };
     let mut tests = weighted_tests(card, &maximum, required_sum);
     let score = match overall_score {
         Some(score) => score,

@@ -139,6 +139,17 @@ fn describe_weights(card: &Scorecard) -> Option<String> {
     Some(tr!("weights-notice", weights = parts.join(", ")))
 }
 
+/// Says what lateness has cost the overall mark, since the marks of the exercises do not show that.
+fn describe_late_deduction(card: &Scorecard) -> Option<String> {
+    let late = card.late_deduction?;
+    Some(tr!(
+        "late-deduction",
+        days = tr!("days", count = late.days),
+        before = late.before,
+        after = late.after
+    ))
+}
+
 /// Says how the overall mark is rounded, since the marks of the exercises are not.
 fn describe_rounding(card: &Scorecard) -> Option<String> {
     let rounding = card.rounding?;
@@ -245,6 +256,7 @@ fn list_notices(
         lines.push(tr!("note", text = text));
     }
     lines.extend(describe_weights(card));
+    lines.extend(describe_late_deduction(card));
     lines.extend(describe_rounding(card));
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));

@@ -65,6 +65,7 @@ fn adjust_overall_mark(card: &mut Scorecard, adjustments: &[Adjustment], rules: 
 
     let mark = scale.mark(&percentage.lower);
     card.mark = Some(mark);
+    card.late_deduction = overall::describe_late_deduction(&card.exercises, rules);
     card.mark_at_most = percentage.upper.map(|upper| scale.mark(&upper));
     card.passed = mark >= card.pass_mark;
     card.letter = if card.automatic_only {

@@ -50,6 +50,12 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         overall::letter(rules, mark, mark_at_most)
     };
 
+    let late_deduction = if incomplete {
+        None
+    } else {
+        overall::describe_late_deduction(&exercises, rules)
+    };
+
     let ignored: BTreeSet<_> = session.ignored.iter().cloned().collect();
     Scorecard {
         schema: Schema::V2,
@@ -67,6 +73,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         automatic_only,
         submitted_at: session.submitted_at.as_ref().map(Timestamp::to_string),
         late,
+        late_deduction,
         withheld_until: None,
         before_due: None,
         gates: Vec::new(),
@@ -122,7 +129,7 @@ fn score_in_course(
     let days_late = score.late.as_ref().map_or(0, |late| late.days);
     let apply_rules = |bound: &Exact| {
         let bound = limit_bonus(bound, rules);
-        bound.times(&late::fraction_after_penalty(
+        bound.times(&late::fraction_kept_by_exercise(
             &rules.late,
             days_late,
             &bound,

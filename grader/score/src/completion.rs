@@ -120,7 +120,7 @@ mod tests {
         assert_eq!(without.mark_at_most, Some(points(85.0)));
         assert_eq!(without.exercises[0].voided, []);
 
-        let gate = gates::fail_under(&without, 50.0);
+        let gate = gates::fail_under(&without, 50.0, &rules);
         assert_eq!(gate.outcome, GateOutcome::Failed);
     }
 
@@ -132,10 +132,11 @@ mod tests {
             ("spec/wrong", Verdict::Inconclusive),
         ];
         let result = subject.graded(Verdict::NotCompiled, &verdicts, Vec::new());
-        let card = score(&[result], &CourseRules::default(), &session());
+        let rules = CourseRules::default();
+        let card = score(&[result], &rules, &session());
         assert_eq!(card.mark_at_most, Some(points(100.0)));
 
-        let outcome = |threshold| gates::fail_under(&card, threshold).outcome;
+        let outcome = |threshold| gates::fail_under(&card, threshold, &rules).outcome;
         assert_eq!(outcome(30.0), GateOutcome::Undecided);
         assert_eq!(outcome(30.01), GateOutcome::Failed);
     }

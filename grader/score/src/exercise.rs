@@ -54,7 +54,11 @@ pub(crate) fn score(
     // This call also writes the criterion and the points of each check into `checks`.
     let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &finding_counts, &mut checks);
 
-    let cap = find_cap(&checks, &earned, rubric.critical());
+    let cap = if rules.ignores_caps {
+        None
+    } else {
+        find_cap(&checks, &earned, rubric.critical())
+    };
     let capped = match &cap {
         Some(_) => rubric.critical().apply_cap(&earned),
         None => earned,

@@ -7,12 +7,13 @@
 //! Checks that wait for a missing completion or crate count as failed, so that deleting a stub or
 //! naming an invented crate gains nothing.
 
-use crate::overall::{mean_of, round, upper_bound};
+use crate::overall::{Bound, lower_bound, round, unrounded_mean, upper_bound};
 use crate::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_model::exact::Exact;
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
-use moulinette_model::points::Points;
 use moulinette_model::rubric::Rubric;
+use moulinette_model::rules::CourseRules;
 use moulinette_model::verdict::Verdict;
 
 /// The outcome of a gate for one exercise, or for one of its checks.
@@ -22,13 +23,19 @@ struct Part<'a> {
     check: Option<&'a CheckId>,
 }
 
-/// Requires the mark to reach `threshold`, a percentage.
-pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
-    let at_most = card.has_inconclusive_check().then(|| best_mark(card));
-    let outcome = match card.mark {
-        Some(mark) => reaches(mark, at_most, card.scale.gate_threshold(threshold)),
-        None => GateOutcome::Undecided,
+/// Requires the mark to reach `threshold`, a percentage. `card` must come from scoring under `rules`,
+/// without an adjustment.
+pub fn fail_under(card: &Scorecard, threshold: f64, rules: &CourseRules) -> GateResult {
+    let outcome = if card.mark.is_none() {
+        GateOutcome::Undecided
+    } else if reaches(card, lower_bound, threshold, rules) {
+        GateOutcome::Met
+    } else if reaches(card, gate_bound, threshold, rules) {
+        GateOutcome::Undecided
+    } else {
+        GateOutcome::Failed
     };
+
     GateResult {
         gate: Gate::FailUnder(threshold),
         outcome,
@@ -125,24 +132,25 @@ pub fn require_evidence(card: &Scorecard, results: &mut [GateResult]) {
     }
 }
 
-/// Returns the mark if every inconclusive check passed. A limit on the overall bonus is ignored,
-/// since no threshold exceeds full marks.
-fn best_mark(card: &Scorecard) -> Points {
-    let mean = mean_of(&card.exercises, |it| {
-        it.gate_bound.as_ref().unwrap_or(upper_bound(it))
-    });
-    card.scale.mark(&round(mean, card.rounding, card.scale))
+/// Returns the percentage of `exercise` if every inconclusive check passed.
+fn gate_bound(exercise: &ExerciseScore) -> &Exact {
+    exercise
+        .gate_bound
+        .as_ref()
+        .unwrap_or(upper_bound(exercise))
 }
 
-/// Compares a mark with `threshold`. `at_most` is the upper bound of a provisional mark.
-fn reaches(mark: Points, at_most: Option<Points>, threshold: Points) -> GateOutcome {
-    if mark >= threshold {
-        GateOutcome::Met
-    } else if at_most.is_some_and(|at_most| at_most >= threshold) {
-        GateOutcome::Undecided
-    } else {
-        GateOutcome::Failed
+/// Returns whether the mark for one `bound` of the exercises reaches `threshold`, a percentage.
+fn reaches(card: &Scorecard, bound: Bound, threshold: f64, rules: &CourseRules) -> bool {
+    let mean = unrounded_mean(&card.exercises, bound, rules);
+
+    // A threshold of 100 % asks for every point, and rounding could hide a failed check.
+    if threshold >= 100.0 {
+        return mean >= Exact::hundred();
     }
+
+    let mark = rules.scale.mark(&round(mean, rules));
+    mark >= rules.scale.gate_threshold(threshold)
 }
 
 /// Returns the outcome of the critical check `id`. In graded work, a lint fails only by a finding.

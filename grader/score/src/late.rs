@@ -3,10 +3,10 @@
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, Unit};
 
-use crate::scorecard::Lateness;
+use crate::scorecard::{ExerciseScore, Lateness};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::rules::{CourseRules, LatePolicy};
+use moulinette_model::rules::{CourseRules, DeductFrom, LatePolicy};
 
 /// Returns how late `exercise` was submitted, and how many points that costs. `percent` is the
 /// exercise's mark in percent before the deduction. Returns `None` if the exercise is on time or
@@ -29,7 +29,7 @@ pub(crate) fn assess(
     }
 
     let days = started_days(end_of_due_time, submitted_at, &rules.time_zone);
-    let kept_fraction = fraction_after_penalty(&rules.late, days, percent);
+    let kept_fraction = fraction_kept_by_exercise(&rules.late, days, percent);
     let before = percent.round();
     let after = percent.times(&kept_fraction).round();
 
@@ -46,6 +46,29 @@ pub(crate) fn assess(
         kept_percent: kept_fraction.times(&Exact::hundred()).round().number(),
         lost: before.saturating_sub(after),
     })
+}
+
+/// Returns the share, from 0 to 1, that an exercise with a mark of `percent` keeps if the exercise
+/// is `days` late.
+pub(crate) fn fraction_kept_by_exercise(policy: &LatePolicy, days: u32, percent: &Exact) -> Exact {
+    match policy.deduct_from {
+        DeductFrom::Exercise => fraction_after_penalty(policy, days, percent),
+        DeductFrom::Mark => Exact::ONE,
+    }
+}
+
+/// Returns the number of late days that the overall mark pays for. Returns `None` if the
+/// `exercises` are on time, or pay for their own lateness.
+///
+/// All submitted exercises are equally late, because a submission has one time, and grading refuses
+/// [different due dates](CourseRules::require_common_due_date).
+pub(crate) fn days_of_mark(policy: &LatePolicy, exercises: &[ExerciseScore]) -> Option<u32> {
+    if policy.deduct_from != DeductFrom::Mark {
+        return None;
+    }
+
+    let late = exercises.iter().filter_map(|it| it.late.as_ref());
+    late.map(|late| late.days).max()
 }
 
 /// Returns the share, from 0 to 1, that a mark of `percent` keeps if the work is `days` late.

@@ -20,7 +20,8 @@
 //! - An exercise earns the points of its passed checks, minus penalties and the late deduction.
 //! - A budget counts only if the checks that the budget needs have passed.
 //! - Work that fails a critical check is marked out of the rubric's cap.
-//! - The mark is the weighted mean of the selected exercises, including missing ones.
+//! - The mark is the weighted mean of the selected exercises, including missing ones. A course can
+//!   take the late deduction from that mean, and not from each exercise.
 //! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as
 //!   passed in the upper bound. The letter and the pass are given only if both bounds agree on
 //!   them.
@@ -57,6 +58,8 @@ pub use withhold::{before_due, without_hidden};
 
 #[cfg(test)]
 mod hand_tests;
+#[cfg(test)]
+mod late_mark_tests;
 #[cfg(test)]
 mod model_test;
 #[cfg(test)]

@@ -1,11 +1,10 @@
 //! Combines the percentages of the exercises into the overall mark and its letter.
 
-use crate::scorecard::ExerciseScore;
+use crate::late;
+use crate::scorecard::{ExerciseScore, LateDeduction};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
-use moulinette_model::rounding::Rounding;
 use moulinette_model::rules::{BonusLimit, CourseRules};
-use moulinette_model::scale::Scale;
 
 /// The overall percentage. The bounds are equal unless a check was inconclusive.
 pub(crate) struct Mean {
@@ -15,31 +14,68 @@ pub(crate) struct Mean {
     pub(crate) upper: Exact,
 }
 
-/// Returns the weighted mean of the exercises, limited to 100 unless the course allows more, and
-/// rounded if the course has a step.
+/// Selects one unrounded percentage of an exercise, such as its [`upper_bound`].
+pub(crate) type Bound = fn(&ExerciseScore) -> &Exact;
+
+/// Returns both bounds of the [`unrounded_mean`], rounded if the course has a step.
 pub(crate) fn mean(exercises: &[ExerciseScore], rules: &CourseRules) -> Mean {
-    let apply_rules = |mean| round(limit_bonus(mean, rules), rules.rounding, rules.scale);
     Mean {
-        lower: apply_rules(mean_of(exercises, |it| &it.exact)),
-        upper: apply_rules(mean_of(exercises, upper_bound)),
+        lower: round(unrounded_mean(exercises, lower_bound, rules), rules),
+        upper: round(unrounded_mean(exercises, upper_bound, rules), rules),
     }
 }
 
-/// Applies the course's `rounding`, if any, to a `mean` in percent.
-pub(crate) fn round(mean: Exact, rounding: Option<Rounding>, scale: Scale) -> Exact {
-    match rounding {
-        Some(rounding) => rounding.apply(&mean, scale),
+/// Applies the course's rounding, if any, to a `mean` in percent.
+pub(crate) fn round(mean: Exact, rules: &CourseRules) -> Exact {
+    match rules.rounding {
+        Some(rounding) => rounding.apply(&mean, rules.scale),
         None => mean,
     }
 }
 
-/// Returns the weighted mean of one `percentage` of each exercise.
-pub(crate) fn mean_of(
+/// Returns the overall percentage for one `bound` of the exercises: their weighted mean, minus any
+/// late points that the course takes from the overall mark.
+pub(crate) fn unrounded_mean(
     exercises: &[ExerciseScore],
-    percentage: fn(&ExerciseScore) -> &Exact,
+    bound: Bound,
+    rules: &CourseRules,
 ) -> Exact {
-    let weigh = |it| (percentage(it).clone(), it.weight);
-    Exact::mean(exercises.iter().map(weigh))
+    let mean = weighted_mean(exercises, bound, rules);
+    let Some(days) = late::days_of_mark(&rules.late, exercises) else {
+        return mean;
+    };
+
+    let kept_fraction = late::fraction_after_penalty(&rules.late, days, &mean);
+    mean.times(&kept_fraction)
+}
+
+/// Returns the deduction from the overall mark, if the work is late and that mark pays for it.
+pub(crate) fn describe_late_deduction(
+    exercises: &[ExerciseScore],
+    rules: &CourseRules,
+) -> Option<LateDeduction> {
+    let days = late::days_of_mark(&rules.late, exercises)?;
+    let before = weighted_mean(exercises, lower_bound, rules);
+    let after = unrounded_mean(exercises, lower_bound, rules);
+
+    Some(LateDeduction {
+        days,
+        before: rules.scale.mark(&before),
+        after: rules.scale.mark(&after),
+    })
+}
+
+/// Returns the weighted mean of one `bound` of the exercises, limited to 100 unless the course
+/// allows more.
+fn weighted_mean(exercises: &[ExerciseScore], bound: Bound, rules: &CourseRules) -> Exact {
+    let weigh = |it| (bound(it).clone(), it.weight);
+    let mean = Exact::mean(exercises.iter().map(weigh));
+    limit_bonus(mean, rules)
+}
+
+/// Returns the unrounded percentage of `exercise` if every undecided check failed.
+pub(crate) fn lower_bound(exercise: &ExerciseScore) -> &Exact {
+    &exercise.exact
 }
 
 /// Returns the unrounded percentage of `exercise` if every undecided check passed.

@@ -32,6 +32,7 @@ use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 mod compile_errors;
 mod critical;
 mod display;
+mod lateness;
 mod mean;
 mod provisional;
 mod redaction;
@@ -41,6 +42,7 @@ mod timing;
 mod translation;
 
 pub(crate) use critical::triggers_cap;
+pub use lateness::{LateDeduction, Lateness};
 pub(crate) use redaction::Visibility;
 pub use requirements::{InvariantScore, RequirementScore};
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
@@ -69,8 +71,9 @@ pub struct Scorecard {
     /// The step to which the mean was rounded, if the course has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rounding: Option<Rounding>,
-    /// The weighted mean of the exercises, out of `scale`. Absent if grading is incomplete.
-    /// A provisional mark is a lower bound: it counts inconclusive checks as failed.
+    /// The weighted mean of the exercises, out of `scale`, after any `late_deduction`. Absent if
+    /// grading is incomplete. A provisional mark is a lower bound: it counts inconclusive checks as
+    /// failed.
     pub mark: Option<Points>,
     /// The upper bound of a provisional mark: it counts inconclusive checks as passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -104,6 +107,10 @@ pub struct Scorecard {
     pub submitted_at: Option<String>,
     /// The exercises that were submitted late.
     pub late: Vec<ExerciseId>,
+    /// The points that `mark` has lost for lateness. Present only if the course deducts from the
+    /// overall mark. The late exercises then lose nothing themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late_deduction: Option<LateDeduction>,
     /// Folders of the submission that belong to no exercise and were ignored.
     pub ignored: Vec<String>,
     /// Messages about the upload, which say for example which folder was chosen for an exercise, or
@@ -465,22 +472,6 @@ pub struct PenaltyScore {
     pub lost: Points,
     /// Whether the deduction reached its cap.
     pub capped: bool,
-}
-
-/// The deduction for a late exercise.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct Lateness {
-    /// When the exercise was due, RFC 3339.
-    pub due: String,
-    /// Days late, rounded up.
-    pub days: u32,
-    /// The time zone in which calendar days were counted. If absent, a day is 24 hours.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub time_zone: Option<String>,
-    /// The percentage of the mark that is kept.
-    pub kept_percent: f64,
-    /// The points deducted.
-    pub lost: Points,
 }
 
 impl CheckScore {

@@ -13,7 +13,7 @@ use moulinette_course::{Course, Origin, config};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::rules::{CourseRules, HiddenResults, LatePolicy};
+use moulinette_model::rules::{CourseRules, DeductFrom, HiddenResults, LatePolicy};
 use moulinette_model::scale::Scale;
 use moulinette_model::text::list_first;
 use moulinette_report as report;
@@ -279,6 +279,10 @@ fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
     if !ids.is_empty() {
         lines.push(format!("The due date depends on `--assignment` in {ids}"));
     }
+    if rules.require_common_due_date(&rules.exercises).is_err() {
+        let line = "The due dates differ, so `deduct_from = \"mark\"` needs `--assignment`";
+        lines.push(line.to_owned());
+    }
     lines
 }
 
@@ -292,8 +296,12 @@ fn describe_late_rule(late: &LatePolicy, scale: Scale) -> Option<String> {
         ));
     }
     if late.points_per_day > Exact::ZERO && late.max_days > 0 {
+        let place = match late.deduct_from {
+            DeductFrom::Exercise => "in each exercise",
+            DeductFrom::Mark => "from the overall mark",
+        };
         effects.push(format!(
-            "loses {} of {scale} points per day in each exercise, and keeps at least {}% of its own mark",
+            "loses {} of {scale} points per day {place}, and keeps at least {}% of its own mark",
             scale.mark(&late.points_per_day),
             late.floor
         ));

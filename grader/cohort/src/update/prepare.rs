@@ -146,9 +146,11 @@ impl Update {
             return Ok(());
         }
 
-        for id in self.class.exercises() {
-            catalog.rules.require_one_due_date(&id)?;
+        let exercises = self.class.exercises();
+        for id in &exercises {
+            catalog.rules.require_one_due_date(id)?;
         }
+        catalog.rules.require_common_due_date(&exercises)?;
         Ok(())
     }
 

@@ -21,7 +21,7 @@ use moulinette_model::points::{Points, Weight};
 use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rubric::{Critical, Penalties};
 use moulinette_model::rules::{
-    BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
+    BonusLimit, CourseRules, DeductFrom, HiddenResults, LatePolicy, Letter, Letters, LettersError,
 };
 use moulinette_model::scale::Scale;
 
@@ -104,9 +104,12 @@ struct LateTable {
     grace_minutes: u32,
     /// The percentage of its own mark that an exercise loses per started day. Defaults to 0.
     percent_per_day: Option<Percentage>,
-    /// The points that an exercise loses per started day, in place of `percent_per_day`: a number
+    /// The points that late work loses per started day, in place of `percent_per_day`: a number
     /// on the course's scale, or a value such as "2/20".
     points_per_day: Option<Percentage>,
+    /// The mark that loses `points_per_day`. Defaults to "exercise".
+    #[serde(default)]
+    deduct_from: DeductFrom,
     /// Work that is more days late than this scores 0. By default there is no such limit.
     #[schemars(range(max = MAX_DAYS))]
     max_days: Option<u32>,
@@ -220,6 +223,7 @@ fn to_rules(
         time_zone: zone.unwrap_or(TimeZone::UTC),
         extensions: file.extensions,
         requires_completions: false,
+        ignores_caps: false,
         refused_crates: Vec::new(),
         attempts: file.attempts,
         hidden_results: file.hidden_results,

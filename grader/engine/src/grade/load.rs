@@ -78,6 +78,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
                 catalog.rules.require_one_due_date(id)?;
             }
         }
+        catalog
+            .rules
+            .require_common_due_date(catalog.packages.keys())?;
     }
 
     Ok(Loaded {

@@ -6,7 +6,7 @@ use super::{Audience, FORMATS, Format, Options, Points, Scorecard, render};
 use moulinette_model::adjustment::{Adjustment, Change};
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::rubric::Critical;
-use moulinette_model::rules::{CourseRules, HiddenResults, Letters};
+use moulinette_model::rules::{CourseRules, DeductFrom, HiddenResults, Letters};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::testing::{check_id, criterion, points, session, subject};
 use moulinette_score::{self as score, gates};
@@ -24,7 +24,7 @@ fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
     let results = [subject.graded(Verdict::Passed, &[("hidden/sorts", hidden)], Vec::new())];
 
     let mut submitted = session();
-    if rules.late.percent_per_day > 0.0 {
+    if rules.late.deducts() {
         submitted.submitted_at = now.parse().ok();
     }
     Scorecard {
@@ -69,7 +69,7 @@ fn marks_are_shown_and_judged_on_the_scale() {
         gradescope(&card, Some(Points::FULL))["tests"][0]["score"],
         50.0
     );
-    let outcomes = [50.0, 50.05].map(|percent| gates::fail_under(&card, percent).outcome);
+    let outcomes = [50.0, 50.05].map(|percent| gates::fail_under(&card, percent, &rules).outcome);
     assert_eq!(outcomes, [GateOutcome::Met, GateOutcome::Failed]);
 
     let adjustment = Adjustment {
@@ -119,6 +119,28 @@ fn lateness_is_neither_blamed_on_the_cap_nor_a_second_problem() {
 }
 
 #[test]
+fn late_points_of_the_overall_mark_are_stated_in_every_format() {
+    let mut rules = CourseRules {
+        scale: 20.0.try_into().unwrap(),
+        ..CourseRules::default()
+    };
+    rules.late.due = "2026-12-30T12:00Z".parse().ok();
+    rules.late.points_per_day = 10.into();
+    rules.late.deduct_from = DeductFrom::Mark;
+    let card = card(&rules, Verdict::Passed, "2027-01-01T00:00Z");
+
+    for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
+        let text = render(&card, format).replace('\\', "");
+        let notice = "the overall mark goes from 20 to 16";
+        assert!(text.contains(notice), "{format:?}: {text}");
+    }
+
+    let results = gradescope(&card, None);
+    assert_eq!(results["score"], 16.0);
+    assert_eq!(results["tests"][0]["score"], 20.0);
+}
+
+#[test]
 fn deductions_are_shown_on_the_scale() {
     let mut card = super::student();
     card.scale = 20.0.try_into().unwrap();
@@ -138,7 +160,10 @@ fn a_course_without_letters_still_gives_a_pass() {
     let card = card(&rules, Verdict::Passed, "2027-01-01T00:00Z");
 
     assert_eq!(card.letter, None);
-    assert_eq!(gates::fail_under(&card, 50.0).outcome, GateOutcome::Met);
+    assert_eq!(
+        gates::fail_under(&card, 50.0, &rules).outcome,
+        GateOutcome::Met
+    );
     assert!(render(&card, Format::Markdown).contains("Mark 100.00 / 100, passed"));
 }
 

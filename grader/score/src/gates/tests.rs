@@ -4,6 +4,7 @@ use super::*;
 use crate::score;
 use crate::testing::{Subject, check_id, criterion, session, subject};
 use moulinette_model::gate::GateOutcome::{Failed, Met, NotApplicable, Undecided};
+use moulinette_model::points::Points;
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rules::CourseRules;
@@ -39,7 +40,11 @@ fn thresholds_are_undecided_only_inside_the_range_of_the_mark() {
         (75.0, Undecided),
         (75.01, Failed),
     ] {
-        assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
+        assert_eq!(
+            fail_under(&card, threshold, &CourseRules::default()).outcome,
+            outcome,
+            "{threshold}"
+        );
     }
 }
 
@@ -129,14 +134,14 @@ fn a_gate_without_checks_is_undecided_unless_it_is_only_a_further_condition() {
         Vec::from_iter(results.iter().map(|result| result.outcome))
     };
 
-    let threshold = fail_under(&now, 50.0);
+    let threshold = fail_under(&now, 50.0, &CourseRules::default());
     let critical = fail_on_critical(&now, |_| &plain.rubric);
     let unrelated = baseline(&now, &card(&[]));
     assert_eq!(outcomes(&[&critical]), [Undecided]);
     assert_eq!(outcomes(&[&threshold, &critical]), [Met, NotApplicable]);
     assert_eq!(outcomes(&[&threshold, &unrelated]), [Met, Undecided]);
 
-    let zero = fail_under(&now, 0.0);
+    let zero = fail_under(&now, 0.0, &CourseRules::default());
     assert_eq!(outcomes(&[&zero]), [Met]);
     assert_eq!(outcomes(&[&zero, &critical]), [Met, Undecided]);
 }
@@ -165,6 +170,45 @@ fn both_bounds_of_a_threshold_are_rounded_like_the_mark() {
         (80.0, Undecided),
         (81.0, Failed),
     ] {
-        assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
+        assert_eq!(
+            fail_under(&card, threshold, &rules).outcome,
+            outcome,
+            "{threshold}"
+        );
+    }
+}
+
+#[test]
+fn rounding_does_not_meet_a_threshold_of_100() {
+    let half_points = Rounding {
+        step: Points::rounded(0.5),
+        direction: Direction::Up,
+    };
+
+    // Without a step, a mark is still rounded to two decimals.
+    for rounding in [Some(half_points), None] {
+        let rules = CourseRules {
+            scale: 20.0.try_into().unwrap(),
+            rounding,
+            ..CourseRules::default()
+        };
+        let criteria = vec![
+            criterion("large", 99.99, &["spec/a"]),
+            criterion("small", 0.01, &["spec/b"]),
+        ];
+        let subject = subject("ex00", criteria);
+
+        for (verdict, outcome) in [
+            (Verdict::Passed, Met),
+            (Verdict::Inconclusive, Undecided),
+            (Verdict::Failed, Failed),
+        ] {
+            let results = [subject.graded(Verdict::Passed, &[("spec/b", verdict)], Vec::new())];
+            let card = score(&results, &rules, &session());
+
+            assert_eq!(card.mark, Some(Points::rounded(20.0)));
+            assert_eq!(fail_under(&card, 100.0, &rules).outcome, outcome);
+            assert_eq!(fail_under(&card, 99.99, &rules).outcome, Met);
+        }
     }
 }

@@ -15,6 +15,7 @@ use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
 mod acceptance;
+mod caps;
 mod manual;
 mod so_far;
 
@@ -72,6 +73,9 @@ impl<'a> Scorer<'a> {
         entry.row.is_set_by_hand =
             adjustments::sets_mark(self.class, &self.decisions, student, number);
         self.review_acceptance(&mut entry)?;
+
+        let cap_remark = self.review_caps(&entry, &rules)?;
+        entry.row.attention.extend(cap_remark);
 
         // Advice on adjustments needs the scale even for a student who has no mark.
         if entry.card.is_none() {

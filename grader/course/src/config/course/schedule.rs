@@ -10,7 +10,7 @@ use crate::config::dates::{self, Bound};
 use crate::config::percentages::PercentageReader;
 use crate::config::source::{Source, suggest};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy};
+use moulinette_model::rules::{Assignment, CourseRules, DeductFrom, HiddenResults, LatePolicy};
 
 /// Turns the dates of `course.toml` into timestamps, and checks that the file's exercise IDs exist.
 /// An invalid date is reported, and left out.
@@ -151,6 +151,11 @@ impl Resolver<'_, '_> {
             let message = "late work would lose both points and a percentage";
             source.report("late.points_per_day", message, "remove `percent_per_day`");
         }
+        if table.deduct_from == DeductFrom::Mark && table.points_per_day.is_none() {
+            let message = "`deduct_from` needs `points_per_day`";
+            let remedy = "set `points_per_day`, or remove `deduct_from`";
+            source.report("late.deduct_from", message, remedy);
+        }
 
         let points_per_day =
             percentages.read_points("late.points_per_day", table.points_per_day, source);
@@ -163,6 +168,7 @@ impl Resolver<'_, '_> {
             grace_minutes: table.grace_minutes,
             percent_per_day,
             points_per_day,
+            deduct_from: table.deduct_from,
             max_days: table.max_days.unwrap_or(u32::MAX),
             floor,
             due: self.resolve_due("late.due", table.due),

@@ -69,6 +69,10 @@ fn contradictory_late_rules_and_steps_are_refused() {
             "both",
         ),
         ("late.points_per_day = 25", "out of range"),
+        (
+            "late = { percent_per_day = 10, deduct_from = 'mark' }",
+            "needs `points_per_day`",
+        ),
         ("round_to = 0", "not a multiple"),
         ("round_to = 0.3", "not a multiple"),
         ("round_to = 50", "not a multiple"),

@@ -1,0 +1,61 @@
+//! Finds the students who fail only because of a cap.
+
+use super::Scorer;
+use crate::scoring::entry::Entry;
+use crate::{Attention, CohortError, Concern};
+use moulinette_model::exact::Exact;
+use moulinette_model::rules::CourseRules;
+use moulinette_score::scorecard::ExerciseScore;
+
+impl Scorer<'_> {
+    /// Returns a remark if the student of `entry` fails, but would pass without caps. `rules` are
+    /// the course's rules with the student's own due dates.
+    pub(super) fn review_caps(
+        &self,
+        entry: &Entry<'_>,
+        rules: &CourseRules,
+    ) -> Result<Option<Attention>, CohortError> {
+        let student = entry.row.student;
+
+        // Without its cap, another attempt could be the best.
+        let mut exercises = entry.card.iter().flat_map(|card| &card.exercises);
+        let may_be_capped = student.attempts.len() > 1 || exercises.any(|it| it.cap.is_some());
+        if entry.row.passed != Some(false) || !may_be_capped {
+            return Ok(None);
+        }
+
+        // Penalties, lateness, rounding and adjustments all follow the cap, so score again.
+        let rules_without_caps = CourseRules {
+            ignores_caps: true,
+            ..rules.clone()
+        };
+        let automatic = self.mark_automatically(student, &rules_without_caps)?;
+        let uncapped = self.add_hand_marks(automatic, &rules_without_caps)?;
+        if uncapped.row.passed != Some(true) {
+            return Ok(None);
+        }
+
+        let mut place = list_capped(&uncapped).join(", ");
+        if let Some(number) = uncapped.row.attempt
+            && uncapped.row.attempt != entry.row.attempt
+        {
+            place += &format!(" of attempt {number}");
+        }
+        let text = format!(
+            "fails only because of the cap in {place}; read the failed critical checks, and add an \
+             adjustment if the work should pass"
+        );
+        Ok(Some(Attention::new(Concern::Capped, text)))
+    }
+}
+
+/// Returns the IDs of the exercises of `entry` that have points, and fail a critical check.
+fn list_capped<'e>(entry: &'e Entry<'_>) -> Vec<&'e str> {
+    let is_capped = |it: &&ExerciseScore| it.failed_critical() && it.exact > Exact::ZERO;
+
+    let exercises = entry.card.iter().flat_map(|card| &card.exercises);
+    exercises
+        .filter(is_capped)
+        .map(|it| it.id.as_str())
+        .collect()
+}
