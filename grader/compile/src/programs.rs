@@ -434,6 +434,13 @@ pub fn find_placeholders(exercise: &Exercise, sources: &Sources) -> Arc<BTreeSet
     Arc::new(names)
 }
 
+/// Returns the functions of `[side]` and `[core_steps]` that are placeholders in `sources`.
+pub fn list_placeholders(exercise: &Exercise, sources: &Sources) -> BTreeSet<String> {
+    let all = find_placeholders(exercise, sources);
+    let listed = exercise.listed_functions().map(|(name, _)| name);
+    listed.filter(|name| all.contains(*name)).cloned().collect()
+}
+
 /// Returns a note for each signature that the student has changed in a way that can fool a test.
 /// An incremental build and a build for debugging give no mark, and so get no notes.
 fn compare_signatures(

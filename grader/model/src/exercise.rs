@@ -96,7 +96,8 @@ pub struct Exercise {
     /// The other functions that hidden checks call, by name. A student may leave these unwritten.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub side: BTreeMap<String, FunctionSteps>,
-    /// The core operations that some hidden checks call but do not need, by name.
+    /// The core operations, by name, that some hidden checks call but do not need, or whose checks
+    /// the upper bound of a provisional mark leaves out.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub core_steps: BTreeMap<String, FunctionSteps>,
     /// Resource limits per process.
@@ -454,7 +455,8 @@ impl ProcessLimits {
 #[schemars(deny_unknown_fields)]
 pub struct FunctionSteps {
     /// The steps that call the function: `step`, `prefix*`, or `step:Variant` for the steps that have
-    /// this variant of an enum among their arguments.
+    /// this variant of an enum among their arguments. Without steps, no call is left out.
+    #[serde(default)]
     pub steps: Vec<String>,
     /// The IDs of the checks that need the function. The ID of a requirement stands for the hidden
     /// checks that name this requirement first.

@@ -1,6 +1,6 @@
 //! The inputs of scoring.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
@@ -30,6 +30,8 @@ pub struct ExerciseResult<'a> {
     pub folder: String,
     /// The run results.
     pub results: RunResults,
+    /// The functions of `[side]` and `[core_steps]` that the student has left as placeholders.
+    pub placeholders: BTreeSet<String>,
     /// Digests of the inputs.
     pub digests: ExerciseDigests,
     /// The grading time in milliseconds.

@@ -75,7 +75,7 @@ mod tests {
     use crate::scorecard::Scorecard;
     use crate::testing::{Subject, check_id, criterion, points, session, subject};
     use crate::{gates, score};
-    use moulinette_model::exercise::Completion;
+    use moulinette_model::exercise::{Completion, FunctionSteps};
     use moulinette_model::gate::GateOutcome;
     use moulinette_model::rules::CourseRules;
     use moulinette_model::run_results::CompileError;
@@ -175,6 +175,46 @@ mod tests {
 
             let card = score(&[result], &CourseRules::default(), &session());
             assert_eq!(card.mark_at_most, at_most.map(points), "{file}");
+        }
+    }
+
+    #[test]
+    fn upper_bound_leaves_out_the_checks_of_unwritten_functions() {
+        let criteria = vec![
+            criterion("core", 40.0, &["hidden/core", "spec/core"]),
+            criterion("side", 20.0, &["hidden/side"]),
+            criterion("cost", 10.0, &["budget/core"]),
+            criterion("rest", 30.0, &["spec/declared"]),
+        ];
+        let mut subject = subject("ex00", criteria);
+        let needs = [(check_id("budget/core"), [check_id("hidden/core")].into())];
+        subject.rubric = subject.rubric.with_budget_needs(needs.into());
+
+        let needed_by = |checks: &[&str]| FunctionSteps {
+            steps: Vec::new(),
+            needed_by: checks.iter().map(ToString::to_string).collect(),
+        };
+        let exercise = &mut subject.exercise;
+        exercise.completion = with_completion().exercise.completion;
+        exercise.core_steps = [("put".into(), needed_by(&["hidden/core", "spec/core"]))].into();
+        exercise.side = [("len".into(), needed_by(&["hidden/side"]))].into();
+
+        let error = CompileError {
+            incompatible_crate: Some("tonic".to_owned()),
+            ..CompileError::default()
+        };
+        let failed_build = subject.with(RunResults::BuildFailed {
+            errors: vec![error],
+            findings: Vec::new(),
+        });
+        let partial_build = subject.graded(Verdict::NotCompiled, &[], Vec::new());
+
+        for mut result in [failed_build, partial_build] {
+            for (unwritten, at_most) in [("helper", 100.0), ("len", 80.0), ("put", 50.0)] {
+                result.placeholders = [unwritten.to_owned()].into();
+                let card = score(&[result.clone()], &CourseRules::default(), &session());
+                assert_eq!(card.mark_at_most, Some(points(at_most)), "{unwritten}");
+            }
         }
     }
 

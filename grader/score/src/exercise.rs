@@ -6,7 +6,7 @@ use crate::criteria::{self, FindingCounts, Hand};
 use crate::scorecard::{
     CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State, Visibility,
 };
-use crate::{checks, completion, count, penalties, requirements, stand_in, trust};
+use crate::{checks, completion, count, penalties, placeholders, requirements, stand_in, trust};
 use moulinette_model::crates::{CrateRequest, RequestKind, take_extra_crates};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
@@ -22,7 +22,7 @@ use moulinette_model::verdict::Verdict;
 /// check did not pass, and then subtracts the penalties.
 ///
 /// If a check was inconclusive, or waits for a missing completion or crate, the score also has an
-/// upper bound, in which that check passes.
+/// upper bound, in which that check passes. A check that needs an unwritten function does not wait.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
 pub(crate) fn score(
@@ -98,6 +98,7 @@ pub(crate) fn score(
             undecided.insert(check.id.clone());
         }
     }
+    undecided.retain(|id| !placeholders::prevent_pass(result, id));
     undecided.extend(inconclusive.iter().cloned());
 
     // The upper bound of a provisional percentage, in which every undecided check passes.

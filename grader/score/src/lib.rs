@@ -43,6 +43,7 @@ pub mod gates;
 mod late;
 mod overall;
 mod penalties;
+mod placeholders;
 mod requirements;
 pub mod scorecard;
 mod stand_in;

@@ -174,6 +174,7 @@ impl Subject {
             checks: &self.checks,
             folder: "ex01-hash".to_owned(),
             results,
+            placeholders: Default::default(),
             digests: ExerciseDigests::default(),
             wall_ms: 1.0,
             cached: false,

@@ -1,18 +1,16 @@
 //! Scores the results of a case, and describes how they differ from the expected results.
 
-use std::collections::BTreeMap;
-
-use jiff::Timestamp;
+use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::Lint;
-use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
+use moulinette_model::result::{ExerciseDigests, ExerciseResult, Session};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
 use moulinette_model::verdict::{Finding, Verdict};
 use moulinette_score as score;
-use moulinette_score::scorecard::ExerciseScore;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// The verdict that each check must get. A check that is not listed must pass.
 pub(super) type Verdicts = BTreeMap<CheckId, Verdict>;
@@ -24,37 +22,31 @@ pub fn score_results(
     rules: &CourseRules,
     results: &RunResults,
 ) -> ExerciseScore {
-    // The scorer takes a whole grading session. The fields that only describe a real session, such
-    // as digests and times, get placeholder values.
+    let mut scorecard = score_alone(package, rules, results.clone(), BTreeSet::new());
+    scorecard.exercises.remove(0)
+}
+
+/// Returns the scorecard of work that is on time, and has only the exercise `package`.
+/// `placeholders` names the work's unwritten functions.
+pub(super) fn score_alone(
+    package: &Package,
+    rules: &CourseRules,
+    results: RunResults,
+    placeholders: BTreeSet<String>,
+) -> Scorecard {
+    // The fields that only describe a real grading, such as digests and times, stay empty.
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,
         checks: &package.checks,
         folder: String::new(),
-        results: results.clone(),
+        results,
+        placeholders,
         digests: ExerciseDigests::default(),
         wall_ms: 0.0,
         cached: false,
     };
-    let session = Session {
-        hand_marks: None,
-        digests: Digests::default(),
-        toolchain: String::new(),
-        tools: BTreeMap::new(),
-        seed: 0,
-        sandbox: SandboxReport::default(),
-        submitted_at: None,
-        notes: Vec::new(),
-        ignored: Vec::new(),
-        started_at: Timestamp::UNIX_EPOCH,
-        wall_ms: 0.0,
-        jobs: 1,
-        stages_ms: BTreeMap::new(),
-        build_repetitions: BTreeMap::new(),
-    };
-
-    let mut scorecard = score::score(&[result], rules, &session);
-    scorecard.exercises.remove(0)
+    score::score(&[result], rules, &Session::default())
 }
 
 /// Returns a message for each verdict in `results` that differs from the verdict in `wanted`. A

@@ -407,6 +407,7 @@ fn run_exercise(outcome: Option<LoadOutcome>, verdicts: &BTreeMap<u32, u8>) -> E
     let mut run = ExerciseRun {
         folder: String::new(),
         results: RunResults::Missing,
+        placeholders: Default::default(),
         digests: ExerciseDigests::default(),
         wall_ms: 0.0,
         cached: false,

@@ -7,6 +7,7 @@ use super::summary::Graded;
 use super::{Grader, Request};
 use crate::run::result_cache::Key;
 use crate::run::{FirstHang, RunError, RunOptions};
+use moulinette_compile::programs::list_placeholders;
 use moulinette_course::catalog::Package;
 use moulinette_course::config::crates::extra_folder;
 use moulinette_host::isolation;
@@ -131,6 +132,7 @@ impl Grader {
         }
 
         Ok(Graded {
+            placeholders: list_placeholders(&package.exercise, sources),
             digest: Some(sources.digest()),
             cached,
             ..Graded::timed(package, results, &queue)

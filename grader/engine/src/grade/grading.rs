@@ -1,6 +1,6 @@
 //! The raw results of a submission, which can be stored and scored later.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -29,6 +29,10 @@ pub struct ExerciseRun {
     pub folder: String,
     /// The verdicts of the exercise's checks, or the reason why no check ran.
     pub results: RunResults,
+    /// The functions of `[side]` and `[core_steps]` that the student has left as placeholders. A
+    /// function that the grader has replaced because of a compile error is not among them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub placeholders: BTreeSet<String>,
     /// The digests of the submitted sources, the checks and the rubric at the time of grading.
     pub digests: ExerciseDigests,
     /// The grading time in milliseconds.
@@ -43,6 +47,7 @@ impl Grading {
         let run = ExerciseRun {
             folder: String::new(),
             results: RunResults::Missing,
+            placeholders: BTreeSet::new(),
             digests: ExerciseDigests::default(),
             wall_ms: 0.0,
             cached: false,
@@ -97,6 +102,7 @@ impl ExerciseRun {
             checks: &package.checks,
             folder: self.folder,
             results: self.results,
+            placeholders: self.placeholders,
             digests: ExerciseDigests {
                 rubric: package.rubric_digest.clone(),
                 ..self.digests

@@ -1,6 +1,6 @@
 //! Collects the input of the score stage: results, digests, timings and the state of the sandbox.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
@@ -33,6 +33,7 @@ const GRADED_PARTS: [&str; 8] = [
 pub(super) struct Graded<'a> {
     pub(super) package: &'a Package,
     pub(super) results: RunResults,
+    pub(super) placeholders: BTreeSet<String>,
     /// The digest of the submitted sources, if the exercise was submitted.
     pub(super) digest: Option<blake3::Hash>,
     pub(super) cached: bool,
@@ -153,6 +154,7 @@ impl<'a> Graded<'a> {
         Self {
             package,
             results,
+            placeholders: BTreeSet::new(),
             digest: None,
             cached: false,
             wall_ms: 0.0,
@@ -177,6 +179,7 @@ impl<'a> Graded<'a> {
         ExerciseRun {
             folder: folder.cloned().unwrap_or_default(),
             results: self.results,
+            placeholders: self.placeholders,
             digests: ExerciseDigests {
                 submission: self.digest.map(shorten).unwrap_or_default(),
                 checks: package.key.clone(),

@@ -484,6 +484,7 @@ fn grade(source: &str, version: u8) -> Record {
     let run = ExerciseRun {
         folder: "ex".to_owned(),
         results,
+        placeholders: Default::default(),
         digests: ExerciseDigests::default(),
         wall_ms: 0.0,
         cached: false,

@@ -433,6 +433,7 @@ pub fn card() -> Scorecard {
             checks: &checks,
             folder: format!("{}-mine", exercise.id),
             results: results.clone(),
+            placeholders: Default::default(),
             digests: ExerciseDigests {
                 submission: "aa".to_owned(),
                 checks: "bb".to_owned(),
