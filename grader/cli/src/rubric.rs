@@ -19,6 +19,7 @@ use moulinette_report as report;
 use moulinette_score as score;
 
 mod check;
+mod samples;
 mod shares;
 
 #[derive(Debug, Subcommand)]
@@ -35,7 +36,7 @@ pub(super) enum RubricAction {
         /// The directory of edited rubrics [default: --rubrics, or those of the course]
         dir: Option<PathBuf>,
     },
-    /// Print the points of each criterion and check
+    /// Print the points of each criterion and check, and the marks of the samples
     Show(selection::Named),
 }
 
@@ -76,7 +77,8 @@ fn require_folder_of_rubrics(dir: &Path) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Describes the rubric of each selected exercise, then the shares of the points and the pass mark.
+/// Describes the rubric of each selected exercise, then the shares of the points, the pass mark and
+/// the marks of the samples.
 fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, named, common)?;
@@ -91,6 +93,7 @@ fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     }
     tables.extend(shares::table(&catalog));
     tables.push(describe_pass_mark(rules));
+    tables.extend(samples::tables(&course, &catalog, common)?);
     Ok(tables.join("\n"))
 }
 

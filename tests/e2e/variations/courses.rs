@@ -44,6 +44,7 @@ mod projects;
 mod reasons;
 mod repetitions;
 mod restructuring;
+mod sample_marks;
 mod secrets;
 mod settings;
 mod skipped;

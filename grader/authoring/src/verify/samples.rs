@@ -14,12 +14,15 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::suite::test_work::TestWork;
 use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::{FindingKind, Verdict};
 use moulinette_submission::load::Sources;
+
+pub mod marks;
 
 /// The start of the message for a wrong verdict.
 const MISMATCH: &str = "does not match expected.toml";
@@ -187,6 +190,11 @@ impl Sample {
             all.push(Self { name });
         }
         all
+    }
+
+    /// Returns the name without the exercise's ID, such as `perfect`.
+    fn short_name(&self) -> &str {
+        self.name.rsplit('/').next().unwrap_or_default()
     }
 
     pub(super) fn folder(&self) -> String {
