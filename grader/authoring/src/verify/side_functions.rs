@@ -10,6 +10,7 @@ use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_model::check::CheckInfo;
+use moulinette_model::exercise::Completion;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -34,15 +35,30 @@ pub(super) fn cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p
         });
     }
 
-    for (name, function) in &package.exercise.side {
+    // The upper bound of work without the completion relies on each element of `needed_by`.
+    let completion = package.exercise.completion.as_ref();
+    let has_upper_bound = completion.is_some_and(Completion::is_detectable);
+    let judge = if has_upper_bound {
+        require_total_loss
+    } else {
+        require_loss
+    };
+
+    for (name, function) in package.exercise.listed_functions() {
+        let is_side = package.exercise.side.contains_key(name);
+        if !is_side && !has_upper_bound {
+            continue;
+        }
+
+        let place = if is_side { "outside core" } else { "in core" };
         let checks = package.checks.iter();
         let own_checks = checks.filter(|check| function.is_needed_by(check));
         cases.push(VerifyCase {
-            location: format!("{path}: `{name}`, outside core, unwritten"),
+            location: format!("{path}: `{name}`, {place}, unwritten"),
             sources: core_api::stub(&reference, &[name.clone()].into()),
             scope: Scope::Only(own_checks.map(|check| check.id.clone()).collect()),
             compiles: true,
-            judge: Box::new(require_loss),
+            judge: Box::new(judge),
         });
     }
     cases
@@ -92,4 +108,49 @@ fn require_loss(results: &RunResults) -> Vec<String> {
         messages.push("every check of `needed_by` passes; name the function's own checks".into());
     }
     messages
+}
+
+/// Like [`require_loss`], but returns a fault for each check that passes.
+fn require_total_loss(results: &RunResults) -> Vec<String> {
+    let RunResults::Graded { checks, .. } = results else {
+        return require_loss(results);
+    };
+
+    let mut messages = Vec::new();
+    for check in checks.iter().filter(|check| check.verdict.is_pass()) {
+        messages.push(format!(
+            "`{}` passes, so the upper bound of a provisional mark would be too low; take the check \
+             out of the function's `needed_by`",
+            check.id
+        ));
+    }
+    messages
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::catalog::Catalog;
+    use moulinette_engine::run::checks::record;
+    use moulinette_model::verdict::Verdict;
+
+    #[test]
+    fn with_a_completion_each_check_of_needed_by_must_fail() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex14".parse().unwrap()]).unwrap();
+        let mut package = catalog.packages.into_values().next().unwrap();
+        let is_core_case = |case: &VerifyCase<'_>| case.location.contains("::get`, in core");
+
+        let records = vec![
+            record("hidden/lost".parse().unwrap(), Verdict::Failed, ""),
+            record("hidden/kept".parse().unwrap(), Verdict::Passed, ""),
+        ];
+        let case = cases(&course, &package).into_iter().find(is_core_case);
+        let messages = (case.unwrap().judge)(&RunResults::graded(records, Vec::new()));
+        assert_eq!(messages.len(), 1);
+        assert!(messages[0].starts_with("`hidden/kept` passes"));
+
+        package.exercise.completion = None;
+        assert!(!cases(&course, &package).iter().any(is_core_case));
+    }
 }

@@ -28,6 +28,11 @@ pub struct Completion {
 }
 
 impl Completion {
+    /// Returns whether the grader can tell that a submission lacks this completion.
+    pub fn is_detectable(&self) -> bool {
+        self.check.is_some() || !self.files.is_empty() || !self.crates.is_empty()
+    }
+
     /// Returns whether `error` says that the submission has another version of a crate or of a file
     /// than this completion fixes.
     pub fn is_contradicted_by(&self, error: &CompileError) -> bool {
