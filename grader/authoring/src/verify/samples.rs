@@ -242,7 +242,7 @@ impl Sample {
         Ok(VerifyCase {
             location: self.folder(),
             sources: to_submission(files, course, package),
-            scope: choose_scope(&expected, &wanted),
+            scope: choose_scope(&expected, &wanted, &package.rubric),
             compiles: results::expects_build(&wanted),
             judge: Box::new(move |results| {
                 let pinned = results::without_checks(results, &unpinned);
@@ -303,24 +303,29 @@ pub fn to_sources(files: samples::Files, work: &TestWork) -> Sources {
 }
 
 /// Selects the checks to run on a sample. Budgets need a slow optimized build, so they are measured
-/// only if expected.toml lists a budget, or expects every check to pass.
-fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
+/// only if expected.toml lists a budget, or if the sample passes the checks that a budget needs.
+fn choose_scope(expected: &Expected, wanted: &Verdicts, rubric: &Rubric) -> Scope {
+    let may_pass = |id: &&CheckId| wanted.get(*id).is_none_or(|verdict| verdict.is_pass());
     let lists_budget = expected
         .verdicts
         .keys()
         .any(|name| name.starts_with("budget/"));
-    let passes_all = wanted.values().all(|verdict| *verdict == Verdict::Passed);
 
-    let scope = if lists_budget || passes_all {
-        Scope::All
-    } else {
-        Scope::WithoutBudgets
-    };
-    if expected.extensions != Some(false) {
-        return scope;
+    // `rubric show` relies on the verdict of each budget that can earn points.
+    let mut budgets = Vec::from_iter(wanted.keys());
+    budgets.retain(|id| id.kind() == CheckKind::Budget);
+    let mut unmeasured = budgets.clone();
+    unmeasured.retain(|id| !lists_budget && !rubric.needed_by(id).iter().all(may_pass));
+
+    let has_all_checks = expected.extensions != Some(false);
+    if has_all_checks && unmeasured.is_empty() {
+        return Scope::All;
+    }
+    if has_all_checks && unmeasured == budgets {
+        return Scope::WithoutBudgets;
     }
 
-    let selected = wanted.keys().filter(|id| scope.contains(id));
+    let selected = wanted.keys().filter(|id| !unmeasured.contains(id));
     Scope::Only(selected.cloned().collect())
 }
 
@@ -422,5 +427,27 @@ mod tests {
         assert_eq!(compare("findings = ['warning']"), None);
         assert!(compare("findings = []").unwrap().contains("unused"));
         assert!(compare("findings = ['warning', 'policy']").is_some());
+    }
+
+    #[test]
+    fn a_budget_is_measured_if_it_can_earn_points() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex26".parse().unwrap()]).unwrap();
+        let package = catalog.packages.values().next().unwrap();
+        let budget = package.exercise.budgets[0].check_id();
+        let needed = package.rubric.needed_by(&budget);
+
+        for check in package
+            .checks
+            .iter()
+            .filter(|it| it.id.kind().is_functional())
+        {
+            let text = format!("about = ''\nverdicts.'{}' = 'failed'", check.id);
+            let expected: Expected = toml::from_str(&text).unwrap();
+            let wanted = expected.verdict_of_each_check(package).unwrap();
+
+            let scope = choose_scope(&expected, &wanted, &package.rubric);
+            assert_eq!(scope.contains(&budget), !needed.contains(&check.id));
+        }
     }
 }
