@@ -176,10 +176,18 @@ fn test_names() {
         result: b"42".to_vec(),
     };
     assert!(format!("{:?}", [request.clone(), reply]).contains("client_id: 3"));
+}
 
+/// R1: `Themis::new` stores its arguments in the fields.
+#[test]
+fn test_themis_keeps_its_arguments() {
     let themis = rust_bft::Themis::new(8, vec![7, 8]);
     assert_eq!((themis.replica_id, themis.validators), (8, vec![7, 8]));
+}
 
+/// R1: `Narwhal::new` stores its arguments in the fields.
+#[test]
+fn test_narwhal_keeps_its_arguments() {
     for (worker_id, primary_id) in [(5, 6), (2, 1)] {
         let narwhal = rust_bft::Narwhal::new(worker_id, primary_id);
         assert_eq!((narwhal.worker_id, narwhal.primary_id), (worker_id, primary_id));

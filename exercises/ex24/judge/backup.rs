@@ -1,17 +1,13 @@
 //! Checks of one backup through `on_pre_prepare`, `on_prepare` and `on_commit`.
 
 use ex24_protocol::{ALTERED, BackupResponse, Response, Script, Step, Vote, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
 use crate::judge::backup_model::{Rule, obeys};
 use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
-
-/// The number of voters from outside the group in critical checks. The three handlers cannot
-/// verify a sender, so a test of membership alone protects no invariant.
-const NO_STRANGERS: u64 = 0;
 
 /// R4: `on_pre_prepare` returns the backup's own `Prepare` for the same view, number and digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -46,7 +42,7 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
 /// R4: `on_pre_prepare` accepts only proposals of the backup's view, and one request per number.
 pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Prepare, NO_STRANGERS);
+    let verdict = check_hostile_runs(property, first, Rule::Prepare);
     property.require_progress(verdict, prepares(first))
 }
 
@@ -54,7 +50,7 @@ pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRu
 /// number and digest.
 pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Commit, NO_STRANGERS);
+    let verdict = check_hostile_runs(property, first, Rule::Commit);
     property.require_progress(verdict, commits(first))
 }
 
@@ -62,17 +58,39 @@ pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<
 /// members.
 pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Execute, NO_STRANGERS);
+    let verdict = check_hostile_runs(property, first, Rule::Execute);
     property.require_progress(verdict, executes(first))
 }
 
-/// R6, R5: a backup ignores false messages, including the votes of replicas outside its group.
-pub fn votes_from_outside_the_group_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    const STRANGERS: u64 = 2;
-
+/// R5: `on_prepare` returns `None` for the first vote in a group of ten.
+pub fn single_prepare_is_not_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    let verdict = check_hostile_runs(property, first, Rule::Commit, STRANGERS)
-        .and_then(|| check_hostile_runs(property, first, Rule::Execute, STRANGERS));
+    let script = [TEN.create(BACKUP), first.on_pre_prepare(), prepare(first.vote(2))];
+
+    let verdict = property.every(shrink::never([script]), ignores_all_votes);
+    property.require_progress(verdict, commits(first))
+}
+
+/// R6, R5: the votes of replicas outside the group complete no quorum.
+pub fn votes_from_outside_the_group_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+
+    let mut scripts = Vec::new();
+    for group in [FOUR, SEVEN] {
+        let strangers = Vec::from_iter(group.size()..2 * group.size());
+        let start = [group.create(BACKUP), first.on_pre_prepare()];
+        let all_prepares = first.on_prepares(&group.members());
+
+        // These members include the primary and the backup, whose votes a design may count at once.
+        let one_too_few = &group.members()[..group.quorum() - 1];
+        for members in [&[], one_too_few] {
+            let voters = [members, &strangers].concat();
+            scripts.push([&start[..], &first.on_prepares(&voters)].concat());
+            scripts.push([&start[..], &all_prepares, &first.on_commits(&voters)].concat());
+        }
+    }
+
+    let verdict = property.every(shrink::never(scripts), strangers_complete_no_quorum);
     property.require_progress(verdict, executes(first))
 }
 
@@ -200,14 +218,25 @@ fn honest_runs(group: Group, id: u64, first: Proposal) -> impl Strategy<Value = 
 }
 
 /// Enforces `rule` on runs with lost, repeated, reordered and false messages.
-fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, rule: Rule, strangers: u64) -> Verdict {
+///
+/// Only members vote. The three handlers cannot verify a sender, so a test of membership alone
+/// protects no invariant.
+fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, rule: Rule) -> Verdict {
     let scripts = backups().prop_flat_map(move |(group, id)| {
-        let voters = group.size() + strangers;
         let round = prop_oneof![3 => Just(first), 2 => near(first)]
-            .prop_flat_map(move |proposal| hostile_rounds(voters, proposal));
+            .prop_flat_map(move |proposal| hostile_rounds(group.size(), proposal));
         vec(round, 1..=3).prop_map(move |rounds| [vec![group.create(id)], rounds.concat()].concat())
     });
-    property.cases(384).forall(scripts, obeys(rule))
+
+    // The first number returns after a later number, with a rival request or with the same request.
+    let next = first.with_seq(first.seq + 1).with_request(first.request_id + 1);
+    let older_number_is_forgotten = [first.with_request(next.request_id), first]
+        .map(|repeated| [first, next, repeated].map(unanimous_run).concat());
+
+    property
+        .cases(384)
+        .forall(scripts, obeys(rule))
+        .and_then(|| property.every(older_number_is_forgotten, obeys(rule)))
 }
 
 /// Generates proposals that differ from `proposal` in the request, the number or the view.
@@ -316,6 +345,30 @@ fn ignores_all_votes(case: &Case<'_, Script>) -> Result<(), Violation> {
         match response {
             Response::prepare(Some(answer)) => return Err(Violation::new(at, "None", format!("Some({answer:?})"))),
             Response::commit(true) => return Err(Violation::wrong_value(at, false, true)),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// The property that the first `Commit` and the first execution do not answer the vote of a replica
+/// outside the group. Other checks judge the answers to members.
+fn strangers_complete_no_quorum(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut group_size = FOUR.size();
+    let mut has_committed = false;
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::new_replica { total, .. }, _) => group_size = u64::from(*total),
+            (Step::prepare { vote }, Response::prepare(Some(answer))) if !has_committed => {
+                let violation = Violation::new(at, "None", format!("Some({answer:?})"));
+                ensure!(vote.from < group_size, violation);
+                has_committed = true;
+            }
+            (Step::commit { vote }, Response::commit(true)) => {
+                ensure!(vote.from < group_size, Violation::wrong_value(at, false, true));
+                return Ok(());
+            }
             _ => {}
         }
     }

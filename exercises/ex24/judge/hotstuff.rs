@@ -30,17 +30,17 @@ const PAPER: Convention = Convention {
 };
 
 impl Convention {
-    /// Returns a convention under which the submission completes a view, by preference the paper's.
+    /// Returns the convention under which the submission votes in the most phases of a view, by
+    /// preference the paper's.
     fn detect(property: &mut PropertyRunner<Script>) -> Self {
         let mut detected = PAPER;
-        for (first_view, phase_lag) in [(0, 0), (1, 0), (0, 1), (1, 1)] {
-            let convention = Self { first_view, phase_lag };
-            let script = convention.until(Phase::Decide, first_view, NODE);
-            if matches!(
-                property.every(shrink::never([script]), votes_in_each_phase),
-                Verdict::Passed
-            ) {
-                detected = convention;
+        for last in [Phase::Prepare, Phase::PreCommit, Phase::Commit] {
+            for (first_view, phase_lag) in [(0, 0), (1, 0), (0, 1), (1, 1)] {
+                let convention = Self { first_view, phase_lag };
+                let script = convention.until(last, first_view, NODE);
+                if property.every(shrink::never([script]), votes_in_each_phase) == Verdict::Passed {
+                    detected = convention;
+                }
             }
         }
         detected
@@ -177,11 +177,35 @@ fn votes_in_each_phase(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R9: `process` answers a valid message with a vote for the next phase, and `Decide` with `None`.
+/// The property that the last message gets no vote.
+fn last_message_gets_no_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
+    match case.steps().last() {
+        Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "None", format!("Some({vote:?})"))),
+        _ => Ok(()),
+    }
+}
+
+/// R9: `process` answers the first proposal with a vote for `PreCommit`.
+pub fn hotstuff_votes_for_a_first_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
+    let convention = Convention::detect(property);
+    let scripts = [NODE, RIVAL].map(|node| convention.until(Phase::Prepare, convention.first_view, node));
+    property.every(shrink::never(scripts), votes_in_each_phase)
+}
+
+/// R9: `process` answers a valid message with a vote for the next phase.
 pub fn hotstuff_votes_on_a_valid_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let convention = Convention::detect(property);
-    let scripts = [NODE, RIVAL].map(|node| convention.until(Phase::Decide, convention.first_view, node));
+    let scripts = [NODE, RIVAL].map(|node| convention.until(Phase::Commit, convention.first_view, node));
     property.every(shrink::never(scripts), votes_in_each_phase)
+}
+
+/// R9: `process` answers `Decide` with `None`.
+pub fn hotstuff_decide_gets_no_vote(property: &mut PropertyRunner<Script>) -> Verdict {
+    let convention = Convention::detect(property);
+    let script = convention.until(Phase::Decide, convention.first_view, NODE);
+
+    let verdict = property.every(shrink::never([script]), last_message_gets_no_vote);
+    property.require_progress(verdict, votes_for_a_proposal())
 }
 
 /// R10: `process` votes on `PreCommit` and `Commit` only with a certificate for the same view and
@@ -199,10 +223,7 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
         }
     }
 
-    let verdict = property.every(shrink::never(scripts), |case| match case.steps().last() {
-        Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "None", format!("Some({vote:?})"))),
-        _ => Ok(()),
-    });
+    let verdict = property.every(shrink::never(scripts), last_message_gets_no_vote);
     property.require_progress(verdict, votes_for_a_proposal())
 }
 

@@ -119,6 +119,18 @@ fn matches_if_possible(case: &Case<'_, Script>) -> Result<(), Violation> {
     matches_reference(case)
 }
 
+/// R11: each `advance_round` starts the next round of the same height.
+pub fn tendermint_advance_round_starts_the_next_round(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = observe(vec![next_round(); 3], &[position()]);
+    property.every([script], matches_reference)
+}
+
+/// R11: each `commit` starts the next height.
+pub fn tendermint_commit_starts_the_next_height(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = observe(vec![decide(1), decide(2), decide(3)], &[position()]);
+    property.every([script], matches_reference)
+}
+
 /// R11: `advance_round` starts the next round, and `commit` starts round 0 of the next height.
 pub fn tendermint_advances_rounds_and_heights(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => Just(next_round()), 2 => (1..=3_u8).prop_map(decide)];
