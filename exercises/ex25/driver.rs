@@ -14,8 +14,9 @@ use participants::Group;
 use runner::aio::{Flavor, Runtime};
 use runner::errors::*;
 use runner::trace;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc::{Sender, channel};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::Duration;
 
 /// A runtime whose time is virtual.
@@ -44,6 +45,15 @@ fn handler(call: Call, failures: usize, calls: Sender<Call>) -> impl Fn() -> Res
             return Err(SagaError::StepFailed(format!("{call:?}")));
         }
         Ok(())
+    }
+}
+
+/// Executes `saga`, whose handlers report to `calls`.
+async fn run_saga(saga: &mut SagaOrchestrator, calls: &Receiver<Call>) -> SagaRun {
+    let result = saga.execute().await.map(|_| ());
+    SagaRun {
+        calls: calls.try_iter().collect(),
+        result: result.map_err(|error| AnyError(&error).variant()),
     }
 }
 
@@ -110,11 +120,35 @@ impl Transactions for Driver {
                 );
             }
 
-            let result = saga.execute().await.map(|_| ());
-            SagaRun {
-                calls: calls.try_iter().collect(),
-                result: result.map_err(|error| AnyError(&error).variant()),
+            run_saga(&mut saga, &calls).await
+        })
+    }
+
+    fn saga_three_times(&mut self, steps: usize) -> Vec<SagaRun> {
+        self.runtime.block_on(async {
+            let (sender, calls) = channel();
+            let run_fails = Arc::new(AtomicBool::new(false));
+
+            let mut saga = SagaOrchestrator::new();
+            for index in 0..steps {
+                let succeeding = handler(Call::Action(index), 0, sender.clone());
+                let failing = handler(Call::Action(index), usize::MAX, sender.clone());
+                let run_fails = Arc::clone(&run_fails);
+                let action = move || {
+                    let fails = index + 1 == steps && run_fails.load(Ordering::Relaxed);
+                    if fails { failing() } else { succeeding() }
+                };
+
+                let compensation = handler(Call::Compensation(index), 0, sender.clone());
+                saga.add_step(&format!("step-{index}"), action, compensation);
             }
+
+            let mut runs = Vec::new();
+            for fails in [true, false, true] {
+                run_fails.store(fails, Ordering::Relaxed);
+                runs.push(run_saga(&mut saga, &calls).await);
+            }
+            runs
         })
     }
 

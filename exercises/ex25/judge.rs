@@ -7,6 +7,7 @@ mod commit;
 mod events;
 mod execution;
 mod lists;
+mod panics;
 mod sagas;
 mod scenarios;
 mod termination;

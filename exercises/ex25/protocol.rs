@@ -207,6 +207,9 @@ runner::protocol! {
         fn three_phases(scenario: Scenario) -> Vec<Messages> => { lines::execute(scenario) };
         /// Executes a saga. Returns its calls, and whether its result is `Ok`.
         fn saga(plan: Vec<PlannedStep>) -> SagaRun => "saga.execute().await";
+        /// Executes one saga of `steps` steps three times. The last action fails, except in the second run.
+        fn saga_three_times(steps: usize) -> Vec<SagaRun> =>
+            "for _ in 0..3 {{ saga.execute().await; }} // the last action fails in runs 1 and 3";
         /// Appends `count` different events to an empty store, and returns its size.
         fn append_many(count: usize) -> usize =>
             "for _ in 0..{count} {{ store.append(StepStarted {{ .. }}); }}; store.events.len()";

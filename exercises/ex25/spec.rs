@@ -5,7 +5,7 @@ use ex25::{
     SagaStep, SagaType, ThreePCPhase, ThreePhaseCoordinator, Transaction, TwoPCError, TwoPCPhase, TwoPhaseCoordinator,
 };
 use std::sync::Arc;
-use std::sync::mpsc::{Sender, channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(1);
@@ -47,6 +47,21 @@ impl Participant for Recorder {
     fn abort(&self) -> Reply<()> {
         self.answer("abort", ())
     }
+}
+
+/// Returns two participants that agree, and the requests that each of them receives.
+fn new_recorders() -> (Vec<ParticipantHandle>, [Receiver<&'static str>; 2]) {
+    let (first, first_requests) = channel();
+    let (second, second_requests) = channel();
+    let participants: Vec<ParticipantHandle> = vec![Arc::new(Recorder(first)), Arc::new(Recorder(second))];
+    (participants, [first_requests, second_requests])
+}
+
+/// Returns the requests that have arrived, without repetitions.
+fn list_requests(received: &Receiver<&'static str>) -> Vec<&'static str> {
+    let mut requests: Vec<_> = received.try_iter().collect();
+    requests.dedup();
+    requests
 }
 
 /// R9: the traits, the errors and `ThreePhaseCoordinator::new` are declared as in the statement.
@@ -113,30 +128,30 @@ fn test_event_sourcing() {
     assert_eq!(store.events.len(), 1);
 }
 
-/// R3: a participant that agrees prepares and commits, and the result is `Ok`.
+/// R3: participants that agree prepare and commit, and the result is `Ok`.
 #[tokio::test(start_paused = true)]
 async fn test_2pc_commits_in_two_phases() {
-    let (sender, requests) = channel();
-    let mut coordinator = TwoPhaseCoordinator::new(vec![Arc::new(Recorder(sender))], TIMEOUT);
+    let (participants, received) = new_recorders();
+    let mut coordinator = TwoPhaseCoordinator::new(participants, TIMEOUT);
     assert!(coordinator.execute(Transfer).await.is_ok());
 
     tokio::time::sleep(TIMEOUT).await;
-    let mut requests: Vec<_> = requests.try_iter().collect();
-    requests.dedup();
-    assert_eq!(requests, ["prepare", "commit"]);
+    for requests in &received {
+        assert_eq!(list_requests(requests), ["prepare", "commit"]);
+    }
 }
 
-/// R5: a participant that agrees goes through the three phases, and the result is `Ok`.
+/// R5: participants that agree go through the three phases, and the result is `Ok`.
 #[tokio::test(start_paused = true)]
 async fn test_3pc_commits_in_three_phases() {
-    let (sender, requests) = channel();
-    let mut coordinator = ThreePhaseCoordinator::new(vec![Arc::new(Recorder(sender))], TIMEOUT);
+    let (participants, received) = new_recorders();
+    let mut coordinator = ThreePhaseCoordinator::new(participants, TIMEOUT);
     assert!(coordinator.execute(Transfer).await.is_ok());
 
     tokio::time::sleep(TIMEOUT).await;
-    let mut requests: Vec<_> = requests.try_iter().collect();
-    requests.dedup();
-    assert_eq!(requests, ["can_commit", "pre_commit", "commit"]);
+    for requests in &received {
+        assert_eq!(list_requests(requests), ["can_commit", "pre_commit", "commit"]);
+    }
 }
 
 /// R8: a saga that is undone reports the error of the action that failed.

@@ -1,33 +1,46 @@
 //! The checks of two-phase and three-phase commit.
 
+use std::ops::RangeInclusive;
+
 use ex25_protocol::steps::{recover, three_phases, two_phases};
-use ex25_protocol::{Behavior, Message, Request, Response, Scenario, Script, Step, Vote};
+use ex25_protocol::{Ack, Behavior, Message, Request, Response, Scenario, Script, Step, Vote};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
 use crate::judge::Case;
 use crate::judge::execution::*;
+use crate::judge::panics::ignore_panic;
 use crate::judge::scenarios::*;
 
 /// The step that runs a scenario with one of the two protocols.
 type Protocol = fn(Scenario) -> Step;
 
+/// Selects the behaviours that are the subject of a check. Only a panic among such participants
+/// fails the check.
+type Subject = fn(&Behavior) -> bool;
+
+const NO_FAULT: Subject = |behavior| *behavior == Behavior::AGREES;
+const FAULTY_DECISION: Subject =
+    |behavior| behavior.vote == Vote::Yes && behavior.after_ms == 0 && behavior.pre_commit == Ack::Prompt;
+const ANY_FAULT: Subject = |_| true;
+
 /// R1: in 2PC, `execute` commits only after a `VoteCommit` from every participant, and then never
 /// aborts.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, two_phases))
+    check_protocol(property, two_phases, commit_is_unanimous, NO_FAULT)
+        .and_then(|| check_zero_timeout(property, two_phases))
 }
 
 /// R2: unless it commits, 2PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
 /// late.
 pub fn two_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, abort_reaches_all).and_then(|| require_abort(property, two_phases))
+    check_protocol(property, two_phases, abort_reaches_all, ANY_FAULT).and_then(|| require_abort(property, two_phases))
 }
 
 /// R3: 2PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
 /// fails.
 pub fn two_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, commit_reaches_all)
+    check_protocol(property, two_phases, commit_reaches_all, FAULTY_DECISION)
 }
 
 /// R4: in 2PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
@@ -39,19 +52,21 @@ pub fn two_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<Scr
 /// R6: in 3PC, `execute` commits only after a `VoteCommit` from every participant, and then never
 /// aborts.
 pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, three_phases))
+    check_protocol(property, three_phases, commit_is_unanimous, NO_FAULT)
+        .and_then(|| check_zero_timeout(property, three_phases))
 }
 
 /// R6: unless it commits, 3PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
 /// late.
 pub fn three_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, abort_reaches_all).and_then(|| require_abort(property, three_phases))
+    check_protocol(property, three_phases, abort_reaches_all, ANY_FAULT)
+        .and_then(|| require_abort(property, three_phases))
 }
 
 /// R6: 3PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
 /// fails.
 pub fn three_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, commit_reaches_all)
+    check_protocol(property, three_phases, commit_reaches_all, FAULTY_DECISION)
 }
 
 /// R6: in 3PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
@@ -62,7 +77,7 @@ pub fn three_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<S
 
 /// R5: in 3PC, `execute` finishes `pre_commit` for every participant before any `commit`.
 pub fn three_phase_messages_are_sent_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, pre_commit_comes_first)
+    check_protocol(property, three_phases, pre_commit_comes_first, NO_FAULT)
 }
 
 /// R12: `execute` and `recover` give all participants one decision, which is `commit` only if all
@@ -90,28 +105,49 @@ pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Scrip
 }
 
 /// Checks `rule` on enumerated and generated scenarios, and that `protocol` commits at all.
-fn check_protocol(property: &mut PropertyRunner<Script>, protocol: Protocol, rule: Rule) -> Verdict {
+fn check_protocol(property: &mut PropertyRunner<Script>, protocol: Protocol, rule: Rule, subject: Subject) -> Verdict {
     let holds = |case: &Case<'_>| check_executions(case, rule);
     let script = move |scenario| vec![protocol(scenario)];
 
-    property
-        .every(enumerated().into_iter().map(script), holds)
-        .and_then(|| property.cases(128).forall(any_scenario().prop_map(script), holds))
-        .and_then(|| require_commit(property, protocol))
+    for behavior in behaviors() {
+        let mut verdict = property.every(groups_with(behavior).into_iter().map(script), holds);
+        if !subject(&behavior) {
+            verdict = ignore_panic(verdict);
+        }
+        if verdict != Verdict::Passed {
+            return verdict;
+        }
+    }
+
+    let mixed_faults = [faulty_pairs(), alternating_transactions()].concat();
+    let mut verdict = property
+        .every(mixed_faults.into_iter().map(script), holds)
+        .and_then(|| property.cases(128).forall(any_scenario().prop_map(script), holds));
+    if !behaviors().iter().all(subject) {
+        verdict = ignore_panic(verdict);
+    }
+    verdict.and_then(|| require_commit(property, protocol))
 }
 
-/// Checks votes that take up to two timeouts.
+/// Checks votes that take up to two timeouts. A panic after a late vote is a missing abort.
 fn check_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
+    check_delays(property, protocol, 0..=80).and_then(|| ignore_panic(check_delays(property, protocol, 120..=200)))
+}
+
+/// Checks groups of two in which the second vote takes one of the `percents` of the timeout.
+fn check_delays(property: &mut PropertyRunner<Script>, protocol: Protocol, percents: RangeInclusive<u64>) -> Verdict {
     let timeout_ms = prop_oneof![
         MIN_TIMEOUT_MS..=MAX_TIMEOUT_MS,
         50..MIN_TIMEOUT_MS,
         MAX_TIMEOUT_MS..120_000
     ];
-    let scripts = (timeout_ms, 0..200_u64).prop_map(move |(timeout_ms, percent)| {
-        let participant = voter(Vote::Yes, timeout_ms * percent / 100);
-        vec![protocol(single(timeout_ms, vec![participant]))]
+    let scripts = (timeout_ms, percents).prop_map(move |(timeout_ms, percent)| {
+        let slow_voter = voter(Vote::Yes, timeout_ms * percent / 100);
+        vec![protocol(single(timeout_ms, vec![Behavior::AGREES, slow_voter]))]
     });
-    property.forall(scripts, |case: &Case<'_>| check_executions(case, respects_the_timeout))
+    property
+        .cases(128)
+        .forall(scripts, |case: &Case<'_>| check_executions(case, respects_the_timeout))
 }
 
 /// Checks that a timeout of zero does not turn a refusal into a commit. A design may reject that

@@ -221,16 +221,16 @@ pub fn pre_commit_comes_first(txn: &Execution<'_>) -> Result<(), Unmet> {
     Ok(())
 }
 
-/// Checks that a single participant's vote counts if clearly in time, and not if clearly late.
+/// Checks that the second of two votes counts if clearly in time, and not if clearly late.
 pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), Unmet> {
-    let [behavior] = txn.behaviors else { return Ok(()) };
+    let [_, behavior] = txn.behaviors else { return Ok(()) };
     let percent_of_timeout = 100 * behavior.after_ms / txn.timeout_ms;
 
     if percent_of_timeout <= 80 {
         return all_receive_commit(txn);
     }
     if percent_of_timeout >= 120 && txn.sends(Commit) {
-        return unmet(0, "no commit(), because the vote misses the timeout");
+        return unmet(1, "no commit(), because the vote misses the timeout");
     }
     Ok(())
 }

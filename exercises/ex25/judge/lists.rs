@@ -1,7 +1,7 @@
 //! Enumerates lists of any kind of item.
 
 /// Returns all lists of exactly `length` of the `items`, which may repeat.
-fn lists_of_length<T: Copy>(items: &[T], length: usize) -> Vec<Vec<T>> {
+pub fn lists_of_length<T: Copy>(items: &[T], length: usize) -> Vec<Vec<T>> {
     if length == 0 {
         return vec![Vec::new()];
     }

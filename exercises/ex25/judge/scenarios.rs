@@ -3,7 +3,7 @@
 use ex25_protocol::{Ack, Behavior, MAX_FAULTS, Scenario, Vote};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::lists::lists_up_to;
+use crate::judge::lists::lists_of_length;
 
 /// The shortest timeout, in milliseconds.
 pub const MIN_TIMEOUT_MS: u64 = 200;
@@ -41,9 +41,8 @@ pub fn single(timeout_ms: u64, behaviors: Vec<Behavior>) -> Scenario {
     }
 }
 
-/// Returns all groups of one or two participants with at most one fault each, and larger groups
-/// whose last participant has a fault.
-pub fn enumerated() -> Vec<Scenario> {
+/// Returns a participant without a fault, and then one participant for each fault.
+pub fn behaviors() -> Vec<Behavior> {
     let mut behaviors = vec![Behavior::AGREES, voter(Vote::Yes, LATE_MS)];
     behaviors.extend(REFUSALS.iter().map(|&vote| voter(vote, 0)));
     for ack in [Ack::Fails(MAX_FAULTS), Ack::Late(MAX_FAULTS)] {
@@ -56,16 +55,40 @@ pub fn enumerated() -> Vec<Scenario> {
             ..Behavior::AGREES
         });
     }
+    behaviors
+}
 
-    let mut groups = lists_up_to(&behaviors, 2);
-    for size in [3, MAX_GROUP, 65] {
-        for &last in &behaviors {
-            let mut group = vec![Behavior::AGREES; size - 1];
-            group.push(last);
-            groups.push(group);
-        }
+/// Returns groups of several sizes in which one participant has `behavior`, and the others agree.
+pub fn groups_with(behavior: Behavior) -> Vec<Scenario> {
+    let mut groups = vec![vec![behavior, Behavior::AGREES]];
+    for size in [1, 2, 3, MAX_GROUP, 65] {
+        let mut group = vec![Behavior::AGREES; size - 1];
+        group.push(behavior);
+        groups.push(group);
     }
     groups.into_iter().map(|group| single(MIN_TIMEOUT_MS, group)).collect()
+}
+
+/// Returns all groups of two participants with one fault each.
+pub fn faulty_pairs() -> Vec<Scenario> {
+    let faults = &behaviors()[1..];
+    let pairs = lists_of_length(faults, 2).into_iter();
+    pairs.map(|pair| single(MIN_TIMEOUT_MS, pair)).collect()
+}
+
+/// Returns scenarios in which one participant has a fault between two transactions without faults,
+/// and then again after those. No vote or decision may carry over to the next transaction.
+pub fn alternating_transactions() -> Vec<Scenario> {
+    let mut scenarios = Vec::new();
+    for &fault in &behaviors()[1..] {
+        let unanimous = vec![Behavior::AGREES; 2];
+        let faulty = vec![Behavior::AGREES, fault];
+        scenarios.push(Scenario {
+            timeout_ms: MIN_TIMEOUT_MS,
+            transactions: vec![unanimous.clone(), faulty.clone(), unanimous, faulty],
+        });
+    }
+    scenarios
 }
 
 /// Generates up to four transactions among up to six participants.

@@ -14,6 +14,7 @@ pub fn setup(script: &[Step]) -> Vec<String> {
         Some(Step::two_phases { scenario } | Step::recover { scenario, .. }) => new_coordinator(scenario, false),
         Some(Step::three_phases { scenario }) => new_coordinator(scenario, true),
         Some(Step::saga { plan }) => new_saga(plan),
+        Some(Step::saga_three_times { steps }) => new_saga(&plan_without_failures(*steps)),
         Some(Step::append_many { .. }) => new_store(&[]),
         Some(Step::rebuild { events, .. }) => new_store(events),
         _ => Vec::new(),
@@ -106,6 +107,15 @@ fn describe_fault(names: &str, request: &str, ack: Ack) -> Option<String> {
         Ack::Fails(times) => Some(format!("// on {names}: {request} fails {times} time(s)")),
         Ack::Late(times) => Some(format!("// on {names}: {request} takes 3 * timeout, {times} time(s)")),
     }
+}
+
+fn plan_without_failures(steps: usize) -> Vec<PlannedStep> {
+    let planned = |name| PlannedStep {
+        name,
+        action_fails: false,
+        compensation_fails: false,
+    };
+    (0..steps).map(planned).collect()
 }
 
 fn new_saga(plan: &[PlannedStep]) -> Vec<String> {
