@@ -15,6 +15,7 @@ mod log_generators;
 mod log_histories;
 mod log_model;
 mod log_observations;
+mod log_refusals;
 mod log_safety;
 mod log_scripts;
 mod membership;

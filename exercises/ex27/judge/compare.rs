@@ -6,6 +6,7 @@ use judge::Violation;
 use runner::Protocol;
 
 use crate::judge::Case;
+use crate::judge::log_refusals::count_comparable_steps;
 
 /// A part of a response that the statement determines.
 #[derive(Clone, Copy)]
@@ -77,10 +78,11 @@ impl Aspect {
     }
 }
 
-/// Returns the property that each response agrees with the reference's in all `aspects`.
+/// Returns the property that each response agrees with the reference's in all `aspects`, for as
+/// long as the two are [comparable](count_comparable_steps).
 pub fn agrees_on(aspects: &'static [Aspect]) -> impl Fn(&Case<'_>) -> Result<(), Violation> + Copy {
     move |case| {
-        for (at, _, actual) in case.steps() {
+        for (at, _, actual) in case.steps().take(count_comparable_steps(case)) {
             let expected = &case.expected()[at];
             if aspects.iter().any(|aspect| aspect.differs(actual, expected)) {
                 return Err(describe_difference(case, at, actual));

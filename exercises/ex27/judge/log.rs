@@ -1,12 +1,13 @@
 //! Checks of a single log without snapshots.
 
-use ex27_protocol::{History, LONG_ENTRIES, Part, Response, Script, Step, TERMS, steps::*};
+use ex27_protocol::{LONG_ENTRIES, Part, Response, Script, Step, TERMS, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::compare::{Aspect, agrees_on, append_response};
 use crate::judge::log_generators::{NO_COMMIT, READ_COMMIT, READ_ENTRIES, WHOLE, any_slot, requests};
+use crate::judge::log_refusals::{is_mismatch, prev_index};
 use crate::judge::log_scripts::{SLOT, conflict_is_overlooked, long_request_is_cut_short};
 
 fn is_success(response: &Response) -> bool {
@@ -88,20 +89,12 @@ pub fn rejected_append_returns_a_lower_match_index(property: &mut PropertyRunner
 /// Checks that each mismatch is refused with a `match_index` below `prev_log_index`.
 pub fn hints_go_back(case: &Case<'_>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
-        let prev_index = match step {
-            Step::replicate { slot, part } => History::of(*slot).request(*part).prev.index,
-            Step::deliver { request, .. } => request.prev.index,
-            _ => continue,
-        };
-        let (Some(actual), Some(expected)) = (append_response(response), append_response(&case.expected()[at])) else {
+        let (Some(prev_index), Some(actual)) = (prev_index(step), append_response(response)) else {
             continue;
         };
-
-        // The reference gives a hint only after a mismatch.
-        let is_mismatch = !expected.success && expected.match_index.is_some();
         let goes_back = actual.match_index.is_some_and(|hint| hint < prev_index);
 
-        if is_mismatch && (actual.success || !goes_back) {
+        if is_mismatch(&case.expected()[at]) && (actual.success || !goes_back) {
             let expected = format!("success: false, match_index: Some(i), i < {prev_index}");
             return Err(Violation::new(at, expected, format!("{actual:?}")));
         }

@@ -7,7 +7,9 @@ use proptest::prelude::*;
 use crate::judge::log_generators::{NO_COMMIT, NO_QUERIES, WHOLE, requests};
 use crate::judge::log_histories::histories;
 use crate::judge::log_observations::{log_is_safe, observed};
-use crate::judge::log_scripts::{conflict_is_overlooked, long_request_is_cut_short};
+use crate::judge::log_scripts::{
+    conflict_is_overlooked, long_request_is_cut_short, second_snapshot_shifts_the_indices,
+};
 
 /// R6, R8, R5, R9: a log loses only conflicting entries, and acknowledges and commits only the
 /// leader's entries.
@@ -21,7 +23,7 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
         long_request_is_cut_short(NO_COMMIT, NO_QUERIES),
         long_request_is_cut_short(LONG_ENTRIES, NO_QUERIES),
         conflict_is_overlooked(NO_QUERIES),
-        vec![long_log_drops_entries],
+        vec![long_log_drops_entries, second_snapshot_shifts_the_indices()],
     ];
     let fixed = shrink::never(fixed.concat().into_iter().map(observed));
 

@@ -127,6 +127,24 @@ fn alternating_leaders(len: u32, gap: u64) -> Vec<Step> {
     steps
 }
 
+/// Returns a script in which a follower makes two snapshots. A new leader then replaces the last of
+/// three later entries, and a late request repeats the first of the three.
+pub fn second_snapshot_shifts_the_indices() -> Vec<Step> {
+    let first_leader = |prev_index| Request::of_term(1).after(Position::new(prev_index, 1));
+    let second_leader = |prev_index| Request::of_term(2).after(Position::new(prev_index, 1));
+
+    vec![
+        Request::of_term(1).with_commands(&[1; 2], 1).committing(2).step(),
+        own_snapshot(1),
+        first_leader(2).with_commands(&[1; 3], 1).committing(5).step(),
+        own_snapshot(1),
+        first_leader(5).with_commands(&[1; 3], 1).committing(5).step(),
+        second_leader(7).with_commands(&[2; 2], 1).committing(5).step(),
+        second_leader(5).with_commands(&[1], 1).committing(5).step(),
+        own_command(3, 1),
+    ]
+}
+
 /// Returns a script for each case of R15: a snapshot that ends inside, at or past the end of a log
 /// that matches the snapshot or conflicts with it. A request then continues from the snapshot.
 pub fn restore_keeps_the_wrong_entries(queries: Queries) -> Vec<Vec<Step>> {

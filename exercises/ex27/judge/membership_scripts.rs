@@ -92,8 +92,15 @@ enum Event {
     Commit,
 }
 
+/// The kinds of change that a generated script has.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Kinds {
+    Additions,
+    All,
+}
+
 /// Generates valid changes and commits, each followed by `queries` about the current servers.
-pub fn changes(queries: fn(&[u64]) -> Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+pub fn changes(kinds: Kinds, queries: fn(&[u64]) -> Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
     let event = prop_oneof![3 => select(SERVERS).prop_map(Event::Toggle), 2 => Just(Event::Commit)];
 
     (subsequence(SERVERS, 1..8), vec(event, 1..16)).prop_map(move |(servers, events)| {
@@ -104,7 +111,8 @@ pub fn changes(queries: fn(&[u64]) -> Vec<Step>) -> impl Strategy<Value = Vec<St
             match event {
                 Event::Toggle(server) => {
                     let change = toggle(&configurations.current, server);
-                    if configurations.try_start(change) {
+                    let is_wanted = kinds == Kinds::All || matches!(change, Change::Add(_));
+                    if is_wanted && configurations.try_start(change) {
                         script.push(start_change(change));
                     }
                 }

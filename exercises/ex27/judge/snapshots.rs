@@ -6,7 +6,9 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::log::hints_go_back;
-use crate::judge::log_generators::{READ_LOG, WHOLE, any_slot, compact_committed_log, request, with_queries};
+use crate::judge::log_generators::{
+    READ_ENTRIES, READ_LOG, WHOLE, any_slot, compact_committed_log, request, with_queries,
+};
 use crate::judge::log_scripts::{
     Request, SLOT, own_command, own_snapshot, restore_keeps_the_wrong_entries, snapshot_at,
 };
@@ -90,7 +92,8 @@ pub fn restore_commits_and_removes_the_covered_entries(property: &mut PropertyRu
     let scripts = any_slot().prop_flat_map(|slot| {
         let restoration = (1..=TERMS, 1..WHOLE).prop_map(move |(term, index)| restore(slot, term, index));
 
-        (vec(request(slot, WHOLE), 0..6), vec(restoration, 1..5)).prop_map(move |(mut script, restorations)| {
+        (vec(request(slot, WHOLE), 0..6), vec(restoration, 1..5)).prop_map(move |(requests, restorations)| {
+            let mut script = with_queries(slot, requests, READ_ENTRIES);
             script.extend(with_queries(slot, restorations, READ_LOG));
             script.push(write(slot, 1));
             script

@@ -46,17 +46,25 @@ fn with_reads(event: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<S
     vec(event_and_read, 1..8).prop_map(|pairs| pairs.concat())
 }
 
-/// R4: a higher term, and no other, makes the node a follower in that term, which its responses
-/// then carry.
-pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let message = prop_oneof![
-        (2..4_u64, 1..9_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term)),
-        (2..4_u64, 1..9_u64).prop_map(|(voter, term)| refuse(voter, term)),
-    ];
-    let scripts = (in_any_role(), with_reads(message)).prop_map(|(start, messages)| [start, messages].concat());
+/// Checks the role and the term of a node that gets messages from another node in any term.
+/// `message` makes the step for a sender and a term.
+fn check_terms(property: &mut PropertyRunner<Script>, message: fn(u64, u64) -> Step) -> Verdict {
+    let messages = with_reads((2..4_u64, 1..9_u64).prop_map(move |(sender, term)| message(sender, term)));
+    let scripts = (in_any_role(), messages).prop_map(|(start, messages)| [start, messages].concat());
 
     let aspects = &[Aspect::VoterTerm, Aspect::Role, Aspect::CurrentTerm];
     property.forall(scripts, agrees_if_possible(aspects))
+}
+
+/// R4: a request of a higher term, and no other, makes the node a follower in that term, which its
+/// responses then carry.
+pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_terms(property, ask_for_vote)
+}
+
+/// R4: a vote response of a higher term, and no other, makes the node a follower in that term.
+pub fn higher_term_in_a_response_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_terms(property, refuse)
 }
 
 /// R4: a node that adopts a higher term can vote in that term.
