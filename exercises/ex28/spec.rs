@@ -106,7 +106,7 @@ fn test_unknown_fail_point() {
     assert!(registry.get("other_point").is_none());
 }
 
-/// R5: `fail_point!` returns an error or runs its action when the point fires.
+/// R5: `fail_point!` returns an error when the point fires.
 #[test]
 fn test_fail_point_macro() {
     fn guarded(registry: &FailPointRegistry) -> Result<u32, FailPointError> {
@@ -117,6 +117,14 @@ fn test_fail_point_macro() {
     assert!(guarded(&registry).is_ok());
     registry.cfg("guard", true);
     assert!(matches!(guarded(&registry), Err(FailPointError::Triggered(name)) if name == "guard"));
+}
+
+/// R5: `fail_point!` runs its action when the point fires.
+#[test]
+fn test_fail_point_macro_runs_an_action() {
+    let mut registry = FailPointRegistry::new();
+    registry.cfg("guard", true);
+
     let mut actions = 0;
     fail_point!(registry, "guard", actions += 1);
     fail_point!(registry, "other", actions += 10);
@@ -152,11 +160,25 @@ fn test_multi_node_setup() {
     assert!(kafka.nodes.iter().any(|node| node.image.contains("kafka")));
 }
 
+/// R7: the Kafka cluster has a broker.
+#[test]
+fn test_kafka_cluster_has_a_broker() {
+    let cluster = MultiNodeSetup::kafka_cluster();
+    assert!(cluster.nodes.iter().any(|node| node.image.contains("kafka")));
+}
+
+/// R7: the Raft cluster has three nodes.
+#[test]
+fn test_raft_cluster_has_three_nodes() {
+    assert_eq!(MultiNodeSetup::three_node_raft().nodes.len(), 3);
+}
+
 /// R7: the Raft nodes share a network, and each has an image, a port and its own environment.
 #[test]
 fn test_raft_nodes_are_distinct() {
     let cluster = MultiNodeSetup::three_node_raft();
     assert!(!cluster.network.is_empty());
+    assert!(!cluster.nodes.is_empty());
 
     for (index, node) in cluster.nodes.iter().enumerate() {
         assert!(!node.image.is_empty());

@@ -103,5 +103,17 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
 
 /// R3: `merge` keeps a count for each node, even if the node's ID needs 64 bits.
 pub fn merge_keeps_large_node_ids_apart(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_histories(property.cases(96), LARGE_IDS)
+    // The two counters share no node, so a wrong rule for shared nodes fails only its own check.
+    let mut scripts = Vec::new();
+    for &own_node in LARGE_IDS {
+        for &other_node in LARGE_IDS.iter().filter(|&&node| node != own_node) {
+            scripts.push(vec![
+                increment(FIRST, own_node),
+                increment(SECOND, other_node),
+                merge(FIRST, SECOND),
+                value(FIRST),
+            ]);
+        }
+    }
+    property.every(scripts, matches_reference)
 }

@@ -11,13 +11,15 @@ use crate::judge::one_of;
 const POINTS: &[&str] = &["db_write_fail", "db_read_timeout"];
 const KEYS: &[&str] = &["a", "b"];
 
-/// Generates reads, writes and switches of both points, after a write of each key.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
+/// A property of the database's responses.
+type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
+
+/// Generates reads, writes and steps from the strategy `switch`, after a write of each key.
+fn histories(switch: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
-        2 => one_of(KEYS).prop_map(read),
-        2 => (one_of(KEYS), "v[0-9]{3}").prop_map(|(key, value)| write(key, value)),
-        1 => one_of(POINTS).prop_map(enable_fail),
-        1 => one_of(POINTS).prop_map(disable_fail),
+        one_of(KEYS).prop_map(read),
+        (one_of(KEYS), "v[0-9]{3}").prop_map(|(key, value)| write(key, value)),
+        switch,
     ];
 
     vec(step, 6..24).prop_map(|steps| {
@@ -26,9 +28,39 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
+/// Checks `holds` on histories that never call `disable_fail`.
+fn check_enabling(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
+    let switch = one_of(POINTS).prop_map(enable_fail);
+    property.cases(96).forall(histories(switch), holds)
+}
+
+/// Checks `holds` on histories that also call `disable_fail`. Passes if `holds` fails even without
+/// those calls, because another check reports that failure.
+fn check_disabling(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
+    let holds_without_disabling = check_enabling(property, holds) == Verdict::Passed;
+
+    let switch = prop_oneof![
+        one_of(POINTS).prop_map(enable_fail),
+        one_of(POINTS).prop_map(disable_fail)
+    ];
+    let verdict = property.cases(96).forall(histories(switch), holds);
+    if holds_without_disabling {
+        verdict
+    } else {
+        Verdict::Passed
+    }
+}
+
 /// R6: `write` fails exactly while `db_write_fail` is enabled, and then stores nothing.
 pub fn write_fails_while_its_point_is_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(histories(), writes_follow_their_point)
+    let failed_write_is_stored = vec![
+        write("a".into(), "first".into()),
+        enable_fail("db_write_fail".into()),
+        write("a".into(), "second".into()),
+        read("a".into()),
+    ];
+    check_enabling(property, writes_follow_their_point)
+        .and_then(|| property.every([failed_write_is_stored], writes_follow_their_point))
 }
 
 fn writes_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -60,7 +92,7 @@ fn writes_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R6: `read` of a written key fails exactly while `db_read_timeout` is enabled.
 pub fn read_fails_while_its_point_is_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(histories(), reads_follow_their_point)
+    check_enabling(property, reads_follow_their_point)
 }
 
 fn reads_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -92,7 +124,7 @@ fn reads_follow_their_point(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: `write` fails after `enable_fail`, and succeeds again after `disable_fail`.
+/// R6: `disable_fail` disables the named point, and no other point.
 pub fn disable_fail_undoes_enable_fail(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [
         enable_fail("db_write_fail".into()),
@@ -100,5 +132,8 @@ pub fn disable_fail_undoes_enable_fail(property: &mut PropertyRunner<Script>) ->
         disable_fail("db_write_fail".into()),
         write("a".into(), "second".into()),
     ];
-    property.every(shrink::never([script]), matches_reference)
+    property
+        .every(shrink::never([script]), matches_reference)
+        .and_then(|| check_disabling(property, writes_follow_their_point))
+        .and_then(|| check_disabling(property, reads_follow_their_point))
 }
