@@ -76,8 +76,8 @@ pub fn faulty_pairs() -> Vec<Scenario> {
     pairs.map(|pair| single(MIN_TIMEOUT_MS, pair)).collect()
 }
 
-/// Returns scenarios in which one participant has a fault between two transactions without faults,
-/// and then again after those. No vote or decision may carry over to the next transaction.
+/// Returns scenarios in which one participant has a fault in every second transaction. No vote or
+/// decision may carry over to the next transaction.
 pub fn alternating_transactions() -> Vec<Scenario> {
     let mut scenarios = Vec::new();
     for &fault in &behaviors()[1..] {
