@@ -47,6 +47,27 @@ fn an_entry_that_can_have_no_effect_is_refused() {
 }
 
 #[test]
+fn printing_takes_none_of_the_time_of_a_hidden_check() {
+    let settings = "[[requirement]]\nid = 'R1'\ntext = 'It returns.'";
+    let example = course(settings, &[("src/lib.rs", "pub fn work() -> u8 { 1 }")]);
+    let check =
+        "/// R1: it returns.\n#[check(n = 0..9)]\nfn works(n: u8) -> u8 { lists::work() + n }";
+    example.write("course/exercises/lists", &[("checks.rs", check)]);
+
+    let work = r#"
+        use std::fmt;
+        struct Huge;
+        impl fmt::Debug for Huge {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.debug_list().entries(0..u32::MAX).finish()
+            }
+        }
+        pub fn work() -> u8 { println!("{Huge:#?}"); dbg!(Huge); 1 }"#;
+    let graded = example.submit(&[("src/lib.rs", work)]);
+    assert_eq!(graded.check("hidden/works")["verdict"], "passed");
+}
+
+#[test]
 #[ignore = "waits for the deadline"]
 fn the_deadline_names_the_call_that_hangs() {
     // The second check outlasts the deadline, in the same batch as the first.
