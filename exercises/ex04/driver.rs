@@ -8,6 +8,7 @@ mod single;
 mod timers;
 mod views;
 
+use clock::Clock;
 use cluster::Cluster;
 use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
 use ex04::{GossipMessage, Member, MemberUpdate};
@@ -26,13 +27,15 @@ const RECORD_SENDER: Peer = 1;
 pub struct Driver {
     single: Single,
     cluster: Option<Cluster>,
+    has_enabled_timers: bool,
 }
 
 impl Default for Driver {
     fn default() -> Self {
         Self {
-            single: Single::new(Config::default()),
+            single: Single::new(Config::default(), Clock::default()),
             cluster: Default::default(),
+            has_enabled_timers: false,
         }
     }
 }
@@ -42,11 +45,24 @@ impl Driver {
     fn current_cluster(&mut self) -> &mut Cluster {
         self.cluster.get_or_insert_with(Cluster::empty)
     }
+
+    /// Returns the clock of a new member or cluster with `config`.
+    fn new_clock(&self, config: Config) -> Clock {
+        Clock {
+            discards_timers: config.has_optional_timers && !self.has_enabled_timers,
+            ..single::choose_clock(config)
+        }
+    }
 }
 
 impl Mesh for Driver {
+    fn enable_timers(&mut self) {
+        single::try_timers();
+        self.has_enabled_timers = true;
+    }
+
     fn configure(&mut self, config: Config) {
-        self.single = Single::new(config);
+        self.single = Single::new(config, self.new_clock(config));
     }
 
     fn sync(&mut self, updates: Vec<Update>) -> Vec<Action> {
@@ -160,7 +176,7 @@ impl Mesh for Driver {
     }
 
     fn cluster(&mut self, members: u16, config: Config) {
-        self.cluster = Some(Cluster::connected(members, config));
+        self.cluster = Some(Cluster::connected(members, config, self.new_clock(config)));
     }
 
     fn run(&mut self, rounds: u16) -> Option<Outdated> {
@@ -179,6 +195,10 @@ impl Mesh for Driver {
 
     fn accuse(&mut self, member: Peer) {
         self.current_cluster().accuse(member);
+    }
+
+    fn accuse_late(&mut self, member: Peer) {
+        self.current_cluster().accuse_at(member, 0);
     }
 
     fn kill(&mut self, member: Peer) {

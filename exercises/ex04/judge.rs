@@ -24,6 +24,7 @@ mod retention;
 mod safety;
 mod scenario;
 mod suspicion;
+mod timers;
 mod views;
 
 use ex04_protocol::{Peer, SPECIAL_NAMES, Script};

@@ -135,6 +135,8 @@ pub struct Config {
     pub piggyback: u16,
     /// `dead_retention`, in intervals.
     pub retention: u16,
+    /// Whether timers run only in a script that has the step `enable_timers`.
+    pub has_optional_timers: bool,
 }
 
 impl Default for Config {
@@ -146,6 +148,7 @@ impl Default for Config {
             fanout: 3,
             piggyback: 10,
             retention: 60_000,
+            has_optional_timers: false,
         }
     }
 }
@@ -321,6 +324,10 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
 runner::protocol! {
     /// Steps on a single member named `p0`, then steps on a cluster.
     pub trait Mesh {
+        /// Tries `handle_timer` on a separate member, and then enables the optional timers of the
+        /// members that are created later.
+        fn enable_timers() => "// handle_timer(..) is called for each timer that expires";
+
         /// Replaces the member with a new one.
         fn configure(config: Config) => "let mut node = GossipProtocol::new(p0, addr(p0), {config:?});";
         /// Delivers a `Sync` from its [`sender`].
@@ -394,6 +401,8 @@ runner::protocol! {
         fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..) // then all tick() until all have the change";
         /// Tells a member that p0 suspects it.
         fn accuse(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect]);";
+        /// Tells a member that p0 suspects it at incarnation 0, whatever its incarnation is now.
+        fn accuse_late(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect (incarnation: 0)]);";
         /// Stops a member.
         fn kill(member: Peer) => "// p{member} stops";
         /// Lets a member leave, and stops the member.

@@ -9,6 +9,8 @@ pub(super) struct Clock {
     pub(super) sleeps: bool,
     /// Otherwise a new timer replaces the running timer of the same name.
     pub(super) fires_every_timer: bool,
+    /// Whether no timer is started, so that `handle_timer` is never called.
+    pub(super) discards_timers: bool,
 }
 
 impl Clock {

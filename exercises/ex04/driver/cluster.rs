@@ -3,7 +3,6 @@
 use super::clock::Clock;
 use super::convert::{id, sync_of_alive, to_config, to_update};
 use super::describe::{describe_view, label};
-use super::single::choose_clock;
 use super::timers::{Expired, Timers};
 use ex04::{GossipAction, GossipMessage, GossipProtocol};
 use ex04_protocol::{Config, Peer, State, Update, address, name, peer_at};
@@ -44,10 +43,10 @@ impl Cluster {
     }
 
     /// Creates members that know each other.
-    pub(super) fn connected(size: u16, config: Config) -> Self {
+    pub(super) fn connected(size: u16, config: Config, clock: Clock) -> Self {
         let mut cluster = Self {
             config,
-            clock: choose_clock(config),
+            clock,
             ..Self::empty()
         };
         for _ in 0..size {
@@ -144,7 +143,7 @@ impl Cluster {
         let end = self.clock.now + self.config.interval;
         while let Some((owner, timer)) = self.pop_next_timer(end) {
             self.clock.advance_to(timer.deadline);
-            let actions = self.node_mut(owner).protocol.handle_timer(&timer.name);
+            let actions = timer.fire(&mut self.node_mut(owner).protocol);
             self.perform(owner, actions);
             self.deliver_all();
         }
@@ -169,10 +168,15 @@ impl Cluster {
             return;
         };
 
+        self.accuse_at(member, record.incarnation);
+    }
+
+    /// Tells `member` that it is suspected at this `incarnation`.
+    pub(super) fn accuse_at(&mut self, member: Peer, incarnation: u64) {
         let updates = vec![to_update(Update {
             peer: member,
             state: State::Suspect,
-            incarnation: record.incarnation,
+            incarnation,
         })];
         self.network.send(0, member, GossipMessage::Gossip { updates });
         self.deliver_all();

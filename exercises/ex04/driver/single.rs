@@ -83,11 +83,11 @@ fn summarize_all(updates: Vec<MemberUpdate>) -> Vec<Update> {
 }
 
 impl Single {
-    pub(super) fn new(config: Config) -> Self {
+    pub(super) fn new(config: Config, clock: Clock) -> Self {
         Self {
             node: GossipProtocol::new(id(SELF), address(SELF), to_config(config)),
             interval: config.interval,
-            clock: choose_clock(config),
+            clock,
             timers: Timers::default(),
             answers: VecMap::new(),
             probes_in_flight: VecDeque::new(),
@@ -250,7 +250,7 @@ impl Single {
             self.clock.advance_to(timer.deadline);
             self.trace_call(format_args!("handle_timer({:?})", timer.name));
 
-            let requested = self.node.handle_timer(&timer.name);
+            let requested = timer.fire(&mut self.node);
             actions.extend(self.perform_timed(TimedCall::HandleTimer, requested));
             actions.extend(self.answer_probes());
         }
@@ -291,16 +291,26 @@ pub(super) fn choose_clock(config: Config) -> Clock {
         now: 0,
         sleeps: run_trial(1).len() > 1,
         fires_every_timer: keeps_suspect(2) && !keeps_suspect(1),
+        discards_timers: false,
     })
+}
+
+/// Fires the timers of probes, suspicions and retention in a trial run. Panics if the submission does.
+pub(super) fn try_timers() {
+    static HAS_RETURNED: OnceLock<()> = OnceLock::new();
+    HAS_RETURNED.get_or_init(|| {
+        run_trial(1);
+    });
 }
 
 /// Returns the peers that a member still knows after a long time on the default clock. Two of three
 /// peers are silent, and one is reported as a suspect with this number of `incarnations`.
 fn run_trial(incarnations: u64) -> Vec<Update> {
-    let mut single = Single::new(Config {
+    let config = Config {
         retention: 3,
         ..Config::default()
-    });
+    };
+    let mut single = Single::new(config, Clock::default());
     single.is_trial = true;
     single.behave(2, Answers::Never);
     single.behave(3, Answers::Never);

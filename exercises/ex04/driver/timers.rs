@@ -1,6 +1,7 @@
 //! The timers of a member, on virtual time.
 
 use super::clock::Clock;
+use ex04::{GossipAction, GossipProtocol};
 use std::time::Duration;
 
 /// The deadline, in milliseconds, and the name of each running timer.
@@ -13,8 +14,20 @@ pub(super) struct Expired {
     pub(super) name: String,
 }
 
+impl Expired {
+    /// Calls `handle_timer`. This is a separate function, so that rounds still compile if the
+    /// submission lacks that method.
+    pub(super) fn fire(&self, member: &mut GossipProtocol) -> Vec<GossipAction> {
+        member.handle_timer(&self.name)
+    }
+}
+
 impl Timers {
     pub(super) fn start(&mut self, name: String, delay: Duration, clock: Clock) {
+        if clock.discards_timers {
+            return;
+        }
+
         self.0.retain(|(_, other)| clock.fires_every_timer || *other != name);
         self.0.push((clock.deadline(delay), name));
     }

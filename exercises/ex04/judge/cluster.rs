@@ -6,7 +6,8 @@ use proptest::sample::{Index, select};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bounds::gossip_bound;
-use crate::judge::progress::some_probe;
+use crate::judge::progress::{some_listed_peer, some_probe};
+use crate::judge::timers::with_optional_timers;
 
 /// The trials of a history. Correct gossip may miss a member by chance, so one success is enough.
 const TRIALS: u16 = 4;
@@ -21,8 +22,8 @@ fn size_and_member(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Peer)> 
 /// Returns the initial size of the script's cluster, or `None` if shrinking has left a cluster for
 /// which the statement promises nothing.
 fn initial_size(case: &Case<'_, Script>) -> Option<u16> {
-    let (_, first_step, _) = case.steps().next()?;
-    let size = match first_step {
+    let mut steps = case.steps().map(|(_, step, _)| step);
+    let size = match steps.find(|step| **step != enable_timers())? {
         Step::cluster { members, .. } => *members,
         _ => return None,
     };
@@ -93,7 +94,8 @@ fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Resul
     let bound = bound_for(size);
 
     let mut result = Ok(());
-    for (at, step, response) in case.steps().skip(1) {
+    let steps = case.steps().filter(|(_, step, _)| **step != enable_timers());
+    for (at, step, response) in steps.skip(1) {
         if matches!(step, Step::cluster { .. }) {
             if result.is_ok() {
                 break;
@@ -143,7 +145,7 @@ fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
         ..Config::default()
     };
     (0..TRIALS)
-        .map(|trial| [&[cluster(size, config), run(trial)], history].concat())
+        .map(|trial| with_optional_timers([&[cluster(size, config), run(trial)], history].concat()))
         .collect()
 }
 
@@ -152,12 +154,14 @@ pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner
     let scripts = (size_and_member(&[4, 5, 9, 17]), 0..12_u16)
         .prop_map(|((size, member), pause)| trials(size, &[run(pause), spread(member)]).concat());
     let gossip_takes_linear_time = trials(64, &[spread(17)]);
+    let late_accusation_lowers_the_incarnation = trials(4, &[spread(1), spread(1), accuse_late(1), spread(1)]);
     let histories = cluster_histories(prop_oneof![3 => (0..=1_u16).prop_map(spread), 1 => Just(accuse(1))]);
 
     property
         .cases(6)
         .forall(scripts, assuming(has_all_trials, news_spreads_in_time))
         .and_then(|| property.retry(gossip_takes_linear_time, news_spreads_in_time))
+        .and_then(|| property.retry(late_accusation_lowers_the_incarnation, every_wait_ends))
         .and_then(|| {
             property
                 .cases(16)
@@ -227,6 +231,7 @@ pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner
         (select(&SIZES), 10..40_u16).prop_map(|(size, rounds)| vec![cluster(size, Config::default()), run(rounds)]);
     let verdict = property.cases(8).forall(scripts, all_stay_alive);
 
+    let verdict = property.require_progress(verdict, some_listed_peer());
     property.require_progress(verdict, some_probe())
 }
 

@@ -8,6 +8,7 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::messages::{actions, alive, announced_incarnation, gossiped, report, silence, update};
 use crate::judge::scenario::{Scenario, play};
+use crate::judge::timers::with_optional_timers;
 use crate::judge::{P1, P2, P5, P7};
 
 /// The rounds within which a member must pass on an update.
@@ -40,7 +41,7 @@ fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
     let is_too_long =
         move |action: &Action| matches!(action, Action::Gossip { updates, .. } if updates.len() > usize::from(limit));
 
-    let mut scenario = Scenario::configured(0, |config| config.piggyback = limit);
+    let mut scenario = Scenario::with_optional_timers(0, |config| config.piggyback = limit);
     for step in steps {
         scenario = scenario.never(step, &expected, is_too_long);
     }
@@ -51,7 +52,7 @@ fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
 pub fn tick_gossips_to_at_most_fanout_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let scenarios = [1, 2, 4].map(|fanout| {
         let is_within_fanout = move |response: &Response| unprobed_receivers(response).len() <= usize::from(fanout);
-        Scenario::configured(12, |config| config.fanout = fanout)
+        Scenario::with_optional_timers(12, |config| config.fanout = fanout)
             .then([pass(1), report(P2, Alive, 1)])
             .expect(
                 tick(),
@@ -79,7 +80,7 @@ fn unprobed_receivers(response: &Response) -> BTreeSet<Peer> {
 
 /// Returns the requirement that a member passes on an update, without which any limit holds.
 fn some_gossip() -> Progress<'static, Script> {
-    let script = [sync(alive(P1..=P5)), report(P2, Alive, 1), pass(GRACE_ROUNDS)];
+    let script = with_optional_timers(vec![sync(alive(P1..=P5)), report(P2, Alive, 1), pass(GRACE_ROUNDS)]);
     Progress::new(&script, "no update is gossiped", |response: &Response| {
         !gossiped(response).is_empty()
     })
@@ -87,24 +88,27 @@ fn some_gossip() -> Progress<'static, Script> {
 
 /// Checks that `expected` is gossiped during `scenario`, or within [`GRACE_ROUNDS`] after it.
 fn check_is_gossiped(property: &mut PropertyRunner<Script>, scenario: Scenario, expected: Update) -> Verdict {
-    let script = scenario.then([pass(GRACE_ROUNDS)]).into_script();
-    property.every(shrink::never([&script]), |case| {
-        let updates = case.steps().flat_map(|(_, _, response)| gossiped(response));
-        let sent: BTreeSet<Update> = updates.filter(|update| update.peer == expected.peer).collect();
+    let script = scenario.then([pass(GRACE_ROUNDS)]).into_steps();
+    property.every(shrink::never([&script]), |case| require_gossip(case, expected))
+}
 
-        let peer = expected.peer;
-        let actual = if sent.is_empty() {
-            format!("no Gossip about p{peer}")
-        } else {
-            format!("the Gossips about p{peer} have only {sent:?}")
-        };
-        let last_rounds = case.steps().count().saturating_sub(2);
-        ensure!(
-            sent.contains(&expected),
-            Violation::new(last_rounds, format!("a Gossip with {expected:?}"), actual)
-        );
-        Ok(())
-    })
+/// Requires that some step has gossiped `expected`.
+fn require_gossip(case: &Case<'_, Script>, expected: Update) -> Result<(), Violation> {
+    let updates = case.steps().flat_map(|(_, _, response)| gossiped(response));
+    let sent: BTreeSet<Update> = updates.filter(|update| update.peer == expected.peer).collect();
+
+    let peer = expected.peer;
+    let actual = if sent.is_empty() {
+        format!("no Gossip about p{peer}")
+    } else {
+        format!("the Gossips about p{peer} have only {sent:?}")
+    };
+    let last_rounds = case.steps().count().saturating_sub(1);
+    ensure!(
+        sent.contains(&expected),
+        Violation::new(last_rounds, format!("a Gossip with {expected:?}"), actual)
+    );
+    Ok(())
 }
 
 /// R11: a member gossips each received update that wins, even if an older update is still queued.
@@ -119,7 +123,7 @@ pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>)
 
     let mut verdict = Verdict::Passed;
     for winner in winners {
-        let has_heard = Scenario::configured(5, |config| config.suspicion = LONG_SUSPICION).then([
+        let has_heard = Scenario::with_optional_timers(5, |config| config.suspicion = LONG_SUSPICION).then([
             pass(2),
             report(P2, Alive, 1),
             pass(1),
@@ -130,17 +134,31 @@ pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>)
     verdict
 }
 
-/// R11: a member declares a silent peer `Suspect`, then `Dead`, and gossips both decisions.
+/// R11: a member suspects a silent peer, and gossips its own decisions `Suspect` and `Dead`.
 pub fn own_decisions_are_gossiped(property: &mut PropertyRunner<Script>) -> Verdict {
     let suspects = Scenario::configured(3, |config| {
         config.interval = SHORT_INTERVAL;
         config.suspicion = LONG_SUSPICION;
     })
     .then([silence(P2), pass_until_gone(P2)]);
-    let declares_dead = Scenario::with_short_interval(3).then([silence(P2), pass_until_gone(P2)]);
+    let declares_dead =
+        Scenario::with_short_interval(3).then([silence(P2), pass_until_gone(P2), members(), pass(GRACE_ROUNDS)]);
 
     check_is_gossiped(property, suspects, update(P2, Suspect, 0))
-        .and_then(|| check_is_gossiped(property, declares_dead, update(P2, Dead, 0)))
+        .and_then(|| property.every(shrink::never([declares_dead.into_steps()]), gossips_the_death))
+}
+
+/// Requires a `Gossip` with the death of p2, if the member has listed that death. A suspicion that
+/// never ends fails the checks of failure detection.
+fn gossips_the_death(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let death = update(P2, Dead, 0);
+    let lists_the_death =
+        |response: &Response| matches!(response, Response::members(members) if members.contains(&death));
+
+    if case.steps().any(|(_, _, response)| lists_the_death(response)) {
+        require_gossip(case, death)?;
+    }
+    Ok(())
 }
 
 /// R11: an update is gossiped a limited number of times, even if duplicates keep arriving.
@@ -148,7 +166,7 @@ pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Sc
     const ROUNDS: u16 = 100;
 
     let news = update(P2, Alive, 1);
-    let mut scenario = Scenario::with_peers(4);
+    let mut scenario = Scenario::with_optional_timers(4, |_| ());
     for _ in 0..ROUNDS {
         scenario = scenario.then([gossip(P1, vec![news]), pass(1)]);
     }
@@ -159,10 +177,10 @@ pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Sc
     let duplicates_are_news = scenario.never(pass(2), &expected, repeats_the_news);
 
     let echo = sync(vec![update(SELF, Alive, 6)]);
-    let echo_is_refuted = Scenario::with_peers(4).then([report(SELF, Suspect, 5), echo, pass(2)]);
+    let echo_is_refuted = Scenario::with_optional_timers(4, |_| ()).then([report(SELF, Suspect, 5), echo, pass(2)]);
 
     let verdict = play(property, vec![duplicates_are_news])
-        .and_then(|| property.every(shrink::never([echo_is_refuted.into_script()]), refutes_once));
+        .and_then(|| property.every(shrink::never([echo_is_refuted.into_steps()]), refutes_once));
     property.require_progress(verdict, some_gossip())
 }
 

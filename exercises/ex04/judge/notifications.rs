@@ -8,8 +8,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{actions, alive, report, silence, watch};
-use crate::judge::progress::some_effect;
-use crate::judge::{P1, P3, P4, P5};
+use crate::judge::progress::some_listed_peer;
+use crate::judge::{P1, P4, P5};
 
 /// R3: exactly one `MembershipChange` reports each change of state, with the old and new state.
 pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -23,7 +23,7 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
         .cases(96)
         .forall(messages_and_reads(), reports_each_change_once)
         .and_then(|| property.every(own_decisions_are_not_reported, reports_each_change_once));
-    property.require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
+    property.require_progress(verdict, some_listed_peer())
 }
 
 /// Generates updates and `SyncRequest`s, each followed by a read of the members. p5 is unknown at

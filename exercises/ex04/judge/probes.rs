@@ -70,7 +70,8 @@ fn tick_is_spent_on_a_dead_member(peers: Peer, deaths: Peer, rounds_before: u16)
     let expected = format!("a Ping to one of the live peers {}", show_peers(survivors.clone()));
     let show = |response: &Response| show_actions(response, |action| matches!(action, Action::Ping(_)));
 
-    let mut scenario = Scenario::with_peers(peers).then([report(SELF, Alive, 0), pass(rounds_before), news]);
+    let mut scenario =
+        Scenario::with_optional_timers(peers, |_| ()).then([report(SELF, Alive, 0), pass(rounds_before), news]);
     for _ in 0..peers {
         let survivors = survivors.clone();
         scenario = scenario.expect(pass(1), &expected, show, move |response| {

@@ -5,24 +5,25 @@ use judge::Progress;
 
 use crate::judge::P1;
 use crate::judge::messages::{actions, alive};
+use crate::judge::timers::with_optional_timers;
 
-/// Returns the requirement that `script` has some effect. The script uses only steps that the
+/// Returns the requirement that `script` causes some action. The script uses only steps that the
 /// property already needs.
-pub fn some_effect(script: &[Step]) -> Progress<'static, Script> {
-    Progress::new(script, "no message is sent and no member is known", shows_an_effect)
+pub fn some_action(script: &[Step]) -> Progress<'static, Script> {
+    let has_action = |response: &Response| !actions(response).is_empty();
+    Progress::new(script, "no action is returned", has_action)
 }
 
-/// Returns whether `response` shows that a member has acted or knows a peer.
-fn shows_an_effect(response: &Response) -> bool {
-    match response {
-        Response::members(members) => !members.is_empty(),
-        _ => !actions(response).is_empty(),
-    }
+/// Returns the requirement that `all_members` lists a peer, without which no listed state is wrong.
+pub fn some_listed_peer() -> Progress<'static, Script> {
+    let lists_a_peer = |response: &Response| matches!(response, Response::members(members) if !members.is_empty());
+    Progress::new(&[sync(alive([P1])), members()], "no member is listed", lists_a_peer)
 }
 
 /// Returns the requirement that a member probes, without which it suspects nobody wrongly.
 pub fn some_probe() -> Progress<'static, Script> {
     let has_ping =
         |response: &Response| matches!(response, Response::pass(actions) if actions.0.contains(&Action::Ping(P1)));
-    Progress::new(&[sync(alive([P1])), pass(3)], "no tick sends a Ping", has_ping)
+    let script = with_optional_timers(vec![sync(alive([P1])), pass(3)]);
+    Progress::new(&script, "no tick sends a Ping", has_ping)
 }

@@ -6,7 +6,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{actions, alive, ping_req, silence};
-use crate::judge::progress::some_effect;
+use crate::judge::progress::some_action;
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P3, P4, P6, P7};
 
@@ -105,7 +105,7 @@ pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut Propert
         pass(1),
     ];
     property
-        .require_progress(verdict, some_effect(&acts))
+        .require_progress(verdict, some_action(&acts))
         .and_then(|| play(property, vec![earlier_ack_is_relayed_again()]))
 }
 

@@ -4,6 +4,7 @@
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Answers, INTERVAL, Peer, SELF, Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
+use proptest::prelude::*;
 
 use crate::judge::histories::{
     MakeRecord, peer_histories, plain_record, short_timeouts, unordered_updates, versioned_record,
@@ -12,6 +13,7 @@ use crate::judge::messages::{alive, all_in, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
 use crate::judge::progress::some_probe;
 use crate::judge::scenario::Scenario;
+use crate::judge::timers::with_optional_timers;
 use crate::judge::{P1, P2, P3};
 
 /// Enough rounds for a silent peer to be suspected, or for a short suspicion or retention to end.
@@ -81,11 +83,12 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
 
 /// R9, R7, R12: no member is suspected, declared `Dead` or forgotten too early.
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.every(early_timeouts(), holds_only_safe_records);
+    let verdict = property.every(early_timeouts().map(with_optional_timers), holds_only_safe_records);
     let verdict = property.require_progress(verdict, some_probe());
 
+    let histories = peer_histories(short_timeouts()).prop_map(with_optional_timers);
     property.epilogue(TIMERS_RUN_OUT).cases(128);
-    verdict.and_then(|| property.forall(peer_histories(short_timeouts()), holds_only_safe_records))
+    verdict.and_then(|| property.forall(histories, holds_only_safe_records))
 }
 
 /// Returns scripts in which a timeout is too short, or outlives its cause.

@@ -7,11 +7,13 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
 use crate::judge::messages::{actions, alive, entry_of, show_actions};
+use crate::judge::timers::with_optional_timers;
 
 /// Checks the response to the step with the given index.
 type CheckResponse = Box<dyn Fn(usize, &Response) -> Result<(), Violation>>;
 
 /// A script that is not shrunk, because each expectation depends on all earlier steps.
+#[derive(Default)]
 pub struct Scenario {
     steps: Vec<Step>,
     /// For each step, the check of its response, if the response matters.
@@ -40,16 +42,23 @@ impl Scenario {
         let mut config = Config::default();
         change(&mut config);
 
-        let empty = Self {
-            steps: Vec::new(),
-            checks: Vec::new(),
-        };
-        empty.then([configure(config), sync(alive(1..=peers))])
+        Self::default().then([configure(config), sync(alive(1..=peers))])
     }
 
     /// Like [`Self::with_peers`], for a scenario that waits for a timeout.
     pub fn with_short_interval(peers: Peer) -> Self {
         Self::configured(peers, |config| *config = config.with_short_interval())
+    }
+
+    /// Like [`Self::configured`], for a scenario that can do without `handle_timer`.
+    pub fn with_optional_timers(peers: Peer, change: impl FnOnce(&mut Config)) -> Self {
+        let setup = Self::configured(peers, change).steps;
+        Self::default().then(with_optional_timers(setup))
+    }
+
+    /// Returns the steps, for use with another property.
+    pub fn into_steps(self) -> Vec<Step> {
+        self.steps
     }
 
     /// Returns the steps, followed by a read of the members, for use with another property.

@@ -7,8 +7,8 @@ use proptest::{collection::vec, prelude::*, sample};
 use runner::Protocol;
 
 use crate::judge::messages::{alive, report};
-use crate::judge::progress::some_effect;
-use crate::judge::{P1, P3, P5, P6};
+use crate::judge::progress::some_listed_peer;
+use crate::judge::{P1, P5, P6};
 
 /// R2: `alive_members` returns the live members of `all_members`.
 pub fn alive_members_returns_the_live_members(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -35,7 +35,7 @@ fn check_queries(property: &mut PropertyRunner<Script>, queries: Vec<Step>) -> V
         .prop_map(move |reports| [vec![sync(alive(P1..=P5))], reports, vec![members()], queries.clone()].concat());
 
     let verdict = property.cases(32).forall(scripts, queries_agree_with_the_list);
-    property.require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
+    property.require_progress(verdict, some_listed_peer())
 }
 
 /// Checks each query against the latest read of `all_members`.
