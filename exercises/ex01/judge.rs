@@ -29,6 +29,7 @@ mod progress;
 mod replicas;
 mod scenarios;
 mod simulation;
+mod undersized;
 mod walks;
 
 use ex01_protocol::{NodeNumber, Script, Slot, Step, steps::*};

@@ -56,7 +56,7 @@ fn test_consistent_lookup() {
 /// R3: `lookup` and `lookup_hash` return `None` exactly if the ring is empty.
 #[test]
 fn test_empty_ring() {
-    let mut empty = ring(100, 3, 0);
+    let mut empty = ring(100, 1, 0);
     assert!(empty.lookup("key").is_none());
     assert!(empty.lookup_hash(42).is_none());
 

@@ -11,8 +11,8 @@ use crate::judge::{RING, TWO_COPIES, ring};
 
 const VIRTUAL_NODES: u16 = 2;
 const MEMBERS: [NodeNumber; 5] = [0, 1, 2, 3, 4];
-/// A node that is not among the [`MEMBERS`].
-const NEWCOMER: NodeNumber = 5;
+/// Nodes that are not among the [`MEMBERS`].
+const NEWCOMERS: [NodeNumber; 2] = [5, 6];
 
 /// Returns the step that looks up the key with this index.
 fn look_up(index: u16) -> Step {
@@ -39,7 +39,7 @@ pub fn concurrent_lookups_match_sequential_lookups(property: &mut PropertyRunner
     let index_is_read_before_its_refresh = on_ring(&[
         look_up(6),
         remove_node(RING, MEMBERS[2]),
-        add_node(RING, NEWCOMER),
+        add_node(RING, NEWCOMERS[0]),
         race(6, 7),
         look_up(6),
         look_up(7),
@@ -58,7 +58,8 @@ pub fn concurrent_lookups_match_sequential_lookups(property: &mut PropertyRunner
 /// Returns a script that replaces all members before a race, so that a stale answer is wrong under
 /// every labelling.
 fn stale_index_is_read_after_all_members_change() -> Vec<Step> {
-    let mut script = on_ring(&[look_up(0), add_node(RING, NEWCOMER)]);
+    let mut script = on_ring(&[look_up(0)]);
+    script.extend(NEWCOMERS.map(|newcomer| add_node(RING, newcomer)));
     script.extend(MEMBERS.map(|member| remove_node(RING, member)));
     script.extend([race(0, 1), look_up(0), look_up(1)]);
     script

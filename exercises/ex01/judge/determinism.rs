@@ -26,10 +26,10 @@ const VIRTUAL_NODES: u16 = 4;
 /// R4: `lookup` gives the same primary on rings with the same members, whatever calls came before.
 pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookups = |slot| vec![owners(slot, KEYS)];
-    let scripts = histories().prop_map(move |history| history.script(lookups));
+    let scripts = histories().prop_map(move |history| history.ordinary_script(lookups));
 
     let mut fixed = vec![labels_collide()];
-    fixed.extend(scenarios::all(TWO_COPIES, &lookups(RING)));
+    fixed.extend(scenarios::ordinary(TWO_COPIES, &lookups(RING)));
 
     fixed.extend(queries_change_the_ring());
     fixed.push(cache_confuses_similar_keys());

@@ -13,7 +13,7 @@ const KEY_POOL: u16 = 200;
 pub struct SmallRing {
     pub virtual_nodes: u16,
     pub replication: u8,
-    /// At least one node, in the order of joining.
+    /// At least three nodes, in the order of joining.
     pub nodes: Vec<NodeNumber>,
 }
 
@@ -26,22 +26,23 @@ impl SmallRing {
     }
 }
 
-/// Generates a ring of one to five [`NODES`] with few points.
+/// Generates a ring of three to five [`NODES`] with few points.
 pub fn small_rings(replication: impl Strategy<Value = u8>) -> impl Strategy<Value = SmallRing> {
     rings_of(few_points(), replication, NODES.collect())
 }
 
-/// Generates a ring of one to five of the `candidates`, which join in any order.
+/// Generates a ring of three to five of the `candidates`, which join in any order. The replication
+/// factor is lowered to the number of nodes, if necessary.
 pub fn rings_of(
     virtual_nodes: impl Strategy<Value = u16>,
     replication: impl Strategy<Value = u8>,
     candidates: Vec<NodeNumber>,
 ) -> impl Strategy<Value = SmallRing> {
-    let nodes = subsequence(candidates, 1..=5).prop_shuffle();
+    let nodes = subsequence(candidates, 3..=5).prop_shuffle();
 
     (virtual_nodes, replication, nodes).prop_map(|(virtual_nodes, replication, nodes)| SmallRing {
         virtual_nodes,
-        replication,
+        replication: replication.min(nodes.len() as u8),
         nodes,
     })
 }

@@ -9,6 +9,7 @@ use proptest::sample::{Index, subsequence};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::few_points;
+use crate::judge::model::without_undersized_queries;
 use crate::judge::{NODES, OTHER_RING, RING, TWO_DIGIT_POINTS, ring};
 
 /// Nodes of which one ID starts or ends with another ID, or with its number.
@@ -89,6 +90,14 @@ fn change() -> impl Strategy<Value = Change> {
 }
 
 impl History {
+    /// Like [`Self::script`], but queries no undersized ring. Lowers the replication factor below the
+    /// number of candidates, so that some queries remain.
+    pub fn ordinary_script(mut self, queries: impl Fn(Slot) -> Vec<Step>) -> Vec<Step> {
+        let most_copies = self.candidates.len() as u8 - 1;
+        self.replication = self.replication.min(most_copies);
+        without_undersized_queries(self.script(queries))
+    }
+
     /// Returns the script of this history. `queries` returns the steps that query a slot.
     pub fn script(&self, queries: impl Fn(Slot) -> Vec<Step>) -> Vec<Step> {
         let initial_size = self.initial_size.index(self.candidates.len() + 1);

@@ -8,6 +8,7 @@ use proptest::prelude::*;
 
 use crate::judge::generators::small_rings;
 use crate::judge::histories::histories;
+use crate::judge::model::without_undersized_queries;
 use crate::judge::progress::require_spread;
 use crate::judge::{FEW_CASES, RING, TWO_COPIES, scenarios};
 
@@ -20,7 +21,7 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
     const ORDINARY_NODES: NodeNumber = 20;
 
     let scripts =
-        small_rings(1..=3_u8).prop_map(|ring| join_one_by_one(ring.virtual_nodes, ring.replication, &ring.nodes));
+        small_rings(1..=2_u8).prop_map(|ring| join_one_by_one(ring.virtual_nodes, ring.replication, &ring.nodes));
 
     let all_kinds: Vec<NodeNumber> = (0..ORDINARY_NODES).chain(SIMILAR).chain([HEAVY]).collect();
     let unusual_node_moves_others = join_one_by_one(VIRTUAL_NODES, TWO_COPIES, &all_kinds);
@@ -32,20 +33,21 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
     verdict.and_then(|| property.burst(&full_ring_is_rebuilt, only_affected_keys_move))
 }
 
-/// Returns a script that adds `nodes` to a new ring, and looks up the tracked keys after each join.
+/// Returns a script that adds `nodes` to a new ring, and looks up the tracked keys after each join
+/// that leaves the ring large enough.
 fn join_one_by_one(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) -> Vec<Step> {
     let mut script = vec![create(RING, virtual_nodes, replication)];
     for &number in nodes {
         script.extend([add_node(RING, number), owners(RING, KEYS)]);
     }
-    script
+    without_undersized_queries(script)
 }
 
 /// R6: `remove_node` and `add_node` move only the keys of the node that leaves or joins.
 pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookups = |slot| vec![owners(slot, KEYS)];
-    let scripts = histories().prop_map(move |history| history.script(lookups));
-    let fixed = scenarios::all(TWO_COPIES, &lookups(RING));
+    let scripts = histories().prop_map(move |history| history.ordinary_script(lookups));
+    let fixed = scenarios::ordinary(TWO_COPIES, &lookups(RING));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
     let verdict = require_spread(property, verdict);
@@ -83,7 +85,7 @@ impl Observation {
 
 /// Requires that a key moves only from a node that has left, or to a node that has joined, since
 /// the key's last lookup.
-fn only_affected_keys_move(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn only_affected_keys_move(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut observations = BTreeMap::<Slot, Observation>::new();
 
     for (at, step, response) in case.steps() {

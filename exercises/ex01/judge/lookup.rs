@@ -11,7 +11,7 @@ use crate::judge::determinism::same_members_give_same_primaries;
 use crate::judge::generators::{any_key, position, small_rings};
 use crate::judge::model::queries;
 use crate::judge::progress::require_spread;
-use crate::judge::{FEW_CASES, MANY_POINTS, NODES, ONE_COPY, RING, ring};
+use crate::judge::{EQUAL_NODES, FEW_CASES, MANY_POINTS, ONE_COPY, RING, ring};
 
 /// R3: `lookup(key)` returns the same primary as `lookup_hash(hash_key(key))`.
 pub fn lookup_agrees_with_lookup_hash(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -31,8 +31,8 @@ pub fn lookup_agrees_with_lookup_hash(property: &mut PropertyRunner<Script>) -> 
 
 /// R3: `ring_position` is between 0.0 and 1.0, and differs for hashes half a turn apart.
 pub fn ring_position_is_between_zero_and_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (NODES, vec(position(), 1..6)).prop_map(|(member, hashes)| {
-        let mut script = ring(RING, MANY_POINTS, ONE_COPY, &[member]);
+    let scripts = vec(position(), 1..6).prop_map(|hashes| {
+        let mut script = ring(RING, MANY_POINTS, ONE_COPY, &EQUAL_NODES);
         for hash in hashes {
             script.push(ring_position(RING, hash));
             script.push(ring_position(RING, opposite(hash)));

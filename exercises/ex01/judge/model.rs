@@ -62,6 +62,11 @@ impl Ring {
         self.config.virtual_nodes * self.total_weight() as usize
     }
 
+    /// Returns whether the ring has at most one member, or fewer members than copies of a key.
+    pub fn is_undersized(&self) -> bool {
+        self.members.len() <= 1 || self.members.len() < self.config.replication_factor
+    }
+
     /// Returns the number of distinct nodes that must hold each key.
     pub fn holder_count(&self) -> usize {
         self.config.replication_factor.min(self.members.len())
@@ -148,6 +153,16 @@ pub fn queries<'c>(case: &'c Case<'_, Script>) -> Vec<Query<'c>> {
         rings.apply(step);
     }
     queries
+}
+
+/// Returns `script` without its queries of [undersized](Ring::is_undersized) rings.
+pub fn without_undersized_queries(mut script: Vec<Step>) -> Vec<Step> {
+    let mut rings = Rings::default();
+    script.retain(|step| {
+        rings.apply(step);
+        queried_slot(step).is_none_or(|slot| !rings.get(slot).is_undersized())
+    });
+    script
 }
 
 /// Returns the slot that `step` queries, if the step's response is judged against the model.

@@ -14,22 +14,22 @@ use crate::judge::progress::require_spread;
 use crate::judge::{FEW_CASES, MANY_COPIES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 const ENOUGH_HOLDERS: &str = "R5: a key is held by `replication_factor` distinct members, or by all of them.";
-const SAME_HOLDERS: &str = "R4: rings with the same members give the same answers.";
+pub const SAME_HOLDERS: &str = "R4: rings with the same members give the same answers.";
 
-/// Generates a ring followed by lookups. The replication factor may be below, at or above the
-/// number of nodes.
+/// Generates a ring followed by lookups. The replication factor may be below or at the number of
+/// nodes.
 fn ring_with_lookups(lookup: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    (small_rings(1..=6_u8), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
+    (small_rings(1..=5_u8), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
 }
 
-/// R5: `lookup` returns `replication_factor` distinct nodes, or all nodes if there are fewer.
+/// R5: `lookup` returns `replication_factor` distinct nodes.
 pub fn lookup_returns_replication_factor_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ring_with_lookups(numbered_key().prop_map(|key| holders(RING, key)));
     property.cases(MORE_CASES).forall(scripts, holder_count_is_exact)
 }
 
 /// Requires that a key has exactly the due number of holders, none of them twice.
-fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
     for query in queries(case) {
         let Response::holders(holders) = query.response else {
             continue;
@@ -54,11 +54,11 @@ fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R5, R4: `lookup` finds enough distinct members, whatever the ring's history.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (histories(), vec(numbered_key(), 4))
-        .prop_map(|(history, keys)| history.script(|slot| look_up_keys(slot, &keys)));
+        .prop_map(|(history, keys)| history.ordinary_script(|slot| look_up_keys(slot, &keys)));
 
     let lookups = look_up_keys(RING, &[key(0), key(1)]);
-    let mut fixed = scenarios::all(THREE_COPIES, &lookups);
-    fixed.extend(scenarios::all(MANY_COPIES, &lookups));
+    let mut fixed = scenarios::ordinary(THREE_COPIES, &lookups);
+    fixed.extend(scenarios::ordinary(MANY_COPIES, &lookups));
     let full_ring_drops_points = scenarios::growth(THREE_COPIES, &lookups);
 
     let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
@@ -68,7 +68,7 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
 }
 
 /// Returns the steps that ask the ring in `slot` for the holders of each key.
-fn look_up_keys(slot: Slot, keys: &[String]) -> Vec<Step> {
+pub fn look_up_keys(slot: Slot, keys: &[String]) -> Vec<Step> {
     keys.iter().map(|key| holders(slot, key.clone())).collect()
 }
 
@@ -144,7 +144,7 @@ fn disagreement(at: usize, earlier: &impl Debug, actual: &impl Debug) -> Violati
 }
 
 /// Requires that each key has enough holders, and the same holders on rings with the same members.
-fn keys_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn keys_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut first_holders = BTreeMap::new();
     for query in queries(case) {
         let Step::holders { key, .. } = query.step else {

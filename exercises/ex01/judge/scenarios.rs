@@ -3,6 +3,7 @@
 
 use ex01_protocol::{HEAVY, NodeNumber, SIMILAR, Step, steps::*};
 
+use crate::judge::model::without_undersized_queries;
 use crate::judge::{RING, ring};
 
 /// More nodes, or rounds of changes, than a `u8` counts.
@@ -13,7 +14,7 @@ const ONE_POINT: u16 = 1;
 
 /// Returns all scenarios, each named after the mistake that it catches. Small rings come first.
 pub fn all(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let walk_or_removal_is_bounded = membership_phases(ONE_POINT, replication, &[0, 3, 6, HEAVY], queries);
+    let walk_or_removal_is_bounded = uneven_weights(replication, queries);
     let node_index_wraps = membership_phases(ONE_POINT, replication, &Vec::from_iter(0..PAST_U8), queries);
     let change_counter_wraps = many_rejoins(replication, queries);
 
@@ -22,11 +23,22 @@ pub fn all(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
     scripts
 }
 
+/// Like [`all`], but queries no undersized ring.
+pub fn ordinary(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
+    let scripts = all(replication, queries);
+    scripts.into_iter().map(without_undersized_queries).collect()
+}
+
 /// Returns the scenarios with small rings, which are also emptied and used again.
 pub fn small(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
     let ids_match_by_prefix = empty_and_refill(replication, &[0, 1, 10, 11], queries);
     let ids_are_normalised = empty_and_refill(replication, &Vec::from_iter(SIMILAR), queries);
     vec![ids_match_by_prefix, ids_are_normalised]
+}
+
+/// Returns the scenario in which one of four nodes has nearly all points.
+pub fn uneven_weights(replication: u8, queries: &[Step]) -> Vec<Step> {
+    membership_phases(ONE_POINT, replication, &[0, 3, 6, HEAVY], queries)
 }
 
 /// Returns [`membership_phases`], after which all `nodes` leave and two join again. `queries` run

@@ -13,6 +13,8 @@ use crate::judge::{ABSENT_NODE, FEW_CASES, ONE_COPY, RING, ROUNDING_ERROR, ring}
 
 /// The usual number of keys in a sample.
 const KEYS: u16 = 40;
+/// The size of the smallest ring before or after a simulated change.
+const FEWEST_MEMBERS: usize = 2;
 
 /// Generates a ring without replicas, of nodes with plain or with similar IDs.
 fn rings() -> impl Strategy<Value = SmallRing> {
@@ -23,9 +25,9 @@ fn rings() -> impl Strategy<Value = SmallRing> {
 /// R7: `simulate_add` returns the fraction of keys whose primary changes when the node joins.
 pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (rings(), 1..=KEYS).prop_map(|(full_ring, keys)| {
-        let (first_node, joining) = full_ring.nodes.split_at(1);
+        let (founders, joining) = full_ring.nodes.split_at(FEWEST_MEMBERS);
 
-        let mut script = ring(RING, full_ring.virtual_nodes, ONE_COPY, first_node);
+        let mut script = ring(RING, full_ring.virtual_nodes, ONE_COPY, founders);
         for &number in joining {
             script.extend([simulate_add(RING, number, keys), owners(RING, keys)]);
             script.extend([add_node(RING, number), owners(RING, keys)]);
@@ -41,7 +43,7 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (rings(), 1..=KEYS).prop_map(|(ring, keys)| {
         let mut script = ring.then([owners(RING, keys), simulate_remove(RING, ABSENT_NODE, keys)]);
-        for &number in &ring.nodes[1..] {
+        for &number in &ring.nodes[FEWEST_MEMBERS..] {
             script.push(simulate_remove(RING, number, keys));
             script.extend([remove_node(RING, number), owners(RING, keys)]);
         }

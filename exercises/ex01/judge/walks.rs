@@ -11,7 +11,7 @@ use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 /// R3: the primary of `lookup_hash` is the node of the next point, always in the same direction.
 pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
-    let lookups = vec(position().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
+    let lookups = vec(any::<u64>().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
     let scripts = (small_rings(1..=3_u8), lookups).prop_map(|(ring, mut lookups)| {
         lookups.push(owners_near_points(RING));
         read_points_first(ring.then(lookups))
