@@ -8,8 +8,8 @@ mod single_node;
 
 use cluster::Cluster;
 use ex02_protocol::{
-    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, History, List, NodeIndex, NodeSet, Nodes,
-    Observation, Part, Peer, Position, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
+    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, Getter, History, List, NodeIndex, NodeSet,
+    Nodes, Observation, Part, Peer, Position, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
 };
 use runner::collections::VecMap;
 use single_node::SingleNode;
@@ -19,6 +19,7 @@ use single_node::SingleNode;
 pub struct Driver {
     cluster: Option<Cluster>,
     single_nodes: VecMap<Slot, SingleNode>,
+    skipped_getters: Vec<Getter>,
 }
 
 impl Driver {
@@ -30,6 +31,14 @@ impl Driver {
     /// Runs `step` on the node in `slot`. Returns a default if there is no such node.
     fn on_node<T: Default>(&mut self, slot: Slot, step: impl FnOnce(&mut SingleNode) -> T) -> T {
         self.single_nodes.get_mut(&slot).map(step).unwrap_or_default()
+    }
+
+    /// Returns the result of `read`, or a default if the script skips the `getter` that `read` calls.
+    fn read_unless_skipped<T: Default>(&mut self, getter: Getter, read: impl FnOnce(&mut Self) -> T) -> T {
+        if self.skipped_getters.contains(&getter) {
+            return T::default();
+        }
+        read(self)
     }
 
     /// Makes `call` on the node in `slot`, and returns the call's result apart from its outputs.
@@ -67,6 +76,18 @@ impl Driver {
 }
 
 impl Nodes for Driver {
+    fn skip_getter(&mut self, getter: Getter) {
+        self.skipped_getters.push(getter);
+
+        if getter == Getter::CommitIndex {
+            self.on_cluster(|cluster| {
+                for member in &mut cluster.members {
+                    member.reports_commit_index = false;
+                }
+            });
+        }
+    }
+
     fn cluster(&mut self, size: Size) {
         self.cluster = Some(Cluster::new(size));
     }
@@ -171,10 +192,10 @@ impl Nodes for Driver {
 
         let mut observation = Observation {
             reply,
-            role: self.state(slot),
+            role: self.read_unless_skipped(Getter::State, |driver| driver.state(slot)),
             term: self.term(slot),
-            commit: self.commit(slot),
-            log: self.log(slot).0,
+            commit: self.read_unless_skipped(Getter::CommitIndex, |driver| driver.commit(slot)),
+            log: self.read_unless_skipped(Getter::Log, |driver| driver.log(slot).0),
             is_log_new: false,
             applied: self.applied_entries(slot).0,
             vote_requests: self.votes_sent(slot).0,

@@ -26,6 +26,7 @@ mod election;
 mod election_rules;
 mod follower;
 mod generators;
+mod getters;
 mod inspected_calls;
 mod inspection;
 mod leader;

@@ -21,7 +21,7 @@ mod protocol {
     mod responses;
 }
 
-pub use protocol::calls::{Call, Observation, Reply};
+pub use protocol::calls::{Call, Getter, Observation, Reply};
 pub use protocol::cluster::{
     Effects, LogChange, NodeIndex, NodeSet, NodeState, NodeUpdate, Proposal, Reported, Role, Vote, members, node_name,
 };
@@ -36,6 +36,10 @@ pub use protocol::messages::{
 runner::protocol! {
     /// Cluster events and calls to single nodes.
     pub trait Nodes {
+        /// Makes `inspect` and the steps of the current cluster report the value of a new node, in
+        /// place of calling `getter`.
+        fn skip_getter(getter: Getter) => { format!("// {}() is not read below", getter.method()) };
+
         /// Starts a new cluster.
         fn cluster(size: Size) => { lines::new_cluster(*size) };
         /// Makes the later steps of the cluster report logs too.

@@ -55,6 +55,7 @@ pub(super) struct Member {
     pub(super) core: RaftCore<u32>,
     /// Returns no entries before the step `watch_logs`, so that a cluster runs without `log`.
     pub(super) read_log: fn(&RaftCore<u32>) -> Vec<Entry>,
+    pub(super) reports_commit_index: bool,
     /// The entries that the node has applied since the last report.
     pub(super) newly_applied: Vec<Entry>,
     reported: Reported,
@@ -69,6 +70,7 @@ impl Member {
         Self {
             core: RaftCore::new(convert::raft_config(config)),
             read_log: |_| Vec::new(),
+            reports_commit_index: true,
             newly_applied: Vec::new(),
             reported: Reported::default(),
             proposals: 0,
@@ -99,8 +101,17 @@ impl Member {
         NodeState {
             role: self.role(),
             term: self.core.current_term(),
-            commit: self.core.commit_index(),
+            commit: if self.reports_commit_index {
+                self.commit_index()
+            } else {
+                0
+            },
         }
+    }
+
+    /// A separate function, so that `state` still compiles if the submission lacks this method.
+    fn commit_index(&self) -> u64 {
+        self.core.commit_index()
     }
 
     /// Proposes a command, and returns its index if the node accepts the command.

@@ -14,6 +14,8 @@ pub(super) struct SingleNode {
     config: Config,
     /// The number of commands that were proposed to the node.
     pub(super) proposals: usize,
+    /// Whether the node has received a response to a vote request, without which no node leads.
+    may_lead: bool,
     /// The latest unanswered heartbeat or retry to each follower.
     requests: VecMap<Peer, AppendRequest>,
     /// The log after the last step `inspect`.
@@ -27,6 +29,7 @@ impl SingleNode {
         Self {
             config: config.clone(),
             proposals: 0,
+            may_lead: false,
             requests: VecMap::new(),
             core: RaftCore::new(convert::raft_config(config)),
             observed_log: Vec::new(),
@@ -34,9 +37,19 @@ impl SingleNode {
         }
     }
 
+    /// Returns whether the node leads. Calls `state` only if the node may lead, so that the checks of
+    /// followers and candidates do not need that method.
+    fn is_leader(&self) -> bool {
+        self.may_lead && self.role() == Role::Leader
+    }
+
+    fn role(&self) -> Role {
+        convert::role(self.core.state())
+    }
+
     /// Fires the election timer, unless the node leads: a leader has no such timer.
     pub(super) fn fire_election_timer(&mut self) {
-        if convert::role(self.core.state()) != Role::Leader {
+        if !self.is_leader() {
             self.outputs = self.core.on_election_timeout();
         }
     }
@@ -60,6 +73,8 @@ impl SingleNode {
     /// Delivers the response to a vote request, if its sender belongs to the cluster.
     pub(super) fn receive_vote_response(&mut self, from: Peer, term: u64, vote_granted: bool) {
         if self.config.cluster.contains(&from) {
+            self.may_lead = true;
+
             let response = RequestVoteResponse { term, vote_granted };
             self.outputs = self.core.handle_request_vote_response(from, response);
         }
@@ -94,8 +109,7 @@ impl SingleNode {
     /// Delivers the response to an `AppendEntries`, if its sender belongs to the cluster. The leader
     /// of `term` may read the hints, so a follower of the submission writes that leader's response.
     pub(super) fn receive_append_response(&mut self, from: Peer, term: u64, success: bool) {
-        let is_leader = convert::role(self.core.state()) == Role::Leader;
-        let response = if is_leader && self.core.current_term() == term {
+        let response = if self.is_leader() && self.core.current_term() == term {
             self.ask_follower(from, term, success)
         } else {
             Some(response_without_hints(term, success))

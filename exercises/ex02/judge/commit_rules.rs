@@ -4,6 +4,7 @@
 use ex02_protocol::{Entries, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
+use crate::judge::getters::SKIP_NOTHING;
 use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model, term_at};
 use crate::judge::scenarios::replication;
@@ -30,8 +31,10 @@ pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) ->
         backlogs(),
     ];
 
-    let verdict = check_rule(property, check_commit, &fixed);
-    let progress = progress_in(replication::following, "nothing is committed", |node| node.commit > 0);
+    let verdict = check_rule(property, check_commit, SKIP_NOTHING, &fixed);
+    let progress = progress_in(replication::following, SKIP_NOTHING, "nothing is committed", |node| {
+        node.commit > 0
+    });
     property.require_progress(verdict, progress)
 }
 

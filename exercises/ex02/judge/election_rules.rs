@@ -1,9 +1,10 @@
 //! The checks of votes, leadership and timers on a single node. They reject only the
 //! unsafe direction of each rule of the paper's figure 2.
 
-use ex02_protocol::{Call, Entry, Position, Reply, Role, Script};
+use ex02_protocol::{Call, Entry, Getter, Position, Reply, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
+use crate::judge::getters::SKIP_COMMIT_INDEX;
 use crate::judge::inspected_calls::inspected;
 use crate::judge::inspection::{check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model};
@@ -38,11 +39,14 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         leader_stays,
         majority_is_miscalculated,
     ];
-    let verdict = check_rule(property, check_election, &fixed);
+    let verdict = check_rule(property, check_election, SKIP_COMMIT_INDEX, &fixed);
 
     let election = |_| vec![elections::unanimous_election(5)];
     let text = "the node does not lead, although every node has voted for it";
-    property.require_progress(verdict, progress_in(election, text, |node| node.role == Role::Leader))
+    property.require_progress(
+        verdict,
+        progress_in(election, SKIP_COMMIT_INDEX, text, |node| node.role == Role::Leader),
+    )
 }
 
 fn check_election(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -127,8 +131,11 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 
 /// R11: `handle_request_vote` restarts no timer if it refuses the vote and the term stays the same.
 pub fn refused_vote_does_not_reset_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_rule(property, check_refusal, &[]);
-    let progress = progress_in(elections::rivals, "no timer is set", |node| node.sets_election_timer);
+    let skipped = &[Getter::State, Getter::CommitIndex, Getter::Log];
+    let verdict = check_rule(property, check_refusal, skipped, &[]);
+    let progress = progress_in(elections::rivals, skipped, "no timer is set", |node| {
+        node.sets_election_timer
+    });
     property.require_progress(verdict, progress)
 }
 
@@ -145,7 +152,7 @@ fn check_refusal(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
 /// election timeout.
 pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     let loser_has_no_timer = inspected_scenario(elections::rivals);
-    check_rule(property, check_timer, &[loser_has_no_timer])
+    check_rule(property, check_timer, SKIP_COMMIT_INDEX, &[loser_has_no_timer])
 }
 
 /// Requires that the timer of the node's role is running.

@@ -1,6 +1,6 @@
 //! Checks of a single follower. Generated requests come from successive leaders, in any order.
 
-use ex02_protocol::{AppendRequest, Entries, Position, Reply, Script, Size, Step, steps::*};
+use ex02_protocol::{AppendRequest, Entries, Getter, Position, Reply, Script, Size, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -20,6 +20,7 @@ pub fn follower_accepts_a_matching_request(property: &mut PropertyRunner<Script>
     check_rule(
         property,
         check_acceptance,
+        &[Getter::State, Getter::CommitIndex],
         &[inspected_scenario(replication::following)],
     )
 }
@@ -52,6 +53,7 @@ pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunn
     check_rule(
         property,
         check_due_commits,
+        &[Getter::State],
         &[inspected_scenario(replication::following)],
     )
 }

@@ -1,8 +1,10 @@
 //! Runs the checks on a single node that inspect the whole node after every call.
 
-use ex02_protocol::{Call, Observation, Response, Script, Step, steps::*};
+use ex02_protocol::{Call, Getter, Observation, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, shrink};
+use proptest::prelude::*;
 
+use crate::judge::getters::skipping;
 use crate::judge::inspected_calls::inspected;
 use crate::judge::lifetimes::{TIMERS_FIRE, lifetime};
 use crate::judge::model::{Rule, enforce};
@@ -13,20 +15,33 @@ use crate::judge::{COMMAND, LONG_LOG, NODE};
 const LIFETIMES: u32 = 88;
 
 /// Checks `rule` on generated lifetimes, after which the timers fire, and then on the `fixed`
-/// scripts.
-pub fn check_rule(property: &mut PropertyRunner<Script>, rule: Rule, fixed: &[Vec<Vec<Step>>]) -> Verdict {
+/// scripts. `rule` must not depend on the `skipped` getters.
+pub fn check_rule(
+    property: &mut PropertyRunner<Script>,
+    rule: Rule,
+    skipped: &'static [Getter],
+    fixed: &[Vec<Vec<Step>>],
+) -> Verdict {
+    let lifetimes = lifetime().prop_map(move |script| skipping(skipped, script));
+    let fixed = fixed.concat().into_iter().map(|script| skipping(skipped, script));
+
     let obeys_rule = |case: &Case<'_, Script>| enforce(rule, case);
     property
         .epilogue(TIMERS_FIRE)
         .cases(LIFETIMES)
-        .forall(lifetime(), obeys_rule)
-        .and_then(|| property.every(shrink::never(fixed.concat()), obeys_rule))
+        .forall(lifetimes, obeys_rule)
+        .and_then(|| property.every(shrink::never(fixed), obeys_rule))
 }
 
 /// Returns the requirement that a state in which `happens` holds follows some call of `scenario`.
 /// Otherwise the check fails with `text`.
-pub fn progress_in(scenario: Scenario, text: &str, happens: fn(&Observation) -> bool) -> Progress<'static, Script> {
-    let script = inspected(scenario(SMALL_SETUP).concat());
+pub fn progress_in(
+    scenario: Scenario,
+    skipped: &[Getter],
+    text: &str,
+    happens: fn(&Observation) -> bool,
+) -> Progress<'static, Script> {
+    let script = skipping(skipped, inspected(scenario(SMALL_SETUP).concat()));
     let is_progress = move |response: &Response| matches!(response, Response::inspect(node) if happens(node));
     Progress::new(&script, text, is_progress)
 }

@@ -7,6 +7,7 @@ use ex02_protocol::{
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::election_rules::is_more_up_to_date;
+use crate::judge::getters::SKIP_COMMIT_INDEX;
 use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model, log_contains, term_at};
 use crate::judge::scenarios::{elections, replication};
@@ -37,10 +38,13 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         index_ignores_a_truncation,
         backlogs(),
     ];
-    let verdict = check_rule(property, check_log, &fixed);
-    let progress = progress_in(replication::following, "no entry is stored", |node| {
-        !node.log.is_empty()
-    });
+    let verdict = check_rule(property, check_log, SKIP_COMMIT_INDEX, &fixed);
+    let progress = progress_in(
+        replication::following,
+        SKIP_COMMIT_INDEX,
+        "no entry is stored",
+        |node| !node.log.is_empty(),
+    );
     property.require_progress(verdict, progress)
 }
 
@@ -154,10 +158,13 @@ pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Sc
         next_index_outlives_its_term,
         backlogs(),
     ];
-    let verdict = check_rule(property, check_requests, &fixed);
-    let progress = progress_in(replication::inheriting, "no `AppendEntries` is sent", |node| {
-        !node.appends.is_empty()
-    });
+    let verdict = check_rule(property, check_requests, SKIP_COMMIT_INDEX, &fixed);
+    let progress = progress_in(
+        replication::inheriting,
+        SKIP_COMMIT_INDEX,
+        "no `AppendEntries` is sent",
+        |node| !node.appends.is_empty(),
+    );
     property.require_progress(verdict, progress)
 }
 

@@ -1,11 +1,12 @@
 //! The progress of a connected majority after faults, and of a cluster without faults.
 
-use ex02_protocol::{Entries, NodeSet, Role, Script, Size, Step, members, node_name, steps::*};
+use ex02_protocol::{Entries, Getter, NodeSet, Role, Script, Size, Step, members, node_name, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{Node, Transition, for_each_transition};
 use crate::judge::comparison::check_fixed;
+use crate::judge::getters::{SKIP_COMMIT_INDEX, SKIP_NOTHING, skipping};
 use crate::judge::schedules::{LAST_COMMAND, schedule};
 use crate::judge::{LONG_LOG, N1, N2, N3, N5, reaching, reaching_all};
 
@@ -16,7 +17,7 @@ const SCHEDULES: u32 = 96;
 /// command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     let recovery = [heal(reaching(&[N2, N3, N5]), LAST_COMMAND)];
-    let scripts = with_suffix(schedule(Just(Size::Five)), &recovery);
+    let scripts = with_suffix(schedule_of(Size::Five), &recovery);
     property.cases(SCHEDULES).forall(scripts, recovers)
 }
 
@@ -25,7 +26,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
     let mut verdict = Verdict::Passed;
     for size in [Size::Three, Size::Four, Size::Five] {
         let recovery = [heal(reaching_all(size.nodes()), LAST_COMMAND)];
-        let scripts = with_suffix(schedule(Just(size)), &recovery);
+        let scripts = with_suffix(schedule_of(size), &recovery);
         verdict = verdict.and_then(|| property.cases(SCHEDULES).forall(scripts, recovers));
     }
 
@@ -34,13 +35,19 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
     verdict.and_then(|| check_fixed(property, vec![long_repair_never_ends], recovers))
 }
 
+/// Generates a schedule for a cluster of `size`. Progress shows in the applied commands, so the
+/// schedule skips `commit_index`.
+fn schedule_of(size: Size) -> impl Strategy<Value = Vec<Step>> {
+    schedule(Just(size)).prop_map(|script| skipping(SKIP_COMMIT_INDEX, script))
+}
+
 /// Returns a schedule of three nodes, in which n1 leads and replicates this many `commands` to n2
 /// alone.
 fn third_node_misses(commands: usize) -> Vec<Step> {
     let mut steps = vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))];
     steps.extend(vec![propose(N1); commands]);
     steps.push(replicate(N1, reaching(&[N2])));
-    steps
+    skipping(SKIP_COMMIT_INDEX, steps)
 }
 
 /// Requires that the connected nodes have applied the last command after `heal`.
@@ -96,10 +103,19 @@ pub enum Milestone {
 }
 
 impl Milestone {
+    /// Returns the getters that neither this milestone nor a property about it needs.
+    pub fn skipped_getters(self) -> &'static [Getter] {
+        match self {
+            Self::Election | Self::Replication => SKIP_COMMIT_INDEX,
+            Self::Commit => SKIP_NOTHING,
+        }
+    }
+
     /// Returns the requirement that five new nodes without faults reach this milestone, as R10
     /// says.
     pub fn progress(self) -> Progress<'static, Script> {
-        let script = [cluster(Size::Five), watch_logs(), heal(reaching_all(5), 1)];
+        let steps = vec![cluster(Size::Five), watch_logs(), heal(reaching_all(5), 1)];
+        let script = skipping(self.skipped_getters(), steps);
         Progress::checked_by(&script, move |case| {
             for_each_transition(case, |transition| self.check(transition))
         })
@@ -108,12 +124,13 @@ impl Milestone {
     /// Requires that the nodes have reached this milestone after `transition`.
     fn check(self, transition: &Transition<'_>) -> Result<(), Violation> {
         let count = |has: fn(&&Node) -> bool| transition.nodes.iter().filter(has).count();
-        let leaders = count(|node| node.role == Role::Leader);
+        // Term 0 has no election, and rules about later terms hold trivially in it.
+        let leaders = count(|node| node.role == Role::Leader && node.term > 0);
         let nodes_with_entries = count(|node| !node.log.is_empty());
         let nodes_with_commits = count(|node| node.commit > 0);
 
         let actual = match self {
-            Self::Election if leaders == 0 => "no node is elected",
+            _ if leaders == 0 => "no node is elected",
             Self::Replication if nodes_with_entries < 2 => "no entry reaches another node",
             Self::Commit if nodes_with_commits == 0 => "nothing is committed",
             _ => return Ok(()),

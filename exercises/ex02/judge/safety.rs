@@ -6,9 +6,11 @@
 use ex02_protocol::{Entry, Role, Script, node_name};
 use judge::invariants::{ElectionSafety, log_matching};
 use judge::{Case, PropertyRunner, Verdict, Violation};
+use proptest::prelude::*;
 
 use crate::judge::cluster::{Change, for_each_change, for_each_transition};
 use crate::judge::comparison::Property;
+use crate::judge::getters::skipping;
 use crate::judge::progress::Milestone;
 use crate::judge::schedules::{FAULTS_END, any_cluster_size, schedule};
 use crate::judge::search;
@@ -26,8 +28,10 @@ pub fn check_schedules(
     milestone: Milestone,
     holds: Property,
 ) -> Verdict {
+    let scripts = schedule(any_cluster_size()).prop_map(move |script| skipping(milestone.skipped_getters(), script));
+
     property.epilogue(FAULTS_END).cases(schedules);
-    let verdict = property.forall(schedule(any_cluster_size()), holds);
+    let verdict = property.forall(scripts, holds);
     property.require_progress(verdict, milestone.progress())
 }
 

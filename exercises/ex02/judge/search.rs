@@ -7,6 +7,7 @@ use judge::{Case, PropertyRunner, Search, State, Verdict};
 
 use crate::judge::cluster::for_each_transition;
 use crate::judge::comparison::Property;
+use crate::judge::getters::{SKIP_COMMIT_INDEX, skipping};
 use crate::judge::{N1, N2, N3, N4, N5, reaching};
 
 /// The number of moves after a prefix.
@@ -21,7 +22,7 @@ type Moves = fn(NodeIndex, Role) -> Vec<Vec<Step>>;
 pub fn explore_elections(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
     let deciding_request_is_delayed = vec![cluster(Size::Five), delay(N1, N3), campaign(N1, reaching(&[N2]))];
     let search = Search {
-        prefixes: vec![deciding_request_is_delayed],
+        prefixes: vec![skipping(SKIP_COMMIT_INDEX, deciding_request_is_delayed)],
         depth: DEPTH,
         scripts: 200,
     };

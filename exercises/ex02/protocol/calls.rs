@@ -39,6 +39,28 @@ impl Call {
     }
 }
 
+/// A method that the steps `inspect` and the steps of a cluster call only to report a node's state.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Getter {
+    /// `state`, which a cluster always calls.
+    State,
+    /// `commit_index`.
+    CommitIndex,
+    /// `log`, which a cluster calls only after the step `watch_logs`.
+    Log,
+}
+
+impl Getter {
+    /// Returns the name of the method.
+    pub fn method(self) -> &'static str {
+        match self {
+            Self::State => "state",
+            Self::CommitIndex => "commit_index",
+            Self::Log => "log",
+        }
+    }
+}
+
 /// The return value of a call, apart from its outputs.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
