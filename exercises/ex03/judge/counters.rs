@@ -27,9 +27,9 @@ const PNCOUNTER: Replicas<Script> = Replicas {
     look: |slot| vec![pncounter_value(slot)],
 };
 
-/// Generates an amount. Most amounts are small.
+/// Generates a positive amount. Most amounts are small.
 fn amount() -> impl Strategy<Value = u64> {
-    prop_oneof![6 => 0..5_u64, 1 => 0..100_000_u64, 1 => 0..1_u64 << 40]
+    prop_oneof![6 => 1..5_u64, 1 => 1..100_000_u64, 1 => 1..1_u64 << 40]
 }
 
 /// Generates an increment of one of the `counters`.
@@ -45,7 +45,17 @@ pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdi
         UNMERGED.prop_map(gcounter_value),
         (UNMERGED, UNMERGED, IDS).prop_map(|(slot, owner, id)| gcounter_replica_value(slot, owner, id)),
     ];
-    property.forall(some(step), matches_reference)
+    let zero_is_mishandled = vec![
+        gcounter_increment_by(A, OWN_ID, 0),
+        gcounter_value(A),
+        gcounter_increment(A, OWN_ID),
+        gcounter_increment_by(A, OWN_ID, 0),
+        gcounter_value(A),
+    ];
+
+    property
+        .forall(some(step), matches_reference)
+        .and_then(|| property.every([zero_is_mishandled], matches_reference))
 }
 
 /// R3, R11: a `GCounter` counts each increment once, and `merge` keeps each replica's larger count.
@@ -86,14 +96,20 @@ fn signed_write(counters: Range<Slot>) -> impl Strategy<Value = Step> {
     ]
 }
 
+/// Generates a call of `increment_by` or `decrement_by` on one of the `counters`.
+fn signed_amount(counters: Range<Slot>) -> impl Strategy<Value = Step> {
+    prop_oneof![
+        (counters.clone(), IDS, amount()).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
+        (counters, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
+    ]
+}
+
 /// R4: the value of a `PNCounter` is its increments minus its decrements.
 pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        2 => signed_write(REPLICAS),
-        2 => PNCOUNTER.merging(REPLICAS),
-        1 => (REPLICAS, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
-        1 => (REPLICAS, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
-        4 => REPLICAS.prop_map(pncounter_value),
+        2 => signed_write(UNMERGED),
+        2 => signed_amount(UNMERGED),
+        3 => UNMERGED.prop_map(pncounter_value),
     ];
     let total_is_rounded = vec![pncounter_increment_by(A, OWN_ID, (1 << 53) + 1), pncounter_value(A)];
 
@@ -101,6 +117,16 @@ pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) 
         .cases(128)
         .forall(some(step), matches_reference)
         .and_then(|| property.every([total_is_rounded], matches_reference))
+}
+
+/// R4: `merge` passes on the amounts of `increment_by` and `decrement_by`.
+pub fn pncounter_merge_keeps_added_amounts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let update = PNCOUNTER.among(REPLICAS, signed_amount(REPLICAS));
+    let step = prop_oneof![2 => update, 1 => REPLICAS.prop_map(pncounter_value)];
+
+    property
+        .cases(128)
+        .forall(some(step), illustrated(PNCOUNTER, matches_reference))
 }
 
 /// R4, R11: a `PNCounter` counts each increment and decrement exactly once, also after `merge`.

@@ -22,12 +22,15 @@ const MAP: Replicas<Script> = Replicas {
     look: |slot| KEYS.map(|key| map_get(slot, key.into())).to_vec(),
 };
 
-/// Generates an insertion into one of the `maps`, or a removal. [`with_distinct_values`] chooses
-/// the inserted value.
+/// Generates an insertion into one of the `maps`. [`with_distinct_values`] chooses the value.
+fn insertion(maps: Range<Slot>) -> impl Strategy<Value = Step> {
+    (maps, select(&KEYS)).prop_map(|(slot, key)| map_insert(slot, key.into(), 0))
+}
+
+/// Generates an insertion into one of the `maps`, or a removal.
 fn write(maps: Range<Slot>) -> impl Strategy<Value = Step> {
-    let insertion = (maps.clone(), select(&KEYS)).prop_map(|(slot, key)| map_insert(slot, key.into(), 0));
-    let removal = (maps, select(&KEYS)).prop_map(|(slot, key)| map_remove(slot, key.into()));
-    prop_oneof![3 => insertion, 2 => removal]
+    let removal = (maps.clone(), select(&KEYS)).prop_map(|(slot, key)| map_remove(slot, key.into()));
+    prop_oneof![3 => insertion(maps), 2 => removal]
 }
 
 /// Generates a call of `get` on one of the `maps`.
@@ -47,6 +50,15 @@ pub fn map_get_returns_the_last_value_inserted(property: &mut PropertyRunner<Scr
     property
         .cases(128)
         .forall(some(step).prop_map(with_distinct_values), matches_reference)
+}
+
+/// R10: `merge` keeps the last insertion under each key.
+pub fn map_merge_keeps_the_last_insertion(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![3 => MAP.among(REPLICAS, insertion(REPLICAS)), 1 => lookup(REPLICAS)];
+    let meeting = MAP.meeting(REPLICAS, |slot| map_get(slot, KEY.into()));
+    let scripts = some_meetings(step, meeting).prop_map(with_distinct_values);
+
+    property.forall(scripts, illustrated(MAP, one_order_explains_all_reads))
 }
 
 /// R10, R11: `insert` and `remove` override the observed writes, and `merge` picks one winner

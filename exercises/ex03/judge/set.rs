@@ -9,7 +9,7 @@ use proptest::prelude::*;
 
 use crate::judge::causality::sets_show_unremoved_insertions;
 use crate::judge::set_scripts::{
-    SET, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions, merges_from_both,
+    SET, insertion, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions, merges_from_both,
     removals_are_forgotten, replica_or_message, replicas_are_forgotten, tags_collide, update, write,
 };
 use crate::judge::{A, HISTORIES, MANY, UNMERGED};
@@ -36,6 +36,16 @@ const WRITERS: [Writer<Script>; 2] = [
 pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![write(UNMERGED), lookup(UNMERGED)];
     property.cases(256).forall(some(step), matches_reference)
+}
+
+/// R8: after `merge`, a set contains the values that either replica has inserted.
+pub fn set_merge_keeps_all_insertions(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![2 => SET.among(REPLICAS, insertion(REPLICAS)), 1 => lookup(REPLICAS)];
+
+    property.cases(128).forall(
+        some_meetings(step, meeting()),
+        illustrated(SET, sets_show_unremoved_insertions),
+    )
 }
 
 /// R8: a set keeps exactly the insertions that no `remove` has observed, also after `merge`.

@@ -25,11 +25,15 @@ fn any_value() -> impl Strategy<Value = String> {
     select(&[COMMON, COMMON, COMMON, RARE]).prop_map(str::to_owned)
 }
 
+/// Generates an insertion into one of the `sets`.
+pub fn insertion(sets: Range<Slot>) -> impl Strategy<Value = Step> {
+    (sets, any_value()).prop_map(|(slot, value)| set_insert(slot, value))
+}
+
 /// Generates an insertion into one of the `sets`, or a removal.
 pub fn write(sets: Range<Slot>) -> impl Strategy<Value = Step> {
-    let insertion = (sets.clone(), any_value()).prop_map(|(slot, value)| set_insert(slot, value));
-    let removal = (sets, any_value()).prop_map(|(slot, value)| set_remove(slot, value));
-    prop_oneof![3 => insertion, 2 => removal]
+    let removal = (sets.clone(), any_value()).prop_map(|(slot, value)| set_remove(slot, value));
+    prop_oneof![3 => insertion(sets), 2 => removal]
 }
 
 /// Generates a write, a merge or a message among `sets`.
