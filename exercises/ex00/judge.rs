@@ -16,6 +16,7 @@
 
 mod bytes;
 mod causality;
+mod decoded_order;
 mod events;
 mod generators;
 mod histories;
@@ -24,11 +25,11 @@ mod model;
 mod order;
 mod scenarios;
 
-use ex00_protocol::{Script, Slot, steps::*};
+use ex00_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
-use self::generators::{any_clock, any_get, any_merge, any_node, ticks_with};
+use self::generators::{any_clock, any_get, any_merge, any_merge_at, any_node, ticks_with};
 use self::scenarios::{after_every_node_ticked, for_similar_names, small_pairs};
 
 judge::main!(crate::driver::Driver);
@@ -43,6 +44,8 @@ const THIRD: Slot = 2;
 const EVENT_A: Slot = 0;
 const EVENT_B: Slot = 1;
 
+/// A local node that is not among the generated nodes, so a script reads its ticks only on purpose.
+const RECEIVER: &str = "R";
 /// A payload that does not matter.
 const PAYLOAD: u32 = 0;
 /// The nodes of a clock that is small beside the clock that it is merged with.
@@ -76,17 +79,20 @@ fn tick_increments_only_its_node(property: &mut PropertyRunner<Script>) -> Verdi
 /// R2: `merge` keeps the larger counter of each node, then adds 1 to the local node's counter.
 fn merge_takes_the_maximum_then_ticks(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(prop_oneof![any_merge(), any_get()]).prop_map(after_every_node_ticked);
+    let skips_the_first_tick = small_pairs(&[merge(FIRST, SECOND, RECEIVER.into()), get(FIRST, RECEIVER.into())]);
 
-    property.cases(CASES).forall(scripts, matches_reference)
+    property
+        .cases(CASES)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every(skips_the_first_tick, matches_reference))
 }
 
-/// R2: `merge` keeps the larger counter of each node of either clock, then adds 1 for the local
-/// node.
+/// R2: `merge` keeps the larger counter of each node, even if only one clock knows that node.
 fn merge_handles_nodes_missing_from_one_clock(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = ticks_with(prop_oneof![any_merge(), any_get()]);
+    let scripts = ticks_with(prop_oneof![any_merge_at(Just(RECEIVER.to_owned())), any_get()]);
 
     let skips_a_missing_node = small_pairs(&[
-        merge(FIRST, SECOND, "A".into()),
+        merge(FIRST, SECOND, RECEIVER.into()),
         get(FIRST, "A".into()),
         get(FIRST, "B".into()),
     ]);
@@ -118,7 +124,7 @@ fn known_nodes_lists_the_nodes_that_ticked(property: &mut PropertyRunner<Script>
 /// R4: `known_nodes` lists, once each, exactly the nodes with an event known through `tick` or
 /// `merge`.
 fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = ticks_with(prop_oneof![any_merge(), any_clock().prop_map(known_nodes)]);
+    let scripts = ticks_with(prop_oneof![any_merge(), any_clock().prop_map(known_nodes)]).prop_map(tick_before_merges);
     let limits_its_nodes = vec![
         tick_all(FIRST, FEW_NODES, 1),
         tick_all(SECOND, MANY_NODES, 1),
@@ -130,6 +136,19 @@ fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> V
         .cases(CASES)
         .forall(scripts, matches_reference)
         .and_then(|| property.burst(&limits_its_nodes, matches_reference))
+}
+
+/// Returns `script` with a tick of the local node before each merge, so that the known nodes do not
+/// depend on whether `merge` ticks.
+fn tick_before_merges(script: Vec<Step>) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for step in script {
+        if let Step::merge { clock, node, .. } = &step {
+            steps.push(tick(*clock, node.clone()));
+        }
+        steps.push(step);
+    }
+    steps
 }
 
 /// R7: `VectorClock::default()` is an empty clock.

@@ -1,13 +1,10 @@
-//! Checks that clocks give the true causal order, also after they are cloned or encoded.
+//! Checks that clocks give the true causal order, also after they are cloned.
 //!
 //! Counters are never read, so a clock may count differently as long as the order is right.
 
-use std::ops::RangeInclusive;
-
-use ex00_protocol::{IfBuilt, Order, Response, Script, Step, steps::*};
-use judge::generators::boundary_values;
+use ex00_protocol::{Order, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
-use proptest::{collection::vec, prelude::*};
+use proptest::prelude::*;
 
 use crate::judge::histories::{exchange, histories};
 use crate::judge::large_histories::{counter_outgrows_small_types, growing_histories, nodes_outgrow_small_buffers};
@@ -19,24 +16,21 @@ use crate::judge::{CASES, FIRST, MANY_NODES, SECOND};
 /// The number of scripts that a check takes from a generator of long scripts.
 const FEW_CASES: u32 = 6;
 
-/// Counters that are loaded from JSON, because most are too large to reach with `tick`.
-const LARGE_COUNTERS: RangeInclusive<u64> = 1 << 14..=1 << 40;
-
 /// R8: `compare` gives the causal order of the events that `tick` and `merge` have recorded.
 pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     let queries = [compare(FIRST, SECOND), compare(SECOND, FIRST)];
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
-    let confuses_names = for_similar_names(|name, similar| exchange(name, similar, clone_to));
+    let confuses_names = for_similar_names(exchange);
 
     property
         .cases(96)
-        .forall(histories(clone_to), is_causal)
+        .forall(histories(), is_causal)
         .and_then(|| check_order_cases(property, &queries, is_causal))
         .and_then(|| property.every(confuses_names, is_causal))
-        .and_then(|| property.cases(FEW_CASES).forall(growing_histories(clone_to), is_causal))
+        .and_then(|| property.cases(FEW_CASES).forall(growing_histories(), is_causal))
         .and_then(|| property.burst(&stops_after_1024_nodes, is_causal))
-        .and_then(|| property.burst(&counter_outgrows_small_types(clone_to), is_causal))
-        .and_then(|| property.burst(&nodes_outgrow_small_buffers(clone_to), is_causal))
+        .and_then(|| property.burst(&counter_outgrows_small_types(), is_causal))
+        .and_then(|| property.burst(&nodes_outgrow_small_buffers(), is_causal))
 }
 
 /// R8: `a.happened_before(&b)` is true exactly when calls of `tick` and `merge` lead from `a` to
@@ -53,7 +47,7 @@ pub fn is_concurrent_with_follows_the_causal_history(property: &mut PropertyRunn
 
 /// Checks `predicate` on the timestamps of generated histories, and on fixed scripts.
 fn check_predicate(property: &mut PropertyRunner<Script>, predicate: Query) -> Verdict {
-    let scripts = histories(clone_to).prop_map(move |script| replace_comparisons(script, predicate));
+    let scripts = histories().prop_map(move |script| replace_comparisons(script, predicate));
     let both_directions = [predicate(FIRST, SECOND), predicate(SECOND, FIRST)];
 
     property
@@ -70,30 +64,6 @@ fn replace_comparisons(mut script: Vec<Step>, predicate: Query) -> Vec<Step> {
         }
     }
     script
-}
-
-/// R5: `compare` gives the causal order, also of clocks that went through `to_bytes` and
-/// `from_bytes`.
-pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let confuses_names = for_similar_names(|name, similar| exchange(name, similar, transport));
-    let truncates_counters = boundary_values(LARGE_COUNTERS)
-        .into_iter()
-        .map(transport_large)
-        .collect();
-
-    let mut mistakes = confuses_names;
-    mistakes.push(truncates_counters);
-
-    let large_counters = vec(LARGE_COUNTERS.prop_map(transport_large), 1..4);
-    let large_clocks = prop_oneof![growing_histories(transport), large_counters];
-
-    property
-        .cases(32)
-        .forall(histories(transport), is_causal)
-        .and_then(|| property.every(mistakes, is_causal))
-        .and_then(|| property.cases(FEW_CASES).forall(large_clocks, is_causal))
-        .and_then(|| property.burst(&counter_outgrows_small_types(transport), is_causal))
-        .and_then(|| property.burst(&nodes_outgrow_small_buffers(transport), is_causal))
 }
 
 /// Requires each comparison to give the true order, for as long as the model can decide the order.
@@ -116,19 +86,6 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (Step::is_concurrent_with { clock, other }, Response::is_concurrent_with(actual)) => {
                 check_answer(at, model.clock_order(*clock, *other), Order::Concurrent, *actual)?;
-            }
-            (_, Response::transport(refusal @ Err(_))) => {
-                return Err(Violation::new(at, "Ok(..)", format!("{refusal:?}")));
-            }
-            (_, Response::transport_large(IfBuilt(Some([with_itself, with_copy])))) => {
-                ensure!(
-                    with_copy == with_itself,
-                    Violation::new(
-                        at,
-                        format!("[{with_itself:?}, {with_itself:?}]"),
-                        format!("[{with_itself:?}, {with_copy:?}]")
-                    )
-                );
             }
             _ => {}
         }

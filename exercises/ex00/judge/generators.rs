@@ -40,9 +40,14 @@ pub fn any_get() -> impl Strategy<Value = Step> {
 
 /// Generates a merge between two different clocks.
 pub fn any_merge() -> impl Strategy<Value = Step> {
+    any_merge_at(any_node())
+}
+
+/// Like [`any_merge`], with a generator of the local node.
+pub fn any_merge_at(local_node: impl Strategy<Value = String>) -> impl Strategy<Value = Step> {
     let nonzero_offset = 1..CLOCKS.end;
 
-    (any_clock(), nonzero_offset, any_node()).prop_map(|(receiver, offset, node)| {
+    (any_clock(), nonzero_offset, local_node).prop_map(|(receiver, offset, node)| {
         let message = (receiver + offset) % CLOCKS.end;
         merge(receiver, message, node)
     })

@@ -13,9 +13,6 @@ const PLAIN_NAMES: [&str; MAX_PROCESSES as usize] = ["A", "B", "C", "D", "E", "F
 /// Names of processes that are easily confused.
 const CONFUSABLE_NAMES: [&str; MAX_PROCESSES as usize] = ["n1", "n10", "N1", "1", "n1 ", "é", "a:1,b", "n2"];
 
-/// Returns the step that copies a clock: `clone_to`, or `transport`, which goes through bytes.
-pub type CopyClock = fn(original: Slot, copy: Slot) -> Step;
-
 /// Returns a `compare` step for each ordered pair of `clocks`, including each clock with itself.
 pub fn compare_all_pairs(clocks: &[Slot]) -> Vec<Step> {
     let mut steps = Vec::new();
@@ -79,17 +76,17 @@ fn any_event(processes: usize) -> impl Strategy<Value = Event> {
 
 /// Generates histories of local events, receptions and restarts of several processes. A history
 /// ends by comparing all its timestamps.
-pub fn histories(copy: CopyClock) -> impl Strategy<Value = Vec<Step>> {
+pub fn histories() -> impl Strategy<Value = Vec<Step>> {
     let names = select(vec![PLAIN_NAMES, CONFUSABLE_NAMES]);
     let process_count = 2..=usize::from(MAX_PROCESSES);
     let events = process_count.prop_flat_map(|count| vec(any_event(count), 2..14));
 
-    (names, events).prop_map(move |(names, events)| history_script(&names, &events, copy))
+    (names, events).prop_map(|(names, events)| history_script(&names, &events))
 }
 
 /// Returns the steps of `events`. After each event, the clock of its process is copied to a new
 /// timestamp. The script ends by comparing all timestamps.
-fn history_script(names: &[&'static str], events: &[Event], copy: CopyClock) -> Vec<Step> {
+fn history_script(names: &[&'static str], events: &[Event]) -> Vec<Step> {
     let mut processes = Vec::new();
     for (clock, &name) in (0..).zip(names) {
         processes.push(Process {
@@ -117,7 +114,7 @@ fn history_script(names: &[&'static str], events: &[Event], copy: CopyClock) -> 
                 script.push(merge(process.clock, message, name.into()));
             }
             (Action::RestartFromCopy, _) => {
-                script.push(copy(process.clock, process.clock));
+                script.push(clone_to(process.clock, process.clock));
                 script.push(tick(process.clock, name.into()));
             }
             // An action that has no timestamp to receive is also a local event.
@@ -125,7 +122,7 @@ fn history_script(names: &[&'static str], events: &[Event], copy: CopyClock) -> 
         }
 
         let timestamp = FIRST_TIMESTAMP + event_number;
-        script.push(copy(process.clock, timestamp));
+        script.push(clone_to(process.clock, timestamp));
         process.last_timestamp = Some(timestamp);
         timestamps.push(timestamp);
     }
@@ -142,7 +139,7 @@ pub fn receive_empty_clock(clock: Slot, node: &str) -> Step {
 
 /// Returns a history in which two nodes have concurrent events, and then hear from each other. The
 /// first node then restarts from a copy of its clock, and all clocks are compared.
-pub fn exchange(first_node: &str, second_node: &str, copy: CopyClock) -> Vec<Step> {
+pub fn exchange(first_node: &str, second_node: &str) -> Vec<Step> {
     const FROM_FIRST: Slot = FIRST_TIMESTAMP;
     const FROM_SECOND: Slot = FIRST_TIMESTAMP + 1;
     const REPLY: Slot = FIRST_TIMESTAMP + 2;
@@ -151,14 +148,14 @@ pub fn exchange(first_node: &str, second_node: &str, copy: CopyClock) -> Vec<Ste
         // The concurrent events.
         tick(FIRST, first_node.into()),
         tick(SECOND, second_node.into()),
-        copy(FIRST, FROM_FIRST),
-        copy(SECOND, FROM_SECOND),
+        clone_to(FIRST, FROM_FIRST),
+        clone_to(SECOND, FROM_SECOND),
         // A message and its reply.
         merge(FIRST, FROM_SECOND, first_node.into()),
-        copy(FIRST, REPLY),
+        clone_to(FIRST, REPLY),
         merge(SECOND, REPLY, second_node.into()),
         // The restart.
-        copy(FIRST, FIRST),
+        clone_to(FIRST, FIRST),
         tick(FIRST, first_node.into()),
     ];
     script.extend(compare_all_pairs(&[FIRST, SECOND, FROM_FIRST, FROM_SECOND, REPLY]));

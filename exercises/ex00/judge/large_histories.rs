@@ -3,7 +3,7 @@
 use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::histories::{CopyClock, compare_all_pairs, receive_empty_clock};
+use crate::judge::histories::{compare_all_pairs, receive_empty_clock};
 use crate::judge::scenarios::Size;
 use crate::judge::{FIRST, MANY_NODES, SECOND};
 
@@ -16,7 +16,7 @@ const RECEIVING_NODE: &str = "z";
 
 /// Returns a history in which a sender's clock grows in stages, and a receiver gets a message after
 /// each stage. The history ends by comparing every clock that the sender or the receiver has had.
-fn growing_sender(stages: &[Size], copy: CopyClock) -> Vec<Step> {
+fn growing_sender(stages: &[Size]) -> Vec<Step> {
     let mut script = Vec::new();
     let mut compared = vec![SENDER];
     let mut free_slot = FIRST_TIMESTAMP;
@@ -27,7 +27,7 @@ fn growing_sender(stages: &[Size], copy: CopyClock) -> Vec<Step> {
         free_slot += 2;
 
         script.push(added_ticks.add_to(SENDER));
-        script.push(copy(SENDER, message));
+        script.push(clone_to(SENDER, message));
         script.push(merge(RECEIVER, message, RECEIVING_NODE.into()));
         script.push(clone_to(RECEIVER, after_reception));
         compared.extend([message, after_reception]);
@@ -43,15 +43,15 @@ fn growing_sender(stages: &[Size], copy: CopyClock) -> Vec<Step> {
 }
 
 /// Generates histories whose sender grows to tens of nodes, with counters of one or two digits.
-pub fn growing_histories(copy: CopyClock) -> impl Strategy<Value = Vec<Step>> {
+pub fn growing_histories() -> impl Strategy<Value = Vec<Step>> {
     let stage = (1..40_u16, 1..12_u32).prop_map(|(nodes, ticks)| Size { nodes, ticks });
 
-    vec(stage, 2..5).prop_map(move |stages| growing_sender(&stages, copy))
+    vec(stage, 2..5).prop_map(|stages| growing_sender(&stages))
 }
 
 /// Returns a history in which a counter is sent just before and after it outgrows one digit, one
 /// byte and two bytes. The history catches a counter that is kept as text or in a small integer.
-pub fn counter_outgrows_small_types(copy: CopyClock) -> Vec<Step> {
+pub fn counter_outgrows_small_types() -> Vec<Step> {
     const SENT_COUNTERS: [u32; 7] = [9, 10, 255, 256, 65_535, 65_536, 65_537];
 
     let mut stages = Vec::new();
@@ -61,13 +61,13 @@ pub fn counter_outgrows_small_types(copy: CopyClock) -> Vec<Step> {
         previous_counter = counter;
     }
 
-    growing_sender(&stages, copy)
+    growing_sender(&stages)
 }
 
 /// Returns a history in which the sender's clock gets more nodes than one byte can count, and then
 /// more than 1024 nodes. The history catches a clock that has a fixed capacity.
-pub fn nodes_outgrow_small_buffers(copy: CopyClock) -> Vec<Step> {
+pub fn nodes_outgrow_small_buffers() -> Vec<Step> {
     const SENT_NODE_COUNTS: [u16; 3] = [60, 256, MANY_NODES];
 
-    growing_sender(&SENT_NODE_COUNTS.map(Size::with_nodes), copy)
+    growing_sender(&SENT_NODE_COUNTS.map(Size::with_nodes))
 }
