@@ -402,7 +402,8 @@ runner::protocol! {
         /// Tells a member that p0 suspects it.
         fn accuse(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect]);";
         /// Tells a member that p0 suspects it at incarnation 0, whatever its incarnation is now.
-        fn accuse_late(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect (incarnation: 0)]);";
+        fn accuse_late(member: Peer) =>
+            "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect (incarnation: 0)]);";
         /// Stops a member.
         fn kill(member: Peer) => "// p{member} stops";
         /// Lets a member leave, and stops the member.

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use crate::judge::histories::{
     MakeRecord, peer_histories, plain_record, short_timeouts, unordered_updates, versioned_record,
 };
-use crate::judge::messages::{alive, all_in, report, silence, update, watch};
+use crate::judge::messages::{alive, all_in, ping, ping_req, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
 use crate::judge::progress::some_probe;
 use crate::judge::scenario::Scenario;
@@ -84,6 +84,7 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
 /// R9, R7, R12: no member is suspected, declared `Dead` or forgotten too early.
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.every(early_timeouts().map(with_optional_timers), holds_only_safe_records);
+    let verdict = verdict.and_then(|| property.every(requests_revive_their_sender(), holds_only_safe_records));
     let verdict = property.require_progress(verdict, some_probe());
 
     let histories = peer_histories(short_timeouts()).prop_map(with_optional_timers);
@@ -112,6 +113,16 @@ fn early_timeouts() -> [Vec<Step>; 4] {
         returned_member_is_forgotten,
     ]
     .map(Scenario::into_script)
+}
+
+/// Returns scripts in which a late `Ping` or `PingReq` arrives from a member that is dead.
+fn requests_revive_their_sender() -> [Vec<Step>; 2] {
+    let requests = [ping(P2, 1), ping_reqs(vec![ping_req(P2, P1, 1)])];
+    requests.map(|request| {
+        Scenario::with_peers(2)
+            .then([report(P2, Dead, 0), request])
+            .into_script()
+    })
 }
 
 /// Returns a script for each pair of states and each order of their incarnations. The second update
