@@ -22,11 +22,16 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
     let confuses_names = for_similar_names(exchange);
 
+    // The node receives its own last timestamp into a new clock.
+    let mut ticks_before_the_maximum = vec![tick(FIRST, "A".into()), merge(SECOND, FIRST, "A".into())];
+    ticks_before_the_maximum.extend_from_slice(&queries);
+
     property
         .cases(96)
         .forall(histories(), is_causal)
         .and_then(|| check_order_cases(property, &queries, is_causal))
         .and_then(|| property.every(confuses_names, is_causal))
+        .and_then(|| property.every([ticks_before_the_maximum], is_causal))
         .and_then(|| property.cases(FEW_CASES).forall(growing_histories(), is_causal))
         .and_then(|| property.burst(&stops_after_1024_nodes, is_causal))
         .and_then(|| property.burst(&counter_outgrows_small_types(), is_causal))
