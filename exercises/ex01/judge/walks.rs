@@ -7,6 +7,7 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::generators::{position, small_rings};
 use crate::judge::model::{Query, queries};
 use crate::judge::points::{Circle, KnownPoints, read_points_first};
+use crate::judge::progress::require_distinct_points;
 use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 /// R3: the primary of `lookup_hash` is the node of the next point, always in the same direction.
@@ -16,7 +17,8 @@ pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) ->
         lookups.push(owners_near_points(RING));
         read_points_first(ring.then(lookups))
     });
-    property.cases(FEW_CASES).forall(scripts, walks_in_one_direction)
+    let verdict = property.cases(FEW_CASES).forall(scripts, walks_in_one_direction);
+    require_distinct_points(property, verdict)
 }
 
 /// R13: `lookup_hash` returns the first distinct nodes of one walk: the primary, then the replicas.
