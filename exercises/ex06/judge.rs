@@ -95,6 +95,8 @@ const CASES: u32 = 128;
 const FEW_CASES: u32 = 64;
 /// The number of generated scripts in a check that sleeps often.
 const SLEEPING_CASES: u32 = 12;
+/// The number of generated scripts that wait for a deadline which their calls must beat.
+const TIMED_CASES: u32 = 6;
 
 /// A script of this exercise's protocol, and the responses to it.
 type Case<'a> = judge::Case<'a, Script>;

@@ -7,6 +7,8 @@ use runner::collections::VecSet;
 
 /// The most keys that are tried to reach every partition of a topic.
 const MAX_KEYS: u32 = 512;
+/// The number of different paddings of these keys.
+const KEY_LENGTHS: usize = 13;
 /// The most polls with which one member reads all its messages.
 const MAX_POLLS: usize = 8;
 
@@ -116,7 +118,9 @@ fn publish_to_every_partition(driver: &mut Driver, topic: Slot) {
             break;
         }
 
-        let message = driver.next_message(Some(format!("user-{number}").into_bytes()));
+        // The keys differ in their first byte and their length, so that a weak hash hides no owner.
+        let padding = "-".repeat(number as usize % KEY_LENGTHS);
+        let message = driver.next_message(Some(format!("{number}{padding}").into_bytes()));
         if let Ok(receipt) = driver.broker.publish(&topic_name(topic), message) {
             unreached.remove(&receipt.partition);
         }

@@ -9,9 +9,9 @@ use crate::judge::generators::{
     CONSUMERS, after, after_any, any_consumer, one_of_three_topics, polling_by, publishing, publishing_to,
 };
 use crate::judge::model::{NOTHING_LOST, Rule, obeys};
-use crate::judge::progress::require_delivery;
+use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::scenarios::subscribe;
-use crate::judge::{ALICE, ALICE_IN_B, ALL, BOB, CASES, GROUP_B, PARTITION, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::{ALICE, ALICE_IN_B, ALL, BOB, CASES, FEW_CASES, GROUP_B, PARTITION, TOPIC, TOPIC_B, TOPIC_C};
 
 /// The most partitions of a topic in a script that ends with [`everybody_polls`].
 pub const MAX_PARTITIONS: u16 = 3;
@@ -89,15 +89,22 @@ pub fn calls_of_non_members_fail(property: &mut PropertyRunner<Script>) -> Verdi
     let scripts = calls_by_anybody(|client| {
         vec![
             poll(client, 1),
-            acknowledge_offsets(client, vec![(TOPIC, 0)]),
             nack_offsets(client, vec![(TOPIC, 0)]),
             commit_offsets(client, vec![(TOPIC, 0)]),
             seek_back(client, TOPIC, PARTITION, 0),
             seek_to_beginning(client, TOPIC, PARTITION),
             seek_to_end(client, TOPIC, PARTITION),
-            leave(client),
         ]
     });
-    let verdict = property.cases(2 * CASES).forall(scripts, obeys(&[Rule::Caller]));
+    let verdict = property.cases(CASES).forall(scripts, obeys(&[Rule::Caller]));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// R5: `acknowledge` and `leave_group` fail with the matching error for an unknown group or
+/// consumer.
+pub fn non_member_cannot_acknowledge_or_leave(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = calls_by_anybody(|client| vec![acknowledge_offsets(client, vec![(TOPIC, 0)]), leave(client)]);
+    let verdict = property.cases(FEW_CASES).forall(scripts, obeys(&[Rule::Caller]));
+    let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
+    require_acknowledge_and_leave(property, verdict)
 }

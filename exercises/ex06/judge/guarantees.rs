@@ -87,42 +87,47 @@ pub fn exactly_once_delivers_each_message_once(property: &mut PropertyRunner<Scr
     ];
     let ending = [drain(GROUP)];
     let scripts = with_suffix(after(setup, steps, 30), &ending);
-    let fixed = shrink::never([equal_contents_make_a_duplicate()]);
 
-    let verdict = property
-        .cases(CASES)
-        .forall(scripts, obeys(&[Rule::Delivery]))
-        .and_then(|| property.every(fixed, delivers_two_messages));
+    let verdict = property.cases(CASES).forall(scripts, obeys(&[Rule::Delivery]));
     require_delivery(property, Semantics::ExactlyOnce, verdict)
 }
 
-/// Returns a script in which a group with `ExactlyOnce` reads two messages with equal contents.
-fn equal_contents_make_a_duplicate() -> Vec<Step> {
-    vec![
+/// R4: with `ExactlyOnce`, `poll` delivers both of two messages with equal contents.
+pub fn exactly_once_delivers_messages_with_equal_contents(property: &mut PropertyRunner<Script>) -> Verdict {
+    let equal_contents_make_a_duplicate = [
         create(TOPIC, 1),
         join(ALICE, vec![TOPIC], Semantics::ExactlyOnce),
         publish_contents(TOPIC, unusual_contents()),
         publish_contents(TOPIC, unusual_contents()),
-        drain(GROUP),
-    ]
+        poll(ALICE, ALL),
+        acknowledge(ALICE),
+        poll(ALICE, ALL),
+    ];
+
+    let verdict = property.every(shrink::never([equal_contents_make_a_duplicate]), delivers_two_messages);
+    require_delivery(property, Semantics::ExactlyOnce, verdict)
 }
 
-/// Requires that each drain delivers at least two messages, unless the broker has refused one.
+/// Requires that the polls of a script deliver at least two messages, unless the broker has refused
+/// a message.
 fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
+    let mut delivered = Vec::new();
+    let mut last_poll = 0;
     for (at, _, response) in case.steps() {
         match response {
-            Response::publish_contents(false) => break,
-            Response::drain(drained) => {
-                let has_both = drained.records().count() >= 2;
-                let expected = "m1 and m2, which have different IDs";
-                let violation = Violation::new(at, expected, format!("{drained:?}"));
-                ensure!(
-                    has_both,
-                    violation.rule("R4: two messages with equal contents are both delivered.")
-                );
+            Response::publish_contents(false) => return Ok(()),
+            Response::poll(result) => {
+                delivered.extend(result.iter().flatten());
+                last_poll = at;
             }
             _ => {}
         }
     }
+
+    let expected = "m1 and m2, which have different IDs";
+    ensure!(
+        delivered.len() >= 2,
+        Violation::new(last_poll, expected, format!("{delivered:?}"))
+    );
     Ok(())
 }

@@ -1,20 +1,23 @@
 //! Generates the histories of the critical checks.
 //!
-//! A history opens with two topics and a member in each group, and goes on with random moves. Most
-//! histories end with a *handover*: all members leave, and a new member of each group must receive
-//! every message that was not acknowledged.
+//! A history opens with two topics and a member in each group, and goes on with random moves.
+//!
+//! Members leave only in the histories of the membership check, so that a mistake in `leave_group`
+//! fails no other critical check. These histories end with a *handover*: all members leave, and a
+//! new member of each group must receive every message that was not acknowledged.
 
 use ex06_protocol::{Client, Slot, Step, WAIT_MS, steps::*};
 use judge::Epilogue;
-use proptest::{bool::weighted, prelude::*, sample::select};
+use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 
-use crate::judge::generators::{CONSUMERS, any_consumer, key, publishing_to};
-use crate::judge::moves::{Moves, Part, ordinary_moves, reading_moves};
+use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
+use crate::judge::moves::{Moves, Part, moves_with_departures, moves_with_joins, rejecting_moves, steady_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
-use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, TOPIC, TOPIC_B, TOPIC_C};
 
-/// A timeout or a retention that many calls can beat, but that a script can afford to outlast.
-const DEADLINE_MS: u64 = 20;
+/// A timeout or a retention that many calls can beat, but that a script can afford to outlast. The
+/// calls beat it even if each empty poll sleeps for a millisecond.
+const DEADLINE_MS: u64 = 60;
 
 /// A `max_unacked_messages` that polls often reach.
 pub const LOW_LIMIT: u8 = 2;
@@ -83,10 +86,9 @@ fn handover(group_count: Slot) -> Part {
     concatenate(vec![always(&departures), idle_cleanup.boxed(), always(&arrivals)])
 }
 
-/// Generates `setup`, an opening, some `moves`, drains and a handover, in `group_count` groups.
-pub fn histories(setup: &[Step], group_count: Slot, moves: &Moves) -> Part {
+/// Generates an opening, some `moves`, drains and a handover, in `group_count` groups.
+fn histories_with_handover(group_count: Slot, moves: &Moves) -> Part {
     concatenate(vec![
-        always(setup),
         opening(group_count),
         moves.sequence(),
         drains(group_count),
@@ -94,12 +96,27 @@ pub fn histories(setup: &[Step], group_count: Slot, moves: &Moves) -> Part {
     ])
 }
 
+/// Generates an opening of two groups, in which the first group also gets a second member.
+fn steady_opening() -> Part {
+    concatenate(vec![opening(2), always(&[subscribe(BOB, &[TOPIC])])])
+}
+
+/// Generates `setup`, a steady opening, some `moves` and drains.
+fn steady_histories(setup: &[Step], moves: &Moves) -> Part {
+    concatenate(vec![always(setup), steady_opening(), moves.sequence(), drains(2)])
+}
+
 /// Generates histories of one group whose members change often.
 pub fn histories_with_many_members() -> Part {
-    let mut moves = ordinary_moves(1);
+    let mut moves = moves_with_departures(1);
     moves.add(2, any_consumer().prop_map(|client| subscribe(client, &[TOPIC])));
     moves.add(1, any_consumer().prop_map(leave));
-    histories(&[], 1, &moves)
+    histories_with_handover(1, &moves)
+}
+
+/// Generates histories of two groups whose members change.
+pub fn histories_with_two_groups() -> Part {
+    histories_with_handover(2, &moves_with_departures(2))
 }
 
 /// Generates histories of one group whose polls often exceed `max_unacked_messages`.
@@ -109,42 +126,52 @@ pub fn histories_with_limit() -> Part {
     concatenate(vec![
         always(&[limit_unacked(LOW_LIMIT)]),
         opening(1),
-        ordinary_moves(1).sequence(),
+        moves_with_departures(1).sequence(),
         handover(1),
     ])
 }
 
+/// Generates histories in which some messages are published in batches.
+pub fn histories_with_batches() -> Part {
+    let batches = (one_of_two_topics(), vec(key(), 1..5));
+
+    let mut moves = steady_moves(2);
+    moves.add(3, batches.prop_map(|(topic, keys)| publish_batch(topic, keys)));
+    steady_histories(&[], &moves)
+}
+
 /// Generates histories in which cleanups empty a third topic, whose retention is brief.
 pub fn histories_with_brief_retention() -> Part {
-    let mut moves = ordinary_moves(2);
+    let setup = [create_with_retention(TOPIC_C, BRIEF_MS), subscribe(CAROL, &[TOPIC_C])];
+
+    let mut moves = steady_moves(2);
     moves.add(6, publishing_to(Just(TOPIC_C)));
     moves.add(3, Just(cleanup()));
-    histories(&[create_with_retention(TOPIC_C, BRIEF_MS)], 2, &moves)
+    steady_histories(&setup, &moves)
 }
 
 /// Generates histories in which cleanups find old and fresh timestamps in one partition, in any
 /// order.
 pub fn histories_with_old_messages() -> Part {
-    let mut moves = ordinary_moves(2);
+    let mut moves = steady_moves(2);
     moves.add(8, key().prop_map(|key| publish_old(TOPIC, key)));
     moves.add(4, Just(cleanup_at_once()));
-    histories(&[], 2, &moves)
+    steady_histories(&[], &moves)
 }
 
 /// Generates histories in whose middle all messages so far expire in real time. The second half is
 /// timed, so its messages must survive its cleanups.
 pub fn histories_with_expiry() -> Part {
-    let mut moves = ordinary_moves(2);
+    let mut moves = steady_moves(2);
     moves.add(4, Just(cleanup_at_once()));
 
     concatenate(vec![
         always(&[retention(DEADLINE_MS)]),
-        opening(2),
+        steady_opening(),
         moves.sequence(),
         always(&[sleep(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
         moves.sequence(),
         drains(2),
-        handover(2),
         always(&[is_within(DEADLINE_MS)]),
     ])
 }
@@ -156,7 +183,7 @@ pub fn histories_with_timeouts() -> Part {
         vec![ack_timeout(BRIEF_MS)],
         vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
     ]);
-    let mut moves = ordinary_moves(2);
+    let mut moves = moves_with_joins(2);
     moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(sleep));
 
     concatenate(vec![
@@ -166,7 +193,6 @@ pub fn histories_with_timeouts() -> Part {
         // All held messages time out, so no member stays at its limit.
         always(&[wait()]),
         drains(2),
-        handover(2),
     ])
 }
 
@@ -177,7 +203,7 @@ pub fn histories_with_timely_acknowledgements() -> Part {
     const READERS: [Client; 2] = [ALICE, ALICE_IN_B];
 
     let joins = READERS.map(|reader| subscribe(reader, &[TOPIC, TOPIC_B]));
-    let moves = reading_moves(&select(&READERS).boxed());
+    let moves = rejecting_moves(&select(&READERS).boxed());
 
     concatenate(vec![
         always(&[ack_timeout(DEADLINE_MS)]),

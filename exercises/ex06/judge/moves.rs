@@ -38,27 +38,33 @@ pub fn nth_held() -> impl Strategy<Value = u8> {
     0..3_u8
 }
 
-/// Returns the moves that publish to two topics, and in which generated `clients` poll,
-/// acknowledge, reject and rejoin.
+/// Returns the moves that publish to two topics, and in which generated `clients` poll and
+/// acknowledge. These moves give no message back.
 pub fn reading_moves(clients: &BoxedStrategy<Client>) -> Moves {
     let topics = prop_oneof![3 => Just(TOPIC), 1 => Just(TOPIC_B)];
-    let client = || clients.clone();
 
     let mut moves = Moves::default();
     moves.add(10, publishing_to(topics));
-    moves.add(10, polling_by(client()));
-    moves.add(3, client().prop_map(acknowledge));
+    moves.add(10, polling_by(clients.clone()));
+    moves.add(3, clients.clone().prop_map(acknowledge));
     moves.add(
         2,
-        (client(), nth_held()).prop_map(|(client, nth)| acknowledge_up_to(client, nth)),
+        (clients.clone(), nth_held()).prop_map(|(client, nth)| acknowledge_up_to(client, nth)),
     );
+    moves
+}
+
+/// Returns [`reading_moves`], and moves in which `clients` reject messages.
+pub fn rejecting_moves(clients: &BoxedStrategy<Client>) -> Moves {
+    let client = || clients.clone();
+
+    let mut moves = reading_moves(clients);
     moves.add_runs(2, client().prop_map(|client| vec![poll(client, 1), nack(client)]));
     moves.add(
         2,
         (client(), nth_held()).prop_map(|(client, nth)| nack_nth(client, nth)),
     );
     moves.add_runs(1, client().prop_map(reject_in_two_topics));
-    moves.add(1, client().prop_map(rejoin));
     moves
 }
 
@@ -75,9 +81,17 @@ pub fn reject_in_two_topics(client: Client) -> Vec<Step> {
     steps
 }
 
-/// Returns the moves of ordinary operation in the first `group_count` groups: reading, joining,
-/// leaving and cleaning up.
-pub fn ordinary_moves(group_count: Slot) -> Moves {
+/// Returns the moves of the first `group_count` groups while their members stay and reject nothing:
+/// reading and cleaning up.
+pub fn steady_moves(group_count: Slot) -> Moves {
+    let mut moves = reading_moves(&client_of_groups(group_count));
+    moves.add(1, Just(cleanup_at_once()));
+    moves
+}
+
+/// Returns the moves of the first `group_count` groups while no member leaves: reading, rejecting,
+/// joining and cleaning up.
+pub fn moves_with_joins(group_count: Slot) -> Moves {
     let clients = client_of_groups(group_count);
     let subscriptions = select(vec![
         vec![TOPIC],
@@ -85,12 +99,20 @@ pub fn ordinary_moves(group_count: Slot) -> Moves {
         vec![TOPIC, TOPIC_B, TOPIC_C],
         vec![TOPIC_B],
     ]);
-    let joining = (clients.clone(), subscriptions);
 
-    let mut moves = reading_moves(&clients);
+    let mut moves = rejecting_moves(&clients);
+    let joining = (clients, subscriptions);
     moves.add(3, joining.prop_map(|(client, topics)| subscribe(client, &topics)));
-    moves.add(2, clients.prop_map(leave));
     moves.add(1, Just(cleanup_at_once()));
+    moves
+}
+
+/// Returns [`moves_with_joins`], and moves in which members leave or a group is rebalanced.
+pub fn moves_with_departures(group_count: Slot) -> Moves {
+    let mut moves = moves_with_joins(group_count);
+    moves.add(2, client_of_groups(group_count).prop_map(leave));
+    moves.add(1, client_of_groups(group_count).prop_map(rejoin));
+    moves.add(1, (0..group_count).prop_map(rebalance));
     moves
 }
 

@@ -4,7 +4,7 @@ use ex06_protocol::{Response, Script, Semantics, steps::*, topic_name};
 use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::scenarios::{create_with_retention, published};
-use crate::judge::{ALICE, BRIEF_MS, TOPIC};
+use crate::judge::{ALICE, BRIEF_MS, PARTITION, TOPIC};
 
 /// Turns a passing `verdict` into a failure unless a published message is delivered to a consumer
 /// with these `semantics`.
@@ -54,5 +54,14 @@ pub fn require_rejection(property: &mut PropertyRunner<Script>, verdict: Verdict
 
     let is_rejected = |response: &Response| *response == Response::nack(Ok(()));
     let progress = Progress::new(&script, "`nack` is refused", is_rejected);
+    property.require_progress(verdict, progress)
+}
+
+/// Turns a passing `verdict` into a failure unless a seek to offset 0 brings back a message.
+pub fn require_replay(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let seek_to_offset_zero = seek_back(ALICE, TOPIC, PARTITION, u8::MAX);
+    let script = published(3, &[poll_contents(ALICE, 3), seek_to_offset_zero, poll(ALICE, 3)]);
+
+    let progress = Progress::new(&script, "`seek` replays no message", is_delivery);
     property.require_progress(verdict, progress)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex06_protocol::{Client, Response, Script, Semantics, Share, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::generators::{after, after_any, any_consumer, polling_by, publishing};
@@ -76,6 +76,35 @@ fn check_shares(at: usize, shares: &[Share], partition_count: u32) -> Result<(),
         return Ok(());
     };
     Err(Violation::new(at, expected, format!("{shares:?}")))
+}
+
+/// R6: with two partitions for each member of a group, every member owns a partition.
+pub fn partitions_are_assigned_to_every_member(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = Vec::new();
+    for member_count in 2..=MAX_MEMBERS {
+        // If the division leaves a remainder, ranges of the rounded-up size may leave a member idle.
+        let mut script = vec![create(TOPIC, 2 * u16::from(member_count))];
+        script.extend((0..member_count).map(|consumer| subscribe(member(consumer), &[TOPIC])));
+        script.push(owners(GROUP, TOPIC));
+        scripts.push(script);
+    }
+
+    let verdict = property.every(shrink::never(scripts), has_no_idle_member);
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// Requires that each step `owners` shows a partition for each subscriber.
+fn has_no_idle_member(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::owners(shares) = response {
+            let has_idle_member = shares.iter().any(|share| share.partitions.is_empty());
+            ensure!(
+                !has_idle_member,
+                Violation::new(at, "a partition for each member", format!("{shares:?}"))
+            );
+        }
+    }
+    Ok(())
 }
 
 /// R6: after `rebalance_group`, the members share the partitions, and no message is lost or

@@ -6,14 +6,14 @@ use judge::{PropertyRunner, Verdict};
 use crate::judge::bursts::check_departure_burst;
 use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
-    histories_with_timeouts,
+    histories_with_timeouts, histories_with_two_groups,
 };
 use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
-use crate::judge::scenarios::{configured, published, subscribe};
+use crate::judge::scenarios::{configured, published, subscribe, two_topics};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
-use crate::judge::{ALICE, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TOPIC};
+use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TIMED_CASES, TOPIC};
 
 /// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
 /// acknowledged.
@@ -27,6 +27,10 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
             cases: PAIR_CASES,
             histories: histories_with_limit(),
         },
+        Sample {
+            cases: PAIR_CASES,
+            histories: histories_with_two_groups(),
+        },
     ];
     let messages_of_a_former_member_still_count = configured(
         limit_unacked(LOW_LIMIT),
@@ -35,6 +39,7 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     let mut fixed = handover_mistakes();
     fixed.push(messages_of_a_former_member_still_count);
     fixed.push(messages_of_a_reassigned_partition_are_lost());
+    fixed.push(timed_out_messages_leave_with_their_holder());
 
     let verdict = property
         .every(fixed, membership_is_safe)
@@ -49,9 +54,16 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
 fn handover_mistakes() -> Vec<Vec<Step>> {
     let held_messages_are_lost = vec![poll(ALICE, 2)];
     let acknowledgement_drops_a_later_rejection = vec![poll(ALICE, 3), nack_nth(ALICE, 1), acknowledge_up_to(ALICE, 0)];
+    let acknowledgement_covers_later_messages = vec![poll(ALICE, 3), acknowledge_up_to(ALICE, 0)];
+    let rejection_covers_earlier_messages = vec![poll(ALICE, 2), nack_nth(ALICE, 1)];
 
     let mut scripts = Vec::new();
-    for calls in [held_messages_are_lost, acknowledgement_drops_a_later_rejection] {
+    for calls in [
+        held_messages_are_lost,
+        acknowledgement_drops_a_later_rejection,
+        acknowledgement_covers_later_messages,
+        rejection_covers_earlier_messages,
+    ] {
         let mut script = published(3, &calls);
         script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
         scripts.push(script);
@@ -67,6 +79,14 @@ fn messages_of_a_reassigned_partition_are_lost() -> Vec<Step> {
     script
 }
 
+/// Returns a script in which three messages time out, and Alice leaves after she has received only
+/// the first again.
+fn timed_out_messages_leave_with_their_holder() -> Vec<Step> {
+    let mut script = published(3, &[poll(ALICE, 3), wait(), poll(ALICE, 1)]);
+    script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
+    configured(ack_timeout(BRIEF_MS), script)
+}
+
 /// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = vec![
@@ -75,7 +95,7 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
             histories: histories_with_timeouts(),
         },
         Sample {
-            cases: SLEEPING_CASES,
+            cases: TIMED_CASES,
             histories: histories_with_timely_acknowledgements(),
         },
     ];
@@ -84,28 +104,54 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
         ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT),
         published(3, &[poll(ALICE, LOW_LIMIT.into()), wait(), drain(GROUP)]),
     );
-    let fixed = [full_consumer_never_times_out];
+    let rejection_stops_earlier_timeouts = configured(
+        ack_timeout(FIRST_TIMEOUT_MS),
+        published(
+            3,
+            &[
+                poll(ALICE, 2),
+                nack_nth(ALICE, 1),
+                outlast(FIRST_TIMEOUT_MS),
+                drain(GROUP),
+            ],
+        ),
+    );
+    let second_poll_stops_earlier_timeouts = configured(
+        ack_timeout(FIRST_TIMEOUT_MS),
+        published(
+            3,
+            &[poll(ALICE, 1), poll(ALICE, 1), outlast(FIRST_TIMEOUT_MS), drain(GROUP)],
+        ),
+    );
+    let fixed = [
+        full_consumer_never_times_out,
+        rejection_stops_earlier_timeouts,
+        second_poll_stops_earlier_timeouts,
+    ];
 
-    let verdict = property
+    let timed_scripts: [fn(u64) -> Vec<Step>; 3] = [
+        acknowledged_message_times_out,
+        acknowledged_redelivery_times_out,
+        second_acknowledged_partition_times_out,
+    ];
+
+    let mut verdict = property
         .every(fixed, timeouts_are_safe)
-        .and_then(|| check_histories(property, samples, timeouts_are_safe))
-        .and_then(|| {
-            check_in_time(
-                property,
-                FIRST_TIMEOUT_MS,
-                &acknowledged_message_times_out,
-                &timeouts_are_safe,
-            )
-        })
-        .and_then(|| {
-            check_in_time(
-                property,
-                FIRST_TIMEOUT_MS,
-                &acknowledged_redelivery_times_out,
-                &timeouts_are_safe,
-            )
-        });
+        .and_then(|| check_histories(property, samples, timeouts_are_safe));
+    for make_script in timed_scripts {
+        verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &timeouts_are_safe));
+    }
     require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// Returns a script that acknowledges messages of two partitions in one call and in time, and reads
+/// on after the timeout.
+fn second_acknowledged_partition_times_out(timeout_ms: u64) -> Vec<Step> {
+    let calls = [poll(ALICE, ALL), poll(ALICE, ALL), acknowledge(ALICE)];
+
+    let mut script = configured(ack_timeout(timeout_ms), two_topics(1, &timed(timeout_ms, &calls)));
+    script.extend([outlast(timeout_ms), drain(GROUP)]);
+    script
 }
 
 /// Returns a script that acknowledges two of three messages in time, and reads on after the

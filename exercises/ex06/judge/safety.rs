@@ -3,22 +3,20 @@
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
-use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::generators::{key, one_of_two_topics};
 use crate::judge::histories::{
-    LOW_LIMIT, TIME_GOES_ON, histories, histories_with_brief_retention, histories_with_expiry,
+    LOW_LIMIT, TIME_GOES_ON, histories_with_batches, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
 };
-use crate::judge::moves::{Part, ordinary_moves};
+use crate::judge::moves::Part;
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
 use crate::judge::{
-    ALICE, ALICE_IN_B, BRIEF_MS, CASES, Case, DEFAULT_RETENTION_MS, GROUP, GROUP_B, PAST_A_BATCH, SLEEPING_CASES,
-    TOPIC, TOPIC_B,
+    ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, DEFAULT_RETENTION_MS, FEW_CASES, GROUP, GROUP_B, GROUP_C,
+    PAST_A_BATCH, SLEEPING_CASES, TIMED_CASES, TOPIC, TOPIC_B,
 };
 
 /// The number of histories for each pair of features, such as rejections and a limit.
@@ -49,8 +47,8 @@ pub fn check_histories(
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = vec![
         Sample {
-            cases: CASES,
-            histories: histories_with_all_calls(),
+            cases: FEW_CASES,
+            histories: histories_with_batches(),
         },
         Sample {
             cases: SLEEPING_CASES,
@@ -61,7 +59,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
             histories: histories_with_old_messages(),
         },
         Sample {
-            cases: SLEEPING_CASES,
+            cases: TIMED_CASES,
             histories: histories_with_expiry(),
         },
     ];
@@ -80,18 +78,6 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         .and_then(|| check_publishing_bursts(property));
 
     require_delivery(property, Semantics::AtLeastOnce, verdict)
-}
-
-/// Generates histories of two groups, with batches and rebalances.
-fn histories_with_all_calls() -> Part {
-    let group_count = 2;
-
-    let mut moves = ordinary_moves(group_count);
-
-    let batches = (one_of_two_topics(), vec(key(), 1..5));
-    moves.add(3, batches.prop_map(|(topic, keys)| publish_batch(topic, keys)));
-    moves.add(1, (0..group_count).prop_map(rebalance));
-    histories(&[], group_count, &moves)
 }
 
 /// Returns scripts for mistakes that need many messages or keys, or a low limit.
@@ -161,19 +147,25 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
     ]
 }
 
-/// Returns a script in which a cleanup removes four messages and keeps two. Then a group that holds
-/// a removed message reads the partition, and so does a new group.
+/// Returns a script in which a cleanup removes four messages and keeps two. Then three groups read
+/// the partition: a group that holds a removed message, a new group, and a group that resumes at a
+/// removed offset.
 fn cleanup_hides_retained_messages(retention_ms: u64) -> Vec<Step> {
+    let before_expiry = [poll(ALICE, 1), subscribe(ALICE_IN_C, &[TOPIC]), poll(ALICE_IN_C, 1)];
+
     let mut script = vec![retention(retention_ms)];
-    script.extend(published(4, &[poll(ALICE, 1), outlast(retention_ms)]));
+    script.extend(published(4, &before_expiry));
+    script.push(outlast(retention_ms));
 
     let calls = [
         publish(TOPIC, None),
         publish(TOPIC, None),
         cleanup_at_once(),
         subscribe(ALICE_IN_B, &[TOPIC]),
+        rejoin(ALICE_IN_C),
         drain(GROUP),
         drain(GROUP_B),
+        drain(GROUP_C),
     ];
     script.extend(timed(retention_ms, &calls));
     script

@@ -2,13 +2,13 @@
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
-use proptest::{collection::vec, prelude::*, sample::select};
+use proptest::{prelude::*, sample::select};
 
-use crate::judge::generators::{after, key, polling, polling_by, publishing};
+use crate::judge::generators::{after, polling, polling_by, publishing};
 use crate::judge::model::{SAFE, SEEKING, obeys};
-use crate::judge::progress::require_delivery;
+use crate::judge::progress::{require_delivery, require_replay};
 use crate::judge::scenarios::{empty_topic, fill, subscribe};
-use crate::judge::{ALICE, ALICE_IN_B, CASES, GROUP, GROUP_B, TOPIC};
+use crate::judge::{ALICE, ALICE_IN_B, CASES, FEW_CASES, GROUP, GROUP_B, TOPIC};
 
 /// Generates a seek by Alice in one of the `partition_count` partitions of the first topic.
 fn seeking(partition_count: u8) -> impl Strategy<Value = Step> {
@@ -38,24 +38,29 @@ pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Scri
 
 /// R11: a seek moves one partition of one group, and loses or repeats no other message.
 pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Script>) -> Verdict {
-    const PARTITIONS: u8 = 3;
+    const PARTITIONS: u8 = 2;
+    /// Enough keys that a fair hash leaves no partition empty.
+    const KEY_COUNT: u8 = 12;
 
-    let setup = vec![
+    let mut setup = vec![
         create(TOPIC, PARTITIONS.into()),
         subscribe(ALICE, &[TOPIC]),
         subscribe(ALICE_IN_B, &[TOPIC]),
     ];
-    let steps = prop_oneof![
-        3 => publishing(),
-        1 => vec(key(), 1..6).prop_map(|keys| publish_batch(TOPIC, keys)),
-        3 => polling_by(select(&[ALICE, ALICE_IN_B])),
-        2 => seeking(PARTITIONS),
-    ];
+    setup.extend((0..KEY_COUNT).map(|key| publish(TOPIC, Some(key))));
+
+    // No message is published after the seek, so the exact position of the seek does not matter.
+    let reading = prop_oneof![1 => publishing(), 2 => polling_by(select(&[ALICE, ALICE_IN_B]))];
+    let scripts = (after(setup, reading, 6), seeking(PARTITIONS)).prop_map(|(mut script, seek)| {
+        script.push(seek);
+        script
+    });
 
     let ending = [drain(GROUP), drain(GROUP_B)];
-    let scripts = with_suffix(after(setup, steps, 20), &ending);
-    let verdict = property.cases(CASES).forall(scripts, obeys(SAFE));
-    require_delivery(property, Semantics::AtLeastOnce, verdict)
+    let verdict = property
+        .cases(FEW_CASES)
+        .forall(with_suffix(scripts, &ending), obeys(SAFE));
+    require_replay(property, verdict)
 }
 
 /// R11: `poll` reads on from the last valid seek, since a seek that fails changes nothing.

@@ -126,6 +126,9 @@ impl Model {
 
     /// Applies a seek that has succeeded. The messages before `target` need not be delivered. Any
     /// message of the partition may come again, because a rebalance may undo the seek.
+    ///
+    /// Without [`Rule::Seek`], the position is not judged, so no message of the partition need be
+    /// delivered.
     fn move_group(&mut self, client: Client, place: &Place, target: Target) {
         let (topic, _) = place;
         let group = self.groups.entry(client.group).or_default();
@@ -141,9 +144,10 @@ impl Model {
 
         let log = log_of(&self.logs, place);
         let first_index = target.index_in(log);
+        let judges_position = self.report.enforces(Rule::Seek);
         for (index, state) in group.states_mut(place, log.len()).iter_mut().enumerate() {
             let is_skipped = index < first_index;
-            state.is_excused |= is_skipped;
+            state.is_excused |= is_skipped || !judges_position;
             state.is_replayed = !is_skipped;
             state.reopen();
         }
