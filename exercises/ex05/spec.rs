@@ -125,10 +125,11 @@ fn test_release_is_idempotent() {
         .release(&lock, &alice, token)
         .expect("a repeated release should succeed");
 
-    let (of_bob, _) = acquire(&mut service, "backup", "bob", Some(MINUTES));
+    acquire(&mut service, "backup", "bob", Some(MINUTES));
     let _ = service.release(&lock, &alice, token);
+    let answer = ask(&mut service, "backup", "carol", None);
     assert!(
-        service.is_valid(&lock, of_bob).unwrap_or(false),
+        !matches!(answer, AcquireResult::Acquired { .. }),
         "bob should keep the lock"
     );
 }
@@ -166,8 +167,10 @@ fn test_expired_lock_is_not_valid() {
     let mut service = service();
     let lock = name("backup");
     let (token, until) = acquire(&mut service, "backup", "alice", Some(Duration::from_millis(1)));
+    let (running_token, _) = acquire(&mut service, "restore", "alice", Some(MINUTES));
     wait_for(until);
     assert!(!service.is_valid(&lock, token).unwrap_or(false));
+    assert!(service.is_valid(&name("restore"), running_token).unwrap_or(false));
 }
 
 /// R5: `is_valid` accepts the holder's token, and refuses an older token.

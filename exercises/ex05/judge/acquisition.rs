@@ -2,9 +2,10 @@
 
 use ex05_protocol::{HOUR_MS, Script, Settings, Step, Term, steps::*};
 use judge::{PropertyRunner, Verdict};
-use proptest::{prelude::*, sample::select};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{acquiring, after, client, lock, long, own_lease, releasing, script, slot};
+use crate::judge::progress::require_release;
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, expired};
 use crate::judge::{CASES, NOTICEABLE_MS, Rule, check};
 
@@ -63,8 +64,12 @@ fn two_clients() -> impl Strategy<Value = Step> {
 
 /// R3: a lock is free as soon as its holder releases it.
 pub fn a_released_lock_is_free_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rules = &[Rule::Release, Rule::Grant];
-    check(property.cases(CASES), rules, script(two_clients(), 16), &[])
+    // Only the holder releases, and only once. Other releases have checks of their own.
+    let turn = (select(vec![FIRST, NEXT, OTHER]), long());
+    let turn = turn.prop_map(|(lease, term)| [lease.acquire(term), lease.release()]);
+    let generated = vec(turn, 2..8).prop_map(|turns| turns.concat());
+
+    check(property.cases(CASES), &[Rule::Release, Rule::Grant], generated, &[])
 }
 
 /// R3: a repeated `release` succeeds as long as no client has acquired the lock since.
@@ -78,12 +83,9 @@ pub fn repeated_release_succeeds(property: &mut PropertyRunner<Script>) -> Verdi
     ];
 
     let fixed = [vec![only_the_last_release_is_remembered]];
-    check(
-        property.cases(CASES),
-        &[Rule::ReleaseAgain],
-        script(two_clients(), 20),
-        &fixed,
-    )
+    let generated = script(two_clients(), 20);
+    let verdict = check(property.cases(CASES), &[Rule::ReleaseAgain], generated, &fixed);
+    require_release(property, verdict)
 }
 
 /// R5: `is_valid` accepts the token of a lock's current lease until that lease ends.

@@ -1,8 +1,8 @@
 //! Checks of lock guards. Scripts use few guards, because each may own a thread that is slow to
 //! end.
 
-use ex05_protocol::{Script, Slot, Step, Term, Token, steps::*};
-use judge::{PropertyRunner, Verdict};
+use ex05_protocol::{Answer, CONTENDER_SLOT, Response, Script, Slot, Step, Term, Token, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
 use crate::judge::generators::{acquiring, after, client, lock, long, script};
@@ -92,5 +92,21 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
         script.extend([pause(pause_ms), tick_expired(), FIRST.contend(), OTHER.contend()]);
         script
     });
-    property.retry(attempts, obeys(&[Rule::Guard, Rule::Grant]))
+    property.retry(attempts, |case| {
+        obeys(&[Rule::Guard, Rule::Grant])(case)?;
+        contender_gets_each_lock(case)
+    })
+}
+
+/// Requires a grant for each request of the contender. The model demands these grants only after a
+/// tick, and a script has no ticks if `tick` is unwritten.
+fn contender_gets_each_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let (Step::try_acquire { t: CONTENDER_SLOT, .. }, Response::try_acquire(answer)) = (step, response) {
+            let is_granted = matches!(answer.value, Answer::Acquired { .. });
+            let expected = "Acquired, because the lock is free";
+            ensure!(is_granted, Violation::new(at, expected, format!("{answer:?}")));
+        }
+    }
+    Ok(())
 }

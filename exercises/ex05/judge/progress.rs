@@ -23,6 +23,12 @@ pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) ->
     property.require_progress(verdict, progress)
 }
 
+/// Fails a vacuous pass: a released lock must be granted again.
+pub fn require_release(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [FIRST.acquire(LONG), FIRST.release(), NEXT.acquire(LONG)];
+    property.require_progress(verdict, Progress::checked_by(&script, every_call_succeeds))
+}
+
 /// R1, R3, R6: `try_acquire` grants a free, released or expired lock, with a token that
 /// `is_valid` accepts.
 pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Script>) -> Verdict {

@@ -1,12 +1,13 @@
 //! Checks of lease renewal.
 
 use ex05_protocol::{Script, Step, Term, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::{OWN_LEASES, after, long, own_lease, script};
-use crate::judge::scenarios::{FIRST, Lease};
-use crate::judge::{CASES, NOTICEABLE_MS, Rule, check};
+use crate::judge::progress::require_grant;
+use crate::judge::scenarios::{FIRST, LONG, Lease};
+use crate::judge::{CASES, NOTICEABLE_MS, Rule, check, obeys};
 
 /// Acquires [`OWN_LEASES`] for different durations, and then generates `steps`.
 fn after_own_leases(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -41,9 +42,15 @@ pub fn a_renewal_prolongs_the_lease(property: &mut PropertyRunner<Script>) -> Ve
             FIRST.info(),
         ]
     });
-    let unknown_lock_panics = vec![FIRST.renew(Term::Default)];
 
-    let fixed = [extension_is_rounded.into(), vec![unknown_lock_panics]];
+    let fixed = [extension_is_rounded.into()];
     let rules = &[Rule::Renew, Rule::Extension, Rule::End];
     check(property.cases(CASES), rules, after_own_leases(steps), &fixed)
+}
+
+/// R4: `renew` returns an error for an unknown lock, and succeeds once the caller holds the lock.
+pub fn renewal_of_an_unknown_lock_is_refused(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [FIRST.renew(LONG), FIRST.acquire(LONG), FIRST.renew(LONG)];
+    let verdict = property.every(shrink::never([script]), obeys(&[Rule::Fencing, Rule::Renew]));
+    require_grant(property, verdict)
 }

@@ -82,7 +82,8 @@ impl Model<'_> {
 
     /// Records the token of the guard `g`, which the script has read for the first time.
     fn learn_guard_token(&mut self, g: Slot, lock: &str, index: usize, token: u64) {
-        let is_own = self.leases[index].is_repeated || !self.tokens.contains(&token);
+        // A token that another lock has had breaks `Rule::Order` instead.
+        let is_own = self.leases[index].is_repeated || !self.was_granted(lock, token);
         self.report.require(is_own, Rule::GuardIdentity, OWN_TOKEN);
         self.add_token(lock, index, token);
 
