@@ -108,6 +108,11 @@ impl Tracing for Driver {
         contexts::parse(&header)
     }
 
+    fn forward_traceparent(&mut self, header: String) -> Option<String> {
+        let context = TraceContext::from_traceparent(&header)?;
+        Some(context.to_traceparent())
+    }
+
     fn set_header(&mut self, carrier: Slot, key: String, value: String) {
         slots::carrier(self, carrier).put(&key, value);
     }

@@ -8,6 +8,7 @@ mod baggage;
 mod concurrency;
 mod contexts;
 mod exporting;
+mod flags;
 mod fractions;
 mod generators;
 mod headers;

@@ -414,6 +414,9 @@ runner::protocol! {
         fn format_traceparent(context: Slot) -> String => "ctx{context}.to_traceparent()";
         /// Parses a header.
         fn parse_traceparent(header: String) -> Option<Remote> => "TraceContext::from_traceparent({header:?})";
+        /// Parses a header, and formats the context again.
+        fn forward_traceparent(header: String) -> Option<String> =>
+            "TraceContext::from_traceparent({header:?}).map(|ctx| ctx.to_traceparent())";
 
         /// Sets a header of a carrier.
         fn set_header(carrier: Slot, key: String, value: String) => "headers{carrier}.set({key:?}, {value:?}.into());";

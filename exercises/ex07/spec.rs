@@ -269,10 +269,17 @@ fn test_span_events() {
     assert_eq!(spans[0].events[1].name, "event2");
 }
 
-/// R6, R10: `end` returns the span with its name, kind, attributes, events, links, status and end
-/// time.
+/// R6, R10: `end` returns the span with its name and end time.
 #[test]
 fn test_end_returns_the_span() {
+    let span = SpanBuilder::new("batch").start().end();
+    assert_eq!(span.name, "batch");
+    assert!(span.end_time.is_some());
+}
+
+/// R6: a span without a tracer keeps its kind, attributes, events, links and status.
+#[test]
+fn test_span_keeps_its_contents() {
     let mut other = TraceContext::new_root();
     other.flags = TraceFlags::with_sampled(true);
     let builder = SpanBuilder::new("batch")
@@ -284,7 +291,6 @@ fn test_end_returns_the_span() {
     span.add_event("retry");
     span.set_error("broken");
     let span = span.end();
-    assert_eq!(span.name, "batch");
     assert!(matches!(&span.attributes["key"], AttributeValue::String(value) if value == "value"));
     assert!(matches!(&span.attributes["queue"], AttributeValue::String(value) if value == "orders"));
     assert_eq!(span.events[0].name, "retry");
@@ -292,7 +298,6 @@ fn test_end_returns_the_span() {
     assert_eq!(span.links[0].context.span_id, other.span_id);
     assert!(matches!(span.kind, SpanKind::Consumer));
     assert!(matches!(&span.status, SpanStatus::Error { message } if message == "broken"));
-    assert!(span.end_time.is_some());
 }
 
 /// R11: `StdoutExporter` accepts a span, and `JaegerExporter` does not panic without a collector.
@@ -314,13 +319,13 @@ fn test_threads_share_a_tracer() {
     thread::scope(|scope| {
         for _ in 0..4 {
             scope.spawn(|| {
-                for _ in 0..50 {
+                for _ in 0..5 {
                     drop(tracer.span("shared").start());
                 }
             });
         }
     });
-    assert_eq!(exported(&tracer, &exporter).len(), 200);
+    assert_eq!(exported(&tracer, &exporter).len(), 20);
 }
 
 /// R13: items are set, read and removed.

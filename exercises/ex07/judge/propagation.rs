@@ -1,8 +1,8 @@
 //! Checks of the W3C propagator and of composite propagators.
 
 use ex07_protocol::PropagatorKind::{self, Custom, W3C};
-use ex07_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use ex07_protocol::{Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{
@@ -27,8 +27,8 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     property.cases(64).forall(scripts, matches_reference)
 }
 
-/// Returns a script that extracts a valid `traceparent` beside unusual `tracestate` values.
-fn unusual_state_hides_the_context() -> Vec<Step> {
+/// R5: `extract` reads a valid `traceparent`, whatever the `tracestate` is.
+pub fn extract_accepts_an_unusual_tracestate(property: &mut PropertyRunner<Script>) -> Verdict {
     let too_many = ["a=1"; 33].join(",");
     let states = ["é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many];
 
@@ -36,7 +36,13 @@ fn unusual_state_hides_the_context() -> Vec<Step> {
     for list in states {
         script.extend([set_tracestate(list), extract(HEADERS)]);
     }
-    script
+
+    property.every(shrink::never([script]), |case| {
+        for (at, _, response) in case.steps() {
+            ensure!(*response != Response::extract(None), case.wrong_response(at));
+        }
+        Ok(())
+    })
 }
 
 /// R5: `extract` returns the context in `traceparent`, or `None` if that header is absent or
@@ -55,10 +61,7 @@ pub fn extract_reads_the_context(property: &mut PropertyRunner<Script>) -> Verdi
         3 => slot().prop_map(extract),
     ];
 
-    property
-        .cases(128)
-        .forall(scripts_of(step, 10), matches_if_specified)
-        .and_then(|| property.every([unusual_state_hides_the_context()], matches_reference))
+    property.cases(128).forall(scripts_of(step, 10), matches_if_specified)
 }
 
 /// Generates the propagators of a composite.
@@ -81,12 +84,7 @@ pub fn composite_injects_with_every_propagator(property: &mut PropertyRunner<Scr
 
 /// Generates a step that sets the header of some propagator to a usual or an invalid value.
 fn incoming_header() -> impl Strategy<Value = Step> {
-    // Unknown flags are left to the checks of R3.
-    let usual_header = (valid_header(), one_of(&["00", "01"])).prop_map(|(mut header, flags)| {
-        header.truncate(header.len() - flags.len());
-        header + &flags
-    });
-    let value = prop_oneof![usual_header, Just("garbage".to_owned())];
+    let value = prop_oneof![valid_header(), Just("garbage".to_owned())];
 
     (select(PROPAGATORS), value).prop_map(|(propagator, value)| set_header(HEADERS, propagator.header(), value))
 }

@@ -2,15 +2,14 @@
 //!
 //! A dropped span is read from the exporter, and an ended span from the result of `end`.
 
-use ex07_protocol::{FixedContext, KEYS, Kind, Script, Slot, Status, Step, TraceBits, Value, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use ex07_protocol::{FixedContext, KEYS, Kind, Response, Script, Slot, Status, Step, TraceBits, Value, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::generators::{any_context, context_in, one_of};
-use crate::judge::histories::{Shape, StepOn, histories};
-use crate::judge::model::{Rule, obeys};
-use crate::judge::{CTX_B, SPAN_A};
+use crate::judge::histories::StepOn;
+use crate::judge::{CTX_A, CTX_B, SPAN_A};
 
 /// The calls on the span [`SPAN_A`].
 #[derive(Debug, Clone, Default)]
@@ -36,14 +35,14 @@ impl Calls {
         }
     }
 
-    /// Returns a script that creates a builder, makes the calls, ends the span with
-    /// `ending`, and reads the span with `queries`.
-    fn script(self, ending: StepOn, queries: &[StepOn]) -> Vec<Step> {
+    /// Returns a script that creates a builder, makes the calls, drops the span, and reads the span
+    /// with `queries`.
+    fn script(self, queries: &[StepOn]) -> Vec<Step> {
         let mut script = vec![build(SPAN_A)];
         script.extend(self.before_start);
         script.push(start(SPAN_A));
         script.extend(self.after_start);
-        script.push(ending(SPAN_A));
+        script.push(drop_span(SPAN_A));
 
         for query in queries {
             script.push(query(SPAN_A));
@@ -53,7 +52,14 @@ impl Calls {
 
     /// Returns a script that makes the calls, drops the span and reads the exported span with `query`.
     pub fn then_export(self, query: StepOn) -> Vec<Step> {
-        self.script(drop_span, &[query])
+        self.script(&[query])
+    }
+
+    /// Returns a script that makes the calls, finishes the span and reads the span with `queries`.
+    /// The span ends by `end`, or by its drop if `end` is unwritten.
+    fn then_finish(mut self, queries: &[StepOn]) -> Vec<Step> {
+        self.after_start.push(end(SPAN_A));
+        self.script(queries)
     }
 }
 
@@ -176,24 +182,59 @@ fn matches_if_status_is_set(case: &Case<'_, Script>) -> Result<(), Violation> {
     if is_set { matches_reference(case) } else { Ok(()) }
 }
 
-/// R6: `end` returns the span with all that was recorded.
-pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> Verdict {
-    let then_end = |calls: Calls| calls.script(end, &[ended_attributes, ended_events]);
-
-    let status_scripts = status_calls().map(|calls| calls.script(end, &[ended_status]));
+/// R6: a finished span has all that was recorded, and the IDs that `context` returned.
+pub fn finished_span_has_what_was_recorded(property: &mut PropertyRunner<Script>) -> Verdict {
+    let status_scripts = status_calls().map(|calls| calls.then_finish(&[ended_status, status]));
     let scripts = prop_oneof![
-        2 => mixed_calls().prop_map(then_end),
-        1 => link_calls().prop_map(|calls| calls.script(end, &[ended_links])),
+        2 => mixed_calls().prop_map(|calls| calls.then_finish(&[ended_attributes, attributes, ended_events, events])),
+        1 => link_calls().prop_map(|calls| calls.then_finish(&[ended_links, links])),
     ];
-    let shape = Shape {
-        endings: &[end],
-        context_queries: &[ids],
-        span_queries: &[ended_ids],
-        ..Shape::default()
+    let child_calls = Calls {
+        before_start: vec![build_under(SPAN_A, CTX_A)],
+        after_start: vec![keep_context(CTX_B, SPAN_A), ids(CTX_B)],
     };
+    let end_forgets_the_parent = child_calls.then_finish(&[ended_ids, span_ids]);
 
-    property
+    let verdict = property
         .every(shrink::never(status_scripts), matches_if_status_is_set)
         .and_then(|| property.cases(128).forall(scripts, matches_reference))
-        .and_then(|| property.cases(32).forall(histories(shape), obeys(&[Rule::Lineage])))
+        .and_then(|| property.every(shrink::never([end_forgets_the_parent]), keeps_its_ids));
+    require_contents(property, verdict)
+}
+
+/// Requires that a finished span has the IDs of its context, if the script has read that context.
+fn keeps_its_ids(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut has_read_context = false;
+    let mut context_ids = None;
+    for (at, step, response) in case.steps() {
+        has_read_context |= matches!(step, Step::keep_context { .. });
+
+        match response {
+            Response::ids(read) if has_read_context => context_ids = Some(read),
+            Response::ended_ids(Some(read)) | Response::span_ids(Some(read)) => {
+                let is_unchanged = context_ids.is_none_or(|earlier| earlier == read);
+                let violation = Violation::new(at, "the IDs that this span had earlier", "other IDs");
+                ensure!(is_unchanged, violation);
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Turns a passing `verdict` into a failure unless a finished span has an attribute or an event.
+fn require_contents(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let calls = Calls::on_span(vec![
+        set_attribute(SPAN_A, KEYS[0].into(), Value::Int(1)),
+        add_event(SPAN_A, "paid".into()),
+    ]);
+    let script = calls.then_finish(&[ended_attributes, attributes, ended_events, events]);
+
+    let has_contents = |response: &Response| match response {
+        Response::ended_attributes(Some(read)) | Response::attributes(Some(read)) => !read.is_empty(),
+        Response::ended_events(Some(read)) | Response::events(Some(read)) => !read.is_empty(),
+        _ => false,
+    };
+    let progress = Progress::new(&script, "no finished span has an attribute or an event", has_contents);
+    property.require_progress(verdict, progress)
 }

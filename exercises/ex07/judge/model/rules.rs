@@ -43,9 +43,6 @@ impl Model {
             (Rule::Lineage, Step::span_ids { span }, Response::span_ids(ids)) => {
                 self.check_span_ids(at, *span, ids.as_ref())
             }
-            (Rule::Lineage, Step::ended_ids { span }, Response::ended_ids(Some(ids))) => {
-                self.check_span_ids(at, *span, Some(ids))
-            }
             (Rule::SampledFlag, Step::sampled { context }, Response::sampled(flag)) => {
                 self.check_flag(at, *context, *flag)
             }
