@@ -207,7 +207,7 @@ impl Telemetry for Driver {
     }
 
     fn inject(&mut self, context: Context) -> Headers {
-        headers::inject(context)
+        headers::inject(&headers::to_span_context(context))
     }
 
     fn extract(&mut self, traceparent: Option<String>, tracestate: Option<String>) -> Option<Context> {
@@ -218,8 +218,8 @@ impl Telemetry for Driver {
         headers::round_trip(&headers::to_span_context(context))
     }
 
-    fn round_trip_caller(&mut self, flags: u8) -> Option<Context> {
-        headers::round_trip(&headers::caller(flags))
+    fn inject_caller(&mut self, flags: u8) -> Option<String> {
+        headers::inject(&headers::caller(flags)).traceparent
     }
 
     fn add(&mut self, meter: u8, counter: String, value: i64) {

@@ -7,6 +7,7 @@
 mod contexts;
 mod counters;
 mod exports;
+mod flags;
 mod generators;
 mod header_cases;
 mod headers;

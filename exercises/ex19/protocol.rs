@@ -375,9 +375,9 @@ runner::protocol! {
         };
         /// Injects a context, and extracts it again.
         fn round_trip(context: Context) -> Option<Context> => { format!("{} propagator.extract(&headers)", render_inject(context)) };
-        /// Like `round_trip`, for the remote caller, whose flags may have unknown bits.
-        fn round_trip_caller(flags: u8) -> Option<Context> => {
-            format!("{} propagator.inject(&caller, &mut headers); propagator.extract(&headers)", render_caller(*flags))
+        /// Returns the `traceparent` of the remote caller, whose flags may have unknown bits.
+        fn inject_caller(flags: u8) -> Option<String> => {
+            format!("{} propagator.inject(&caller, &mut headers); headers.get(\"traceparent\")", render_caller(*flags))
         };
 
         /// Adds to a counter.

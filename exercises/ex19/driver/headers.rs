@@ -55,9 +55,9 @@ pub(super) fn inherited(span: &Span) -> Inherited {
 }
 
 /// Injects `context` into an empty carrier, and returns the two standard headers.
-pub(super) fn inject(context: Context) -> Headers {
+pub(super) fn inject(context: &SpanContext) -> Headers {
     let mut carrier: HashMap<String, String> = HashMap::new();
-    TraceContextPropagator::new().inject(&to_span_context(context), &mut carrier);
+    TraceContextPropagator::new().inject(context, &mut carrier);
 
     Headers {
         traceparent: carrier.remove("traceparent"),

@@ -1,10 +1,10 @@
 //! Checks of which spans reach which exporter.
 
-use crate::judge::PAST_1024;
 use crate::judge::generators::{FLAGS, main_slot};
 use crate::judge::histories::export_history;
+use crate::judge::{PAST_1024, compare};
 use ex19_protocol::Exporter::{self, Failing, Working};
-use ex19_protocol::{Script, Slot, Status, Step, steps::*};
+use ex19_protocol::{KEYS, Script, Slot, Status, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
 
@@ -14,6 +14,17 @@ const SPAN: Slot = main_slot(0);
 fn history_with(exporters: &'static [Exporter]) -> impl Strategy<Value = Vec<Step>> {
     let providers = vec![provide(0, exporters.to_vec()), provide(1, vec![Working])];
     export_history().prop_map(move |history| [providers.clone(), history].concat())
+}
+
+/// Returns a script in which a provider with these `exporters` exports a span with an attribute.
+fn attribute_is_lost(exporters: &[Exporter]) -> Vec<Step> {
+    vec![
+        provide(0, exporters.to_vec()),
+        start(0, SPAN),
+        set_attribute(SPAN, KEYS[0].into(), "a".into()),
+        end(SPAN),
+        exported_after_drop(0),
+    ]
 }
 
 /// R14: once the spans and then the provider are dropped, every ended span has been exported once.
@@ -27,17 +38,20 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
     }
     batch_is_lost.push(exported_after_drop(0));
 
-    let verdict = property.cases(32).forall(scripts, matches_reference);
-    verdict.and_then(|| property.burst(&batch_is_lost, matches_reference))
+    compare(property, attribute_is_lost(&[Working]))
+        .and_then(|| property.cases(32).forall(scripts, matches_reference))
+        .and_then(|| property.burst(&batch_is_lost, matches_reference))
 }
 
 /// R14: each exporter receives each ended span of its provider once, unchanged, even if another one
 /// fails.
 pub fn failing_exporter_does_not_affect_the_others(property: &mut PropertyRunner<Script>) -> Verdict {
-    let drops = [exported_after_drop(0), exported_after_drop(1)];
-    let scripts = with_suffix(history_with(&[Working, Failing, Working]), &drops);
+    const EXPORTERS: &[Exporter] = &[Working, Failing, Working];
 
-    property.cases(32).forall(scripts, matches_reference)
+    let drops = [exported_after_drop(0), exported_after_drop(1)];
+    let scripts = with_suffix(history_with(EXPORTERS), &drops);
+
+    compare(property, attribute_is_lost(EXPORTERS)).and_then(|| property.cases(32).forall(scripts, matches_reference))
 }
 
 /// R17: after `force_flush`, each ended span has been exported once, and no running span has.

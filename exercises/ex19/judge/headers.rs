@@ -3,11 +3,11 @@
 use crate::judge::compare;
 use crate::judge::generators::one_of;
 use crate::judge::header_cases::{
-    LENGTH, STATES, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, read, read_each, usual_reads,
-    valid_fields, valid_header,
+    LENGTH, STATES, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, members, read, read_each,
+    usual_reads, valid_fields, valid_header,
 };
 use ex19_protocol::{Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// The length of the version and the IDs. The course text is lenient about all that follows.
@@ -15,11 +15,7 @@ const BEFORE_FLAGS: usize = LENGTH - "-01".len();
 
 /// R8, R7: the IDs and the sampled flag pass unchanged through `inject` and `extract`.
 pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = contexts().prop_map(|mut context| {
-        // An unfinished `tracestate` must cost only its own checks.
-        context.state.clear();
-        vec![round_trip(context)]
-    });
+    let generated = contexts().prop_map(|context| vec![round_trip(context)]);
 
     property
         .cases(64)
@@ -27,37 +23,54 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         .and_then(|| compare(property, usual_reads()))
 }
 
-/// R7: `inject` writes version 00, both identifiers and the flags, and `tracestate` if there is
-/// one.
+/// R7: `inject` writes version 00, both identifiers and the flags, and no empty `tracestate`.
 pub fn inject_writes_the_standard_headers(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = contexts().prop_map(|context| vec![inject(context)]);
 
     property.cases(64).forall(generated, matches_reference)
 }
 
-/// R8: `extract` reads the IDs and the flags of any valid `traceparent` of version 00.
+/// R8: `extract` reads the IDs and the sampled flag of a valid `traceparent` of version 00.
 pub fn extract_reads_a_valid_traceparent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let greatest_ids = format!("{:x}-{:x}", u128::MAX, u64::MAX);
-    let with_all_flags = (0..=u8::MAX).map(|flags| format!("00-{greatest_ids}-{flags:02x}"));
-    let some_flags_are_misread = read_each(with_all_flags);
+    let greatest_ids_are_misread = read(format!("00-{:x}-{:x}-01", u128::MAX, u64::MAX));
 
     property
         .cases(48)
         .forall(valid_header().prop_map(read), matches_reference)
-        .and_then(|| compare(property, some_flags_are_misread))
+        .and_then(|| compare(property, greatest_ids_are_misread))
 }
 
-/// R8: `extract` reads a valid `traceparent` with its `tracestate`, and otherwise returns `None`.
-pub fn extract_keeps_tracestate(property: &mut PropertyRunner<Script>) -> Verdict {
-    let traceparent = prop_oneof![
-        4 => valid_header().prop_map(Some),
-        1 => Just(None),
-        1 => Just(Some("garbage".to_owned())),
-    ];
-    let headers = (traceparent, one_of(&STATES));
-    let generated = headers.prop_map(|(traceparent, tracestate)| vec![extract(traceparent, Some(tracestate))]);
+/// R8, R7: `extract` keeps a valid `tracestate`, and `inject` writes a `trace_state`.
+pub fn inject_and_extract_keep_tracestate(property: &mut PropertyRunner<Script>) -> Verdict {
+    let arguments = (valid_header(), contexts(), one_of(&STATES));
+    let generated = arguments.prop_map(|(traceparent, mut context, tracestate)| {
+        context.state = members(&tracestate);
+        vec![extract(Some(traceparent), Some(tracestate)), inject(context)]
+    });
 
-    property.cases(48).forall(generated, matches_reference)
+    property
+        .cases(48)
+        .forall(generated, has_the_tracestate_of_the_reference)
+}
+
+/// Returns the members of the `tracestate` in a response of `extract` or `inject`.
+fn tracestate_in(response: &Response) -> Option<&Vec<String>> {
+    match response {
+        Response::extract(context) => context.as_ref().map(|context| &context.state),
+        Response::inject(headers) => headers.tracestate.as_ref(),
+        _ => None,
+    }
+}
+
+/// Compares only the `tracestate` of each response with the reference.
+fn has_the_tracestate_of_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        ensure!(
+            tracestate_in(actual) == tracestate_in(expected),
+            case.wrong_response(at)
+        );
+    }
+    Ok(())
 }
 
 /// Fails a vacuous pass: at least one valid header must be accepted.
@@ -112,6 +125,9 @@ pub fn extract_rejects_a_wrong_number_of_fields(property: &mut PropertyRunner<Sc
     let garbage = vec(character, 0..LENGTH + 5).prop_map(|characters| characters.concat());
 
     let generated = prop_oneof![missing_field, cut, garbage].prop_map(read);
+    let tracestate_alone_is_accepted =
+        [None, Some("garbage".to_owned())].map(|traceparent| extract(traceparent, Some(STATES[0].to_owned())));
+
     let verdict = property.cases(96).forall(generated, matches_reference);
-    require_acceptance(property, verdict)
+    require_acceptance(property, verdict).and_then(|| compare(property, tracestate_alone_is_accepted.to_vec()))
 }

@@ -21,6 +21,12 @@ fn with_lineages(script: Vec<Step>) -> Vec<Step> {
     with_queries(script, lineage)
 }
 
+/// R12: `info_span!` makes a child of the span that is entered.
+pub fn info_span_is_a_child_of_the_only_entered_span(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = with_lineages(vec![open(S0), open(S1), enter(S0), open(S2), open(S3)]);
+    compare_unshrunk(property, script)
+}
+
 /// R12: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = nested(slots_on(Thread::First).prop_map(open)).prop_map(with_lineages);

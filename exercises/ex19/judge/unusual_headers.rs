@@ -3,12 +3,12 @@
 use crate::judge::generators::FLAGS;
 use crate::judge::header_cases::{LENGTH, example, read_each};
 use crate::judge::headers::require_acceptance;
-use ex19_protocol::{Response, Script, Step, steps::*};
+use ex19_protocol::{CALLER_SPAN, CALLER_TRACE, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 
-/// R8, R7: `extract` never panics, and unknown flags change neither the IDs nor the sampled flag.
+/// R8: `extract` never panics, and unknown flags change neither the IDs nor the sampled flag.
 pub fn extract_misreads_no_unusual_header(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unknown_flags = FLAGS.map(round_trip_caller).to_vec();
+    let unknown_flags = read_each(FLAGS.map(|flags| format!("00-{CALLER_TRACE}-{CALLER_SPAN}-{flags:02x}")));
     let scripts = [
         damaged_headers("00"),
         damaged_headers("cc"),
@@ -58,8 +58,8 @@ fn unusual_carriers() -> Vec<Step> {
 /// Checks the IDs and the sampled flag of each context that is read from a valid `traceparent`.
 fn is_not_misread(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        if let Response::extract(Some(actual)) | Response::round_trip_caller(Some(actual)) = actual
-            && let Response::extract(Some(expected)) | Response::round_trip_caller(Some(expected)) = expected
+        if let Response::extract(Some(actual)) = actual
+            && let Response::extract(Some(expected)) = expected
         {
             let has_same_ids = actual.trace == expected.trace && actual.span == expected.span;
             let has_same_decision = actual.sampled == expected.sampled;
