@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use ex16::{
-    Code, CreateUserRequest, GetUserRequest, Request, Server, Status, UserService, UserServiceClient, UserServiceServer,
+    Code, CreateUserRequest, GetUserRequest, Request, Server, Status, User, UserService, UserServiceClient,
+    UserServiceServer,
 };
 
 fn creation(name: &str, email: &str) -> Request<CreateUserRequest> {
@@ -80,17 +81,31 @@ async fn test_nameless_user() {
 /// R7: a client gets a user from the service of a server.
 #[tokio::test]
 async fn test_client_calls_the_server() {
+    const RETRIES: usize = 100;
+    const RETRY_INTERVAL: Duration = Duration::from_millis(20);
+
     let service = UserServiceServer::new();
     let created = service.create_user(creation("Alice", "a@b.com")).await.unwrap();
     let id = created.into_inner().user.id;
     tokio::spawn(Server::builder().add_service(service).serve("127.0.0.1:9016"));
+    tokio::time::sleep(RETRY_INTERVAL).await;
 
-    // A paused clock advances once the server has nothing left to do.
-    tokio::time::pause();
-    tokio::time::sleep(Duration::from_secs(1)).await;
-    tokio::time::resume();
+    let mut found = get_remote_user("http://127.0.0.1:9016", &id).await;
+    for _ in 0..RETRIES {
+        if found.is_ok() {
+            break;
+        }
 
-    let client = UserServiceClient::connect("http://127.0.0.1:9016").await.unwrap();
-    let found = client.get_user(get_request(&id)).await.unwrap();
-    assert_eq!(found.into_inner().user.expect("the response has no user").name, "Alice");
+        // The server may not have started yet.
+        tokio::time::sleep(RETRY_INTERVAL).await;
+        found = get_remote_user("http://127.0.0.1:9016", &id).await;
+    }
+    assert_eq!(found.unwrap().expect("the response has no user").name, "Alice");
+}
+
+/// Gets the user with this `id` through a new client of `endpoint`.
+async fn get_remote_user(endpoint: &str, id: &str) -> Result<Option<User>, Status> {
+    let client = UserServiceClient::connect(endpoint).await?;
+    let response = client.get_user(get_request(id)).await?;
+    Ok(response.into_inner().user)
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ex16::{Server, ServerBuilder, UserService, UserServiceServer};
 use ex16_protocol::{Port, UserNumber};
-use runner::trace;
+use runner::{std_hooks, trace};
 
 use super::calls::plain_request;
 use super::users::new_service;
@@ -44,8 +44,10 @@ fn start(driver: &mut Driver, port: Port, build: impl FnOnce() -> ServerBuilder)
         let serving = runner::task::spawn(async move { server.serve(&address).await.is_ok() });
         let_tasks_run().await;
 
-        // A paused clock advances only once the server's tasks are idle, whatever the load.
+        // A paused clock advances only once the server's tasks are idle, whatever the load. The
+        // runner must know of the pause, so that a loop of `yield_now` in `serve` counts as idle.
         tokio::time::pause();
+        let _paused = std_hooks::set_clock_paused(true);
         let result = tokio::time::timeout(Duration::from_secs(1), serving).await;
         tokio::time::resume();
         match result {

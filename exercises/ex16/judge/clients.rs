@@ -45,7 +45,7 @@ fn two_servers(second_port: Port, unserved_port: Port) -> impl Strategy<Value = 
 
 /// R8: for an unknown ID, a client's `get_user` returns the error code of the service.
 pub fn client_call_returns_the_service_error_code(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [serve(PORT, vec![1]), get(2), client_get(PORT, 2)];
+    let script = [serve(PORT, Vec::new()), get(1), client_get(PORT, 1)];
 
     property.every(shrink::never([script]), |case| {
         let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
