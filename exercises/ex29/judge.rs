@@ -13,6 +13,8 @@ judge::main!(crate::driver::Driver);
 const KEYS: &[&str] = &[
     "web", "/web", "/web/", "/web/a", "/web/A", "/web/a/b", "/web/é", "/web0", "/x/web",
 ];
+/// Unrelated keys, for a check whose subject is not the spelling of keys.
+const PLAIN_KEYS: &[&str] = &["/web/a", "/web/b", "/web/c"];
 /// Like [`KEYS`], for Consul, whose keys have no leading slash.
 const CONSUL_KEYS: &[&str] = &["web", "web/a", "web/A", "web/ab", "x/web"];
 /// Names of services that start or end with one another.
@@ -59,6 +61,18 @@ fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = S
     property.cases(96).forall(vec(steps, 8..24), matches_reference)
 }
 
+/// Like [`compare`], but each script first creates all `keys`, so that no read meets a missing key.
+fn compare_after_creating(
+    property: &mut PropertyRunner<Script>,
+    keys: &[&str],
+    create: fn(String) -> Step,
+    steps: impl Strategy<Value = Step>,
+) -> Verdict {
+    let creations = Vec::from_iter(keys.iter().map(|&key| create(key.to_owned())));
+    let scripts = vec(steps, 8..24).prop_map(move |later_steps| [creations.clone(), later_steps].concat());
+    property.cases(96).forall(scripts, matches_reference)
+}
+
 /// Compares with the reference on a script of [`MANY`] numbered writes and one `read`.
 fn compare_after_many(property: &mut PropertyRunner<Script>, write: fn(u16) -> Step, read: Step) -> Verdict {
     let mut steps: Vec<Step> = (1..=MANY).map(write).collect();
@@ -76,9 +90,15 @@ fn put_with_lease_writes_like_put(property: &mut PropertyRunner<Script>) -> Verd
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
 
-    let leased_puts = (one_of(KEYS), value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease));
-    let steps = prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)];
-    compare(property, steps)
+    let plain_value = || one_of(&["a", "b", "c"]);
+    let steps = prop_oneof![
+        (one_of(PLAIN_KEYS), plain_value()).prop_map(|(key, value)| put(key, value)),
+        (one_of(PLAIN_KEYS), plain_value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease)),
+        one_of(PLAIN_KEYS).prop_map(get),
+    ];
+
+    let create = |key| put_leased(key, "first".into(), LEASES.start);
+    compare_after_creating(property, PLAIN_KEYS, create, steps)
 }
 
 /// R2: `get_prefix` returns exactly the keys that start with the prefix, with the last values of
@@ -136,9 +156,18 @@ fn registration_with_a_check_replaces_by_id(property: &mut PropertyRunner<Script
         new.name = "web-checked".into();
         new.address = "127.0.0.1".into();
 
+        // An instance stays, because a service without instances is the subject of other checks.
+        let mut staying = old.clone();
+        staying.id = "web-staying".into();
+
         // Only the old service is read, because the health of the new instance is unspecified.
         let read = healthy(old.name.clone());
-        vec![register_service(old), read.clone(), register_with_check(new), read]
+        vec![
+            register_service(old),
+            register_service(staying),
+            register_with_check(new),
+            read,
+        ]
     });
     property.cases(4).forall(scripts, matches_reference)
 }
@@ -147,7 +176,20 @@ fn registration_with_a_check_replaces_by_id(property: &mut PropertyRunner<Script
 fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
     let writes = (one_of(CONSUL_KEYS), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value));
     let steps = prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)];
-    compare(property, steps)
+
+    let create = |key| kv_put(key, b"first".to_vec());
+    compare_after_creating(property, CONSUL_KEYS, create, steps)
+}
+
+/// R5: `kv_get` returns no bytes for a missing key, even if a similar key exists.
+fn kv_get_returns_none_for_a_missing_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = Vec::new();
+    for &written_key in CONSUL_KEYS {
+        let mut script = vec![kv_put(written_key.to_owned(), b"a".to_vec())];
+        script.extend(CONSUL_KEYS.iter().map(|&key| kv_get(key.to_owned())));
+        scripts.push(script);
+    }
+    property.every(scripts, matches_reference)
 }
 
 /// R9: `update_check` and `deregister_service` act on a known ID or fail, and only `Passing` is
