@@ -1,6 +1,6 @@
 //! Reads events from watches.
 
-use ex09::{PutOptions, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
+use ex09::{PutOptions, ServiceRegistry, WatchEvent, WatchResponse};
 use ex09_protocol::{Delivery, End, Event, KeyRange, ResponseRevisions, Slot, Wanted, mark, number_of_mark};
 use runner::aio::{Boxed, Runtime};
 use runner::polling::{INTERVAL, give_up, keep_alive, max_polls};
@@ -25,25 +25,30 @@ struct Marker<'d> {
 }
 
 impl Marker<'_> {
-    /// Writes the next mark into `range`. The mark of a prefix is a key of its own, and is deleted
-    /// again.
-    fn write_mark(&mut self, range: &KeyRange) {
+    /// Writes the next mark into `range`. The mark of a prefix is a key of its own.
+    fn write_mark(&mut self, range: &KeyRange, wanted: Wanted) {
         *self.count += 1;
         let (key, value) = mark(&range.key, range.is_prefix, *self.count);
 
         let _ = self
             .runtime
             .block_on(self.registry.put(&key, value, PutOptions::default()));
-        if range.is_prefix {
-            let _ = self.runtime.block_on(self.registry.delete(&key, false));
+
+        // Any other watch receives the write, and can be read even if `delete` is unwritten.
+        if wanted == Wanted::Deletes {
+            self.delete_mark(&key);
         }
     }
 
-    /// Polls for the next response of a watch of `range`. Writes a further mark after each poll, in
-    /// case a full buffer has dropped the earlier marks.
-    fn next_response(&mut self, handle: &mut WatchHandle, range: &KeyRange) -> Result<WatchResponse, End> {
+    fn delete_mark(&self, key: &str) {
+        let _ = self.runtime.block_on(self.registry.delete(key, false));
+    }
+
+    /// Polls for the next response of `watch`. Writes a further mark after each poll, in case a full
+    /// buffer has dropped the earlier marks.
+    fn next_response(&mut self, watch: &mut Watch) -> Result<WatchResponse, End> {
         // Keep one future, because `next` need not be cancel-safe.
-        let mut next: Boxed<'_, Option<WatchResponse>> = Box::pin(handle.next());
+        let mut next: Boxed<'_, Option<WatchResponse>> = Box::pin(watch.handle.next());
 
         while self.idle_polls <= max_polls() {
             if let Ok(response) = self.runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
@@ -52,7 +57,7 @@ impl Marker<'_> {
 
             self.idle_polls += 1;
             keep_alive();
-            self.write_mark(range);
+            self.write_mark(&watch.range, watch.wanted);
         }
         give_up();
         Err(End::Silent)
@@ -60,12 +65,12 @@ impl Marker<'_> {
 
     /// Writes a mark, and reads `watch` until that mark or a later one has arrived.
     fn read_until_mark(&mut self, watch: &mut Watch) -> Received {
-        self.write_mark(&watch.range);
+        self.write_mark(&watch.range, watch.wanted);
         let first_mark = *self.count;
 
         let mut responses = Vec::new();
         let end = loop {
-            let mut response = match self.next_response(&mut watch.handle, &watch.range) {
+            let mut response = match self.next_response(watch) {
                 Ok(response) => response,
                 Err(end) => break end,
             };
@@ -98,7 +103,7 @@ fn mark_number(event: &WatchEvent) -> Option<u32> {
 /// a later mark.
 fn ends_mark(watch: &Watch, event: &WatchEvent, first_mark: u32) -> bool {
     let is_recent_mark = mark_number(event) >= Some(first_mark);
-    let ends_with_deletion = watch.range.is_prefix && watch.wanted != Wanted::Puts;
+    let ends_with_deletion = watch.wanted == Wanted::Deletes;
     let is_deletion = matches!(event, WatchEvent::Delete { .. });
     is_recent_mark && is_deletion == ends_with_deletion
 }

@@ -1,14 +1,16 @@
 //! Checks of reads, in the present and in the past.
 
-use ex09_protocol::{Script, Step, steps::*};
+use ex09_protocol::Operation::{GetPrefixAt, Put};
+use ex09_protocol::{Script, Step, Wanted, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, script, similar_values, writes};
 use crate::judge::safety::{
-    BURST, Invariant, changes, fallible_transactions, grant_two_leases, read_all, read_all_at, read_key_at, safe,
+    BURST, Invariant, changes, fallible_transactions, grant_two_leases, leased_writes, past_reads, plain_changes,
+    read_all, read_all_at, read_key_at, safe,
 };
-use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
+use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS, W0, W1};
 
 /// R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -66,7 +68,7 @@ pub fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<St
 /// R4: `get` returns the state after the requested commit, or else after the last commit.
 pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        12 => changes(fallible_transactions()),
+        12 => plain_changes(),
         1 => moment().prop_map(compact_to),
         4 => (key(), moment()).prop_map(|(key, moment)| read_key_at(&key, moment)),
         2 => (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment)),
@@ -86,7 +88,7 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
     let invariant = Invariant {
         rule,
         simple: vec![write("/a".into(), 1), write("/a".into(), 2), read_all_at(1)],
-        histories: framed(grant_two_leases(), script(steps, 30), final_reads),
+        histories: framed(Vec::new(), script(steps, 30), final_reads),
         fixed: vec![long_history_is_cut],
     };
 
@@ -101,6 +103,33 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         .check(property)
         .and_then(|| property.burst(&old_versions_are_dropped, safe(rule)))
         .and_then(|| property.burst(&large_deletion_is_cut, safe(rule)))
+}
+
+/// R4: reads and watches of the past show each revocation and transaction, and no failed transaction.
+pub fn revocations_and_transactions_are_recorded_in_the_history(property: &mut PropertyRunner<Script>) -> Verdict {
+    let fallible = prop_oneof![leased_writes(), past_reads()].boxed();
+    let steps = changes(fallible_transactions(fallible));
+
+    let mut start = grant_two_leases();
+    start.extend([watch_prefix(W0, "/".into()), write("/c".into(), 0)]);
+
+    // Reading a watch writes to the registry, so the keys are read first.
+    let mut end = vec![read_all(), revisions()];
+    end.extend((1..12).map(read_all_at));
+    end.extend([watch_with(W1, "/".into(), 1, Wanted::All), drain(W0), drain(W1)]);
+
+    let past_read_sees_its_transaction = vec![
+        write("/a".into(), 1),
+        commit(vec![Put("/a".into(), 2), GetPrefixAt("/a".into(), 1)]),
+    ];
+
+    let invariant = Invariant {
+        rule: "R4: reads and watches of the past show each revocation and transaction, and no failed transaction.",
+        simple: vec![write("/a".into(), 1), write("/a".into(), 2), read_all_at(1)],
+        histories: framed(start, script(steps, 20), end),
+        fixed: vec![past_read_sees_its_transaction],
+    };
+    invariant.check(property)
 }
 
 /// Returns a script in which the last write of `/a` and the deletion of `/b` become older than the

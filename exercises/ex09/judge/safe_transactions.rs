@@ -1,4 +1,4 @@
-//! The check that transactions are atomic.
+//! Checks that transactions take the right branch, and are atomic.
 
 use ex09_protocol::Operation::{Delete, GetAbsent, GetPrefix, GetPrefixAt, Put, PutLeased, PutTwice};
 use ex09_protocol::{Relation, Script, Step, steps::*};
@@ -6,34 +6,20 @@ use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{
-    RELATIONS, framed, hot_key, leased_puts, moment, moment_or_zero, relation, similar_values, value, writes,
+    RELATIONS, framed, hot_key, leased_puts, moment_or_zero, relation, similar_values, value, writes,
 };
-use crate::judge::safety::{Invariant, fallible_transactions, grant_two_leases, read_all};
+use crate::judge::safety::{Invariant, fallible_transactions, grant_two_leases, leased_writes, read_all};
 use crate::judge::{L0, L1};
 
 /// R7: `txn` runs the branch that its comparisons select, entirely or not at all.
 pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let change = prop_oneof![
         3 => writes(hot_key()),
-        1 => leased_puts(hot_key(), L0..=L1),
         1 => hot_key().prop_map(erase),
-        1 => moment().prop_map(compact_to),
-        2 => fallible_transactions(),
+        3 => fallible_transactions(leased_writes()),
     ];
-    let part = prop_oneof![4 => change.prop_map(|step| vec![step]), 4 => comparisons(), 1 => Just(read_state())];
+    let part = prop_oneof![4 => change.prop_map(|step| vec![step]), 3 => equalities(), 1 => Just(read_state())];
     let scripts = vec(part, 10..20).prop_map(|parts| parts.concat());
-
-    let past_read_sees_its_transaction = vec![
-        write("/a".into(), 1),
-        commit(vec![Put("/a".into(), 2), GetPrefixAt("/a".into(), 1)]),
-    ];
-    let mut lease_relation_is_ignored = grant_two_leases();
-    lease_relation_is_ignored.push(put_leased("/a".into(), 1, L0));
-    lease_relation_is_ignored.extend([L0, L1].map(|slot| if_lease("/a".into(), Relation::NotEqual, slot)));
-
-    let mut fixed = branch_is_applied_in_part();
-    fixed.extend([past_read_sees_its_transaction, lease_relation_is_ignored]);
-    fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
 
     let invariant = Invariant {
         rule: "R7: `txn` runs the branch that its comparisons select, entirely or not at all.",
@@ -43,6 +29,32 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
             if_modified("/a".into(), Relation::Equal, 1),
         ],
         histories: framed(grant_two_leases(), scripts.boxed(), read_state()),
+        fixed: branch_is_applied_in_part(),
+    };
+    invariant.check(property)
+}
+
+/// R7: `txn` compares each `CompareTarget` as its `CompareResult` says.
+pub fn transaction_compares_each_field_in_each_relation(property: &mut PropertyRunner<Script>) -> Verdict {
+    let change = prop_oneof![
+        3 => writes(hot_key()),
+        1 => leased_puts(hot_key(), L0..=L1),
+        1 => hot_key().prop_map(erase),
+    ];
+    let part = prop_oneof![change.prop_map(|step| vec![step]), comparisons()];
+    let scripts = vec(part, 10..20).prop_map(|parts| parts.concat());
+
+    let mut lease_relation_is_ignored = grant_two_leases();
+    lease_relation_is_ignored.push(put_leased("/a".into(), 1, L0));
+    lease_relation_is_ignored.extend([L0, L1].map(|slot| if_lease("/a".into(), Relation::NotEqual, slot)));
+
+    let mut fixed = vec![lease_relation_is_ignored];
+    fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
+
+    let invariant = Invariant {
+        rule: "R7: `txn` compares each `CompareTarget` as its `CompareResult` says.",
+        simple: vec![write("/a".into(), 1), if_modified("/a".into(), Relation::Equal, 1)],
+        histories: framed(grant_two_leases(), scripts.boxed(), Vec::new()),
         fixed,
     };
     invariant.check(property)
@@ -67,19 +79,19 @@ fn comparisons() -> BoxedStrategy<Vec<Step>> {
 
     let of_lease = (hot_key(), L0..=L1).prop_map(|(key, slot)| vec![if_lease(key, Relation::Equal, slot)]);
 
+    prop_oneof![of_version, of_creation, of_modification, of_value, of_lease].boxed()
+}
+
+/// Generates a compare-and-swap: a transaction that tests a value, or the versions of two keys, for
+/// equality.
+fn equalities() -> BoxedStrategy<Vec<Step>> {
+    let of_value = (hot_key(), value()).prop_map(|(key, given)| vec![if_value(key, Relation::Equal, vec![given])]);
+
     let of_two_versions = (0..2_u8, 0..2_u8).prop_map(|(first, second)| {
         let versions = vec![("/a".into(), first), ("/b".into(), second)];
         vec![version("/a".into()), version("/b".into()), if_all(versions)]
     });
-    prop_oneof![
-        of_version,
-        of_creation,
-        of_modification,
-        of_value,
-        of_lease,
-        of_two_versions
-    ]
-    .boxed()
+    prop_oneof![of_value, of_two_versions].boxed()
 }
 
 /// Returns scripts whose transaction reads its own writes or fails half-way, in either branch.

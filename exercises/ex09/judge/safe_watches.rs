@@ -7,10 +7,10 @@ use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{
-    drain_all, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
+    drain_all, framed, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
 };
 use crate::judge::safety::{
-    BURST, Invariant, changes, fallible_transactions, grant_two_leases, makes_progress, plain_transactions, safe,
+    BURST, Invariant, changes, grant_two_leases, makes_progress, plain_changes, plain_transactions, safe,
 };
 use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2, check};
 
@@ -30,10 +30,7 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
             drain(W0),
             drain(W1),
         ],
-        histories: histories(
-            prop_oneof![2 => key_watches(), 1 => prefix_watches()].boxed(),
-            plain_transactions(),
-        ),
+        histories: histories(),
         fixed: [dispatch_loses_events(), full_buffer_drops_events()].concat(),
     };
 
@@ -59,7 +56,8 @@ pub fn check_replays(property: &mut PropertyRunner<Script>) -> Verdict {
         (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
         (slot(), prefix(), moment()).prop_map(|(slot, prefix, from)| watch_with(slot, prefix, from, Wanted::All)),
     ];
-    let generated = histories(replays.boxed(), fallible_transactions());
+    let step = prop_oneof![12 => plain_changes(), 5 => replays];
+    let generated = framed(Vec::new(), script(step, 30), drain_all());
     let huge_replay_is_cut = [rewrite("/a".into(), BURST), watch_from(W0, "/a".into(), 2), drain(W0)];
 
     check(property, generated, replay_loses_events(), safe(rule))
@@ -67,11 +65,11 @@ pub fn check_replays(property: &mut PropertyRunner<Script>) -> Verdict {
 }
 
 /// Generates histories of changes and watches. A third have a buffer that overflows.
-fn histories(watches: BoxedStrategy<Step>, transactions: BoxedStrategy<Step>) -> BoxedStrategy<Vec<Step>> {
+fn histories() -> BoxedStrategy<Vec<Step>> {
     let buffer = select(vec![3, DEFAULT_BUFFER, DEFAULT_BUFFER]);
     let step = prop_oneof![
-        12 => changes(transactions),
-        5 => watches,
+        12 => changes(plain_transactions()),
+        5 => prop_oneof![2 => key_watches(), 1 => prefix_watches()],
         2 => slot().prop_map(drain),
         1 => prop_oneof![slot().prop_map(abandon), slot().prop_map(cancel)],
     ];

@@ -98,13 +98,18 @@ pub fn grant_two_leases() -> Vec<Step> {
     vec![grant(L0, ONE_HOUR), grant(L1, ONE_HOUR)]
 }
 
-/// Generates operations of which one may be impossible: a write with a lease that has ended, or a
-/// read at a compacted revision.
-fn fallible_operations() -> BoxedStrategy<Vec<Operation>> {
-    let fallible = prop_oneof![
-        (key(), slot()).prop_map(|(key, slot)| PutLeased(key, slot)),
-        moment().prop_map(|moment| GetPrefixAt("/a".into(), moment)),
-    ];
+/// Generates a write with a lease that may have ended, or may never have been granted.
+pub fn leased_writes() -> BoxedStrategy<Operation> {
+    (key(), slot()).prop_map(|(key, slot)| PutLeased(key, slot)).boxed()
+}
+
+/// Generates a read at a revision that may be compacted.
+pub fn past_reads() -> BoxedStrategy<Operation> {
+    moment().prop_map(|moment| GetPrefixAt("/a".into(), moment)).boxed()
+}
+
+/// Generates operations, which often include one `fallible` operation.
+fn fallible_operations(fallible: BoxedStrategy<Operation>) -> BoxedStrategy<Vec<Operation>> {
     let parts = (operations(), prop::option::weighted(0.6, fallible), 0..5_usize);
 
     let insert_fallible = |(mut operations, fallible, position): (Vec<Operation>, Option<Operation>, usize)| {
@@ -116,18 +121,19 @@ fn fallible_operations() -> BoxedStrategy<Vec<Operation>> {
     parts.prop_map(insert_fallible).boxed()
 }
 
-/// Generates a transaction that may have to fail, with or without a comparison.
-pub fn fallible_transactions() -> BoxedStrategy<Step> {
-    let branches = (any::<bool>(), fallible_operations(), fallible_operations());
+/// Generates a transaction that may have a `fallible` operation, with or without a comparison.
+pub fn fallible_transactions(fallible: BoxedStrategy<Operation>) -> BoxedStrategy<Step> {
+    let operations = fallible_operations(fallible);
+    let branches = (any::<bool>(), operations.clone(), operations.clone());
     prop_oneof![
-        fallible_operations().prop_map(commit),
+        operations.prop_map(commit),
         branches.prop_map(|(holds, success, failure)| branch(holds, success, failure)),
     ]
     .boxed()
 }
 
-/// Generates a transaction that only writes one key. Critical checks need no more to see whether
-/// `txn` bypasses watches or leases.
+/// Generates a transaction that only writes one key. A check needs no more to see whether `txn`
+/// bypasses the history, watches or leases.
 pub fn plain_transactions() -> BoxedStrategy<Step> {
     let transaction = |(key, value)| commit(vec![Operation::Put(key, value)]);
     (key(), any::<u8>()).prop_map(transaction).boxed()
@@ -142,6 +148,18 @@ pub fn changes(transactions: BoxedStrategy<Step>) -> BoxedStrategy<Step> {
         2 => transactions,
         2 => leased_puts(key(), slot()),
         1 => prop_oneof![2 => slot().prop_map(revoke), 1 => grants()],
+        1 => moment().prop_map(compact_to),
+    ]
+    .boxed()
+}
+
+/// Generates writes, deletions and compactions, which a mistake in leases or rollbacks cannot disturb.
+pub fn plain_changes() -> BoxedStrategy<Step> {
+    prop_oneof![
+        7 => distinct_writes(key()),
+        2 => key().prop_map(erase),
+        1 => prefix().prop_map(erase_prefix),
+        2 => plain_transactions(),
         1 => moment().prop_map(compact_to),
     ]
     .boxed()

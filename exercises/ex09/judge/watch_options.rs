@@ -1,7 +1,7 @@
 //! Checks of the options of watches: `start_revision`, `filters` and `prev_kv`.
 
 use ex09_protocol::{Script, Wanted, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, with_suffix};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{distinct_writes, key, moment, one_of, prefix, script, slot};
@@ -43,6 +43,25 @@ pub fn watch_filters_exclude_the_given_event_types(property: &mut PropertyRunner
     ];
 
     compare_deliveries(property, steps.boxed(), Vec::new())
+}
+
+/// R8: a watch with a filter still delivers the other kind of event.
+pub fn filtered_watch_delivers_the_other_event_type(property: &mut PropertyRunner<Script>) -> Verdict {
+    // No excluded event occurs, so a watch that ignores its filters passes.
+    let writes_are_lost = vec![
+        watch_filtered(W0, "/".into(), Wanted::Puts),
+        put("/a".into(), 1),
+        put("/b".into(), 2),
+        drain(W0),
+    ];
+    let deletions_are_lost = vec![
+        put("/a".into(), 1),
+        watch_filtered(W0, "/".into(), Wanted::Deletes),
+        delete("/a".into()),
+        drain(W0),
+    ];
+
+    property.every(shrink::never([writes_are_lost, deletions_are_lost]), matches_reference)
 }
 
 /// R8: with `prev_kv`, a `Delete` event carries the deleted entry.
