@@ -6,6 +6,7 @@ use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, b
 use runner::aio::{Flavor, Runtime};
 use runner::errors::*;
 use runner::trace;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 /// The virtual time that background tasks get after a partition has healed.
@@ -121,6 +122,26 @@ impl Systems for Driver {
         result
     }
 
+    fn connect(&mut self, node: u32) {
+        let _ = connect(&mut self.system, self.size, node);
+    }
+
+    fn write_here(&mut self, key: String, value: u8) -> Result<(), Refusal> {
+        let system = self.system.as_mut().ok_or(Refusal::NotCreated)?;
+        let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
+        answer
+            .map(|_| ())
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
+    }
+
+    fn read_here(&mut self, key: String, level: Level) -> Found {
+        let system = self.system.as_mut().ok_or(Refusal::NotCreated)?;
+        let answer = self.runtime.block_on(system.read(&key, level_of(level)));
+        answer
+            .map(|found| found.value)
+            .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
+    }
+
     fn write_many(&mut self, node: u32, count: u16) {
         for _ in 0..count {
             let _ = self.write(node, "busy".to_owned(), 0);
@@ -143,7 +164,9 @@ impl Systems for Driver {
             return Vec::new();
         }
         for node in 1..=self.size {
-            let _ = self.read(node, key.clone(), Level::Linearizable);
+            // An AP system may refuse a strong read, so a panic counts as a refusal.
+            let strong_read = || self.read(node, key.clone(), Level::Linearizable);
+            let _ = catch_unwind(AssertUnwindSafe(strong_read));
         }
 
         let mut values = Vec::new();

@@ -1,7 +1,7 @@
 //! The protocol of EX11: one simulator and a client session.
 //!
-//! Nodes are numbered from 1. Each read and write first connects the client to a node, so no step
-//! depends on the side on which a partition leaves the client.
+//! Nodes are numbered from 1. Each read and write follows a call that connects the client to a
+//! node, so no step depends on the side on which a partition leaves the client.
 
 use std::fmt;
 
@@ -121,6 +121,12 @@ runner::protocol! {
         fn heal() => "sim.heal_partition().await;";
         /// Writes the [`bytes_of`] a value through a node.
         fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => { format!("sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value)) };
+        /// Connects the client to a node.
+        fn connect(node: u32) => "sim.connect(\"node-{node}\");";
+        /// Writes the [`bytes_of`] a value through the client's current node.
+        fn write_here(key: String, value: u8) -> Result<(), Refusal> => { format!("sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value)) };
+        /// Reads a value through the client's current node.
+        fn read_here(key: String, level: Level) -> Found => "sim.read({key:?}, {level:?}).await.map(|r| r.value)";
         /// Writes `count` times through a node, under a key that no step reads.
         fn write_many(node: u32, count: u16) => "sim.connect(\"node-{node}\"); for _ in 0..{count} {{ sim.write(\"busy\", vec![0]).await; }}";
         /// Reads a value through a node.
@@ -148,8 +154,15 @@ runner::protocol! {
         /// Returns the available quorums of `n` nodes.
         fn available(n: u32) -> Quorums => "QuorumConfig::available({n})";
     }
-    refusal = |_, responses| match responses.last()? {
-        Response::survey(answers) => Some(answers.iter().all(|answer| *answer == Ok(None))),
+    refusal = is_refusal;
+}
+
+/// Returns whether the last step finds nothing, or is a read that the system may refuse.
+fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
+    let is_ap = matches!(script.first()?, Step::simulate_plain { kind: Kind::AP, .. });
+    match (script.last()?, responses.last()?) {
+        (Step::read { level, .. }, _) if is_ap && *level != Level::Eventual => Some(true),
+        (_, Response::survey(answers)) => Some(answers.iter().all(|answer| *answer == Ok(None))),
         _ => None,
-    };
+    }
 }

@@ -81,7 +81,10 @@ async fn test_ap_converges() {
 
     // Either the healing or a strong read may repair node 2.
     sim.heal_partition().await;
-    let _ = sim.read("key", ConsistencyLevel::Linearizable).await;
+    let found = sim.read("key", ConsistencyLevel::Eventual).await.expect("AP");
+    if found.value.is_none() {
+        let _ = sim.read("key", ConsistencyLevel::Linearizable).await;
+    }
     let found = sim.read("key", ConsistencyLevel::Eventual).await.expect("AP");
     assert_eq!(found.value, Some(b"value".to_vec()));
 }

@@ -101,3 +101,22 @@ pub fn after_each_healing(script: Vec<Step>, steps: &[fn(String) -> Step]) -> Ve
     }
     result
 }
+
+/// Inserts a write of each key after the first step of `script`, so that no key is missing.
+pub fn with_all_keys_written(mut script: Vec<Step>) -> Vec<Step> {
+    script.splice(1..1, KEYS.map(|key| write(1, key.into(), 0)));
+    with_distinct_values(script)
+}
+
+/// Moves the `connect` of each read and write into a step of its own, which a check can leave out.
+pub fn with_separate_connects(script: Vec<Step>) -> Vec<Step> {
+    let mut result = Vec::new();
+    for step in script {
+        match step {
+            Step::write { node, key, value } => result.extend([connect(node), write_here(key, value)]),
+            Step::read { node, key, level } => result.extend([connect(node), read_here(key, level)]),
+            other => result.push(other),
+        }
+    }
+    result
+}

@@ -37,6 +37,9 @@ pub struct Model {
     writes: Vec<Write>,
 }
 
+/// The [`Write::node`] of a write through the client's current node, which the model does not track.
+const UNKNOWN_NODE: u32 = 0;
+
 impl Model {
     pub fn has_known_sides(&self) -> bool {
         self.listed.is_some()
@@ -60,6 +63,16 @@ impl Model {
         self.writes.iter().filter(|write| write.key == key).collect()
     }
 
+    fn record_write(&mut self, node: u32, key: &str, value: u8) {
+        self.writes.push(Write {
+            key: key.to_owned(),
+            node,
+            value: bytes_of(value),
+            period: self.period,
+            is_settled: false,
+        });
+    }
+
     fn apply(&mut self, step: &Step, response: &Response) {
         match step {
             &Step::simulate { n, w, r, .. } => {
@@ -77,15 +90,8 @@ impl Model {
                 self.is_partitioned = false;
                 self.period += 1;
             }
-            Step::write { node, key, value } if *response == Response::write(Ok(())) => {
-                self.writes.push(Write {
-                    key: key.clone(),
-                    node: *node,
-                    value: bytes_of(*value),
-                    period: self.period,
-                    is_settled: false,
-                });
-            }
+            Step::write { node, key, value } if !is_refusal(response) => self.record_write(*node, key, *value),
+            Step::write_here { key, value } if !is_refusal(response) => self.record_write(UNKNOWN_NODE, key, *value),
             Step::survey { key } if !self.is_partitioned => {
                 for write in &mut self.writes {
                     write.is_settled |= write.key == *key && write.period < self.period;
@@ -94,6 +100,14 @@ impl Model {
             _ => {}
         }
     }
+}
+
+/// Returns whether `response` is the error of a read or of a write.
+pub fn is_refusal(response: &Response) -> bool {
+    matches!(
+        response,
+        Response::write(Err(_)) | Response::read(Err(_)) | Response::write_here(Err(_)) | Response::read_here(Err(_))
+    )
 }
 
 /// Returns the property that no response breaks `rule`.
@@ -122,7 +136,7 @@ fn is_well_formed(case: &Case<'_>) -> bool {
         (Step::simulate { n, w, r, .. }, _) => (1..=*n).contains(w) && (1..=*n).contains(r),
         (Step::simulate_plain { n, .. }, _) => *n > 0,
         (_, Response::write(Err(Refusal::NotCreated)) | Response::read(Err(Refusal::NotCreated))) => false,
-        (Step::write { value, .. }, _) => values.insert(*value),
+        (Step::write { value, .. } | Step::write_here { value, .. }, _) => at > 0 && values.insert(*value),
         _ => at > 0,
     })
 }

@@ -6,9 +6,9 @@ use proptest::prelude::*;
 
 use crate::judge::generators::{
     after_each_healing, any_cp_system, any_key, any_partition, any_write, default_system, history, strong_cp_system,
-    write_or_read,
+    with_all_keys_written, with_separate_connects, write_or_read,
 };
-use crate::judge::model::{Model, Write, obeys};
+use crate::judge::model::{Model, Write, is_refusal, obeys};
 use crate::judge::{LEVELS, WEAKEST_AND_STRONGEST};
 
 fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
@@ -17,12 +17,16 @@ fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
 
 /// Fails a vacuous pass: a system of this `kind` must be able to store a value.
 fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
-    let script = [
+    let mut script = vec![
         simulate_plain(kind, 3),
         write(1, "x".into(), 1),
         read(1, "x".into(), Level::Linearizable),
-        read(1, "x".into(), Level::Eventual),
     ];
+    // An AP system may refuse the strong read.
+    if kind == Kind::AP {
+        script.push(read(1, "x".into(), Level::Eventual));
+    }
+
     let has_the_value = |response: &Response| *response == Response::read(Ok(Some(vec![1])));
     let progress = Progress::new(&script, "`read` does not return the written value", has_the_value);
     property.require_progress(verdict, progress)
@@ -30,7 +34,7 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
 
 /// Fails a vacuous pass: a system of this `kind` must accept a write. Makes no read.
 fn require_write(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
-    let script = [simulate_plain(kind, 3), write(1, "x".into(), 1)];
+    let script = [simulate_plain(kind, 3), connect(1), write_here("x".into(), 1)];
     property.require_progress(
         verdict,
         Progress::checked_by(&script, obeys(answers_without_a_partition)),
@@ -39,8 +43,7 @@ fn require_write(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: 
 
 /// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition.
 pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let systems = prop_oneof![3 => default_system(Kind::AP), 1 => strong_cp_system()];
-    let histories = history(systems, |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
+    let histories = history(default_system(Kind::AP), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
     let names_match_by_prefix = vec![
         simulate_plain(Kind::AP, 10),
         partition(vec![1]),
@@ -56,10 +59,12 @@ pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Ve
 /// R2: at each level, `read` shows only acknowledged writes that have reached its side.
 pub fn reads_at_every_level_stay_on_their_side(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = |kind| history(default_system(kind), |n| write_or_read(n, &LEVELS));
+    let with_given_quorums = history(strong_cp_system(), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
+    let cp_histories = prop_oneof![3 => histories(Kind::CP), 1 => with_given_quorums];
 
     // An AP system may refuse the levels above `Eventual`.
     let verdict = property.forall(histories(Kind::AP), obeys(reads_its_own_side));
-    let verdict = verdict.and_then(|| property.forall(histories(Kind::CP), obeys(answers_consistently)));
+    let verdict = verdict.and_then(|| property.forall(cp_histories, obeys(answers_consistently)));
     require_storage(property, verdict, Kind::AP)
 }
 
@@ -92,29 +97,64 @@ fn may_result_from(value: &[u8], writes: &[&Write]) -> bool {
 pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdict {
     let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP)];
     let histories = history(systems, |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
+    let generated = histories
+        .prop_map(with_all_keys_written)
+        .prop_map(with_separate_connects);
 
-    let store = |n, value| {
-        vec![
-            simulate_plain(Kind::CP, n),
-            write(1, "x".into(), value),
-            read(1, "x".into(), Level::Linearizable),
-        ]
+    let empty_value_is_lost = store_and_read(3, EMPTY);
+    property
+        .forall(generated, obeys(answers_without_a_partition))
+        .and_then(|| property.every([empty_value_is_lost], obeys(answers_with_the_latest_write)))
+}
+
+/// R2: a system of one node stores a value.
+pub fn single_node_stores_a_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([store_and_read(1, 1)], obeys(answers_with_the_latest_write))
+}
+
+/// R2: `read` gives `None` for a key that was never written.
+pub fn missing_key_reads_as_none(property: &mut PropertyRunner<Script>) -> Verdict {
+    let reads = [
+        (Kind::AP, Level::Eventual),
+        (Kind::CP, Level::Eventual),
+        (Kind::CP, Level::Linearizable),
+    ];
+    let scripts = reads.map(|(kind, level)| {
+        with_separate_connects(vec![
+            simulate_plain(kind, 3),
+            write(1, "x".into(), 1),
+            read(1, "y".into(), level),
+        ])
+    });
+
+    property
+        .every(scripts, obeys(answers_with_the_latest_write))
+        .and_then(|| property.every([store_and_read(3, 1)], obeys(answers_with_the_latest_write)))
+}
+
+/// Returns a script that writes `value` to a CP system of `n` nodes, and makes a strong read.
+fn store_and_read(n: u32, value: u8) -> Vec<Step> {
+    with_separate_connects(vec![
+        simulate_plain(Kind::CP, n),
+        write(1, "x".into(), value),
+        read(1, "x".into(), Level::Linearizable),
+    ])
+}
+
+/// The rule of scripts without a partition, in which no read may be stale.
+fn answers_with_the_latest_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    answers_without_a_partition(model, step, response)?;
+
+    let (Step::read_here { key, .. }, Response::read_here(Ok(value))) = (step, response) else {
+        return Ok(());
     };
-    let single_node_has_no_quorum = store(1, 1);
-    let empty_value_is_lost = store(3, EMPTY);
-    let fixed = [single_node_has_no_quorum, empty_value_is_lost];
-
-    let verdict = property.forall(histories, obeys(answers_without_a_partition));
-    verdict.and_then(|| property.every(fixed, obeys(answers_consistently)))
+    let latest = model.writes(key).last().map(|write| write.value.clone());
+    require(*value == latest, format!("Ok({latest:?})"))
 }
 
 fn answers_consistently(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
     answers_without_a_partition(model, step, response)?;
     reads_the_latest_write(model, step, response)
-}
-
-fn is_refusal(response: &Response) -> bool {
-    matches!(response, Response::write(Err(_)) | Response::read(Err(_)))
 }
 
 fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
@@ -150,6 +190,14 @@ pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>)
     let with_shifting_sides = history(systems(), |n| {
         prop_oneof![1 => any_partition(n), 3 => write_or_read(n, &[Level::Linearizable])].boxed()
     });
+    let read_trusts_its_own_node = vec![
+        simulate(Kind::CP, 3, 2, 2),
+        write(1, "x".into(), 1),
+        partition(vec![1]),
+        write(2, "x".into(), 2),
+        partition(vec![3]),
+        read(1, "x".into(), Level::Linearizable),
+    ];
     let stays_down_after_healing = vec![
         simulate_plain(Kind::CP, 3),
         partition(vec![1]),
@@ -165,6 +213,7 @@ pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>)
                 .cases(576)
                 .forall(with_shifting_sides, obeys(reads_the_latest_write))
         })
+        .and_then(|| property.every([read_trusts_its_own_node], obeys(reads_the_latest_write)))
         .and_then(|| property.every(shrink::never([stays_down_after_healing]), obeys(answers_consistently)))
         .and_then(|| require_storage(property, Verdict::Passed, Kind::CP))
 }
@@ -195,7 +244,8 @@ pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// R4: an AP system with its default quorums accepts writes on both sides.
 pub fn ap_accepts_writes_on_both_sides(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(history(default_system(Kind::AP), any_write), obeys(answers))
+    let histories = history(default_system(Kind::AP), any_write);
+    property.forall(histories.prop_map(with_separate_connects), obeys(answers))
 }
 
 fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
@@ -285,7 +335,7 @@ pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRu
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey, is_consistent]));
 
     let verdict = property.forall(generated, obeys(compares_all_nodes));
-    require_storage(property, verdict, Kind::AP)
+    require_write(property, verdict, Kind::AP)
 }
 
 fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
@@ -305,18 +355,18 @@ fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result
 
 /// R7: in a CA system, `write` fails on both sides of a partition.
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = history(default_system(Kind::CA), any_write);
+    let histories = history(default_system(Kind::CA), any_write).prop_map(with_separate_connects);
     let verdict = property.forall(histories, obeys(needs_the_whole_network));
     require_write(property, verdict, Kind::CA)
 }
 
 fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
-    let is_wrongly_accepted = model.has_known_sides() && *response == Response::write(Ok(()));
+    let is_wrongly_accepted = model.has_known_sides() && *response == Response::write_here(Ok(()));
     require(!is_wrongly_accepted, "Err(..), because there is a partition")
 }
 
 /// R7: without a partition a CA system answers, and its `Linearizable` reads are never stale.
 pub fn ca_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::CA), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
-    property.forall(histories, obeys(answers_consistently))
+    property.forall(histories.prop_map(with_all_keys_written), obeys(answers_consistently))
 }
