@@ -14,26 +14,53 @@ use crate::judge::progress;
 /// below all numbers of the instance.
 const OWN_ID: u64 = 7;
 
+/// The number of acceptors in fixed scripts.
+const FIXED_TOTAL: usize = 3;
+
 /// The rounds of rivals. Round 1 is left out, since only an instance that counts from 0 loses it.
 const RIVAL_ROUNDS: [u64; 2] = [0, 2];
 
 /// R7: `propose` gets a value chosen if a majority of the acceptors is up.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..=7_usize).prop_flat_map(|total| proposals_between(total, 0..=total));
-    let late_rival = rival(0, Number { round: 0, proposer: 1 });
-    let acceptor_is_never_asked = vec![instance(OWN_ID, 1, 1), propose(1), late_rival];
+    let verdict = property.forall(ordinary_histories(), obeys(Rule::Termination));
+    verdict.and_then(|| property.every(shrink::never([acceptors_are_never_asked()]), rejects_rivals))
+}
 
-    property
-        .forall(scripts, obeys(Rule::Termination))
-        .and_then(|| property.every(shrink::never([acceptor_is_never_asked]), rejects_rivals))
+/// R7: `propose` also works with one or two acceptors, an empty value, and repeated or total
+/// failures.
+pub fn propose_succeeds_in_edge_cases(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (1..=7_usize).prop_flat_map(|total| edge_histories(total, 1..=3, 0..=total));
+    property.forall(scripts, obeys(Rule::Termination))
+}
+
+/// Returns a script that offers a lower number to a single acceptor after a promise, and then to
+/// the acceptors of an instance after a proposal.
+fn acceptors_are_never_asked() -> Vec<Step> {
+    let lower = Number { round: 0, proposer: 1 };
+    let higher = Number {
+        round: 1,
+        proposer: OWN_ID,
+    };
+
+    let mut script = vec![receive_prepare(0, higher), receive_accept(0, lower)];
+    script.extend([instance(OWN_ID, FIXED_TOTAL, 1), propose(1)]);
+    script.extend((0..FIXED_TOTAL).map(|acceptor| rival(acceptor, lower)));
+    script
 }
 
 fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
     let rule = "R7: `propose` runs its phases on `acceptors`, which then reject a lower number.";
+
+    let mut acceptances = 0;
     for (at, _, response) in case.steps() {
-        let is_accepted = matches!(response, Response::rival(RivalVote(Some(Vote::Accepted(_)))));
+        match response {
+            // The acceptor is at fault, which the checks of R3 report.
+            Response::receive_accept(Vote::Accepted(_)) => return Ok(()),
+            Response::rival(RivalVote(Some(Vote::Accepted(_)))) => acceptances += 1,
+            _ => {}
+        }
         ensure!(
-            !is_accepted,
+            acceptances < bare_majority(FIXED_TOTAL),
             Violation::new(at, "Rejected { .. }", "Accepted { .. }").rule(rule)
         );
     }
@@ -43,21 +70,57 @@ fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: `propose` chooses a proposed value, and never another value once a majority has accepted
 /// one.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total - 1));
-
-    let with_rivals =
-        (3..=7_usize, 1..=RIVAL_ROUNDS.len()).prop_flat_map(|(total, rounds)| proposals_after_rivals(total, rounds));
-    let scripts = prop_oneof![1 => scripts, 3 => with_rivals];
-
-    let verdict = property.cases(768).forall(scripts, obeys(Rule::Agreement));
+    let verdict = property.cases(96).forall(ordinary_histories(), obeys(Rule::Agreement));
     property.require_progress(verdict, progress::instance_chooses())
+}
+
+/// R7: `propose` adopts the value with the highest number that the promises report.
+pub fn propose_adopts_the_highest_reported_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts =
+        (3..=7_usize, 1..=RIVAL_ROUNDS.len()).prop_flat_map(|(total, rounds)| proposals_after_rivals(total, rounds));
+
+    let verdict = property
+        .every(older_reports_win(), obeys(Rule::Agreement))
+        .and_then(|| property.cases(576).forall(scripts, obeys(Rule::Agreement)));
+    property.require_progress(verdict, progress::instance_chooses())
+}
+
+/// R7: the chosen value also stays if it is empty, or if there are few acceptors or no learners.
+pub fn chosen_value_never_changes_in_edge_cases(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (1..=5_usize).prop_flat_map(|total| edge_histories(total, 0..=3, 0..=total - 1));
+    let empty_choice_is_forgotten = vec![instance(OWN_ID, FIXED_TOTAL, 1), propose(EMPTY), propose(1)];
+    let only_learners_remember = vec![instance(OWN_ID, FIXED_TOTAL, 0), propose(1), propose(2)];
+    let fixed = [empty_choice_is_forgotten, only_learners_remember];
+
+    let verdict = property
+        .every(fixed, obeys(Rule::Agreement))
+        .and_then(|| property.cases(128).forall(scripts, obeys(Rule::Agreement)));
+    property.require_progress(verdict, progress::instance_chooses())
+}
+
+/// Returns scripts in which one acceptor reports an older proposal, and only one acceptor that is
+/// up reports the chosen proposal. The older proposal has the same round, or a higher proposer.
+fn older_reports_win() -> Vec<Vec<Step>> {
+    let number = |round, proposer| Number { round, proposer };
+    let older_and_chosen = [(number(0, 1), number(0, 2)), (number(0, 2), number(2, 1))];
+
+    let mut scripts = Vec::new();
+    for (older, chosen) in older_and_chosen {
+        for [outdated, current, failed] in [[0, 1, 2], [1, 0, 2]] {
+            let mut script = vec![instance(OWN_ID, FIXED_TOTAL, 1), rival(outdated, older)];
+            script.extend([rival(current, chosen), rival(failed, chosen), fail(failed)]);
+            script.extend([propose(8), propose(8), propose(8)]);
+            scripts.push(script);
+        }
+    }
+    scripts
 }
 
 /// R7: `propose` chooses nothing unless more than half of all acceptors are up.
 pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=7_usize).prop_flat_map(|total| {
         let lost_majority = failures(total, total.div_ceil(2)..=total);
-        (instances(total), lost_majority, vec(proposals(), 1..=4))
+        (instances(total, 1..=3), lost_majority, vec(any_proposals(), 1..=4))
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
     });
 
@@ -65,13 +128,25 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
     property.require_progress(verdict, progress::instance_survives_a_failure())
 }
 
-/// Generates the creation of an instance with `total` acceptors.
-fn instances(total: usize) -> impl Strategy<Value = Step> {
-    (role_ids(), 1..=3_usize).prop_map(move |(id, learners)| instance(id, total, learners))
+/// Generates the creation of an instance with `total` acceptors, and one of these numbers of
+/// `learners`.
+fn instances(total: usize, learners: RangeInclusive<usize>) -> impl Strategy<Value = Step> {
+    (role_ids(), learners).prop_map(move |(id, learners)| instance(id, total, learners))
 }
 
-fn proposals() -> impl Strategy<Value = Step> {
-    prop_oneof![1 => Just(EMPTY), 4 => 1..9_u64].prop_map(propose)
+/// Generates the proposal of a value that is not empty.
+fn ordinary_proposals() -> impl Strategy<Value = Step> {
+    (1..9_u64).prop_map(propose)
+}
+
+fn any_proposals() -> impl Strategy<Value = Step> {
+    prop_oneof![1 => Just(propose(EMPTY)), 4 => ordinary_proposals()]
+}
+
+/// Generates failures of fewer than half of `total` acceptors, each of which fails once.
+fn minority_failures(total: usize) -> impl Strategy<Value = Vec<Step>> {
+    let acceptors = acceptor_subsets(total, 0..=total - bare_majority(total)).prop_shuffle();
+    acceptors.prop_map(|acceptors| acceptors.into_iter().map(fail).collect())
 }
 
 /// Generates failures in any order, which may be repeated. `counts` limits the failing acceptors.
@@ -80,13 +155,35 @@ fn failures(total: usize, counts: RangeInclusive<usize>) -> impl Strategy<Value 
     (acceptors, 1..=2_usize).prop_map(|(acceptors, times)| acceptors.repeat(times).into_iter().map(fail).collect())
 }
 
-/// Generates an instance with `total` acceptors, and proposals of several values, which are
-/// shuffled with failures. A last proposal follows all failures.
-fn proposals_between(total: usize, failure_counts: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Step>> {
-    let calls = (failures(total, failure_counts), vec(proposals(), 1..=4));
+/// Generates histories of three to seven acceptors, of which a minority fails.
+fn ordinary_histories() -> impl Strategy<Value = Vec<Step>> {
+    (3..=7_usize).prop_flat_map(|total| {
+        let proposals = ordinary_proposals().boxed();
+        histories(instances(total, 1..=3), minority_failures(total), proposals)
+    })
+}
+
+/// Generates histories of `total` acceptors, with empty values and repeated failures.
+fn edge_histories(
+    total: usize,
+    learners: RangeInclusive<usize>,
+    failure_counts: RangeInclusive<usize>,
+) -> impl Strategy<Value = Vec<Step>> {
+    let failures = failures(total, failure_counts);
+    histories(instances(total, learners), failures, any_proposals().boxed())
+}
+
+/// Generates one of the `instances`, and several `proposals`, which are shuffled with `failures`.
+/// A last proposal follows all failures.
+fn histories(
+    instances: impl Strategy<Value = Step>,
+    failures: impl Strategy<Value = Vec<Step>>,
+    proposals: BoxedStrategy<Step>,
+) -> impl Strategy<Value = Vec<Step>> {
+    let calls = (failures, vec(proposals.clone(), 1..=4));
     let calls = calls.prop_map(|(failures, proposals)| [failures, proposals].concat());
 
-    (instances(total), calls.prop_shuffle(), proposals())
+    (instances, calls.prop_shuffle(), proposals)
         .prop_map(|(creation, calls, last_proposal)| [vec![creation], calls, vec![last_proposal]].concat())
 }
 
@@ -101,8 +198,8 @@ fn proposals_after_rivals(total: usize, rounds: usize) -> impl Strategy<Value = 
     );
     let quorum = bare_majority(total);
     let acceptors = acceptor_subsets(total, quorum..=total).prop_shuffle();
-    let failures = failures(total, 0..=total - quorum);
-    let parts = (0..=3_usize, numbers, acceptors, failures, vec(proposals(), 3));
+    let proposals = vec(ordinary_proposals(), 3);
+    let parts = (1..=3_usize, numbers, acceptors, minority_failures(total), proposals);
 
     parts.prop_map(move |(learners, numbers, acceptors, failures, proposals)| {
         let (majority, minority) = acceptors.split_at(quorum);
