@@ -1,4 +1,4 @@
-//! Checks of the composite actions of failpoints.
+//! Checks of the callbacks and composite actions of failpoints.
 
 use ex10_protocol::{Action, Condition, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
@@ -27,14 +27,30 @@ fn nested_action() -> impl Strategy<Value = Action> {
     })
 }
 
-/// R2: `maybe_fail` runs `Probability`, `CountedAction` and `Sequence` as defined, alone or nested.
-pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Generates registrations of `actions`, hits, and counts of the callbacks' calls.
+fn hits_of(actions: impl Strategy<Value = Action>) -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
-        1 => (any_point(), nested_action()).prop_map(|(name, action)| register(name, action, None, None)),
+        1 => (any_point(), actions).prop_map(|(name, action)| register(name, action, None, None)),
         5 => any_hit(),
         1 => Just(callback_calls()),
     ];
+    vec(step, 1..16)
+}
 
+/// R2: `maybe_fail` runs `Probability` and `CountedAction` as defined, alone or nested.
+pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = hits_of(nested_action());
+    property.cases(128).forall(generated, matches_reference)
+}
+
+/// R1: `maybe_fail` calls a `Callback` once, and gives `Triggered` if the callback fails.
+pub fn callback_action_calls_its_function(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = hits_of((0..3_u8).prop_map(Action::Callback));
+    property.cases(64).forall(generated, matches_reference)
+}
+
+/// R2: a `Sequence` runs each of its actions in order, at one hit or over several.
+pub fn sequence_runs_every_action(property: &mut PropertyRunner<Script>) -> Verdict {
     // The totals are the same whether a hit runs the whole sequence or its next action.
     let sequence = Action::Sequence(vec![counted(1, QUIET_CALLBACK), counted(1, error())]);
     let sequence_stops_early = vec![
@@ -42,9 +58,7 @@ pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) ->
         errors_in(2),
         callback_calls(),
     ];
-
-    let verdict = property.cases(128).forall(vec(step, 1..16), matches_reference);
-    verdict.and_then(|| compare(property, &[sequence_stops_early]))
+    compare(property, &[sequence_stops_early])
 }
 
 /// R2, R3: `Probability` and `WithProbability` draw independently at each hit, at the given rate.

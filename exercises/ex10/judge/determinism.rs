@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::calls::lossy_network;
 use crate::judge::comparison::check_each;
-use crate::judge::generators::{RULE_NODES, effective_partition, endpoint};
+use crate::judge::generators::{RULE_NODES, TWO_WAY, effective_partition, endpoint};
 use crate::judge::plans::{check_invariant, injections, loss, run_plan};
 use crate::judge::{CERTAIN, Case, DELAY_MICROS, HALF, SEED, SEEDS};
 
@@ -17,11 +17,8 @@ const COIN_FLIPS: u16 = 40;
 /// Enough messages to notice that two loss rules have swapped their draws.
 const MESSAGES: u16 = 100;
 
-const RANDOM_DELAYS: [Delay; 3] = [
-    Delay::Uniform(0, 100_000),
-    Delay::Normal(9000, 1000),
-    Delay::Exponential(5000),
-];
+const UNIFORM_DELAY: Delay = Delay::Uniform(0, 100_000);
+const UNBOUNDED_DELAYS: [Delay; 2] = [Delay::Normal(9000, 1000), Delay::Exponential(5000)];
 
 /// Returns a script that makes `calls` twice. The first call must create a network.
 fn twice(calls: Vec<Step>) -> Vec<Step> {
@@ -79,14 +76,15 @@ fn noisy_network(seed: u64) -> Step {
     new_network(seed, loss_percent, base_micros, jitter_micros)
 }
 
-/// Returns calls that create a network and use each of its sources of randomness.
-fn every_kind_of_draw(seed: u64) -> Vec<Step> {
+/// Returns calls that create a network with jitter, loss, corruption and these `delays`, and that
+/// draw from each.
+fn every_kind_of_draw(seed: u64, delays: &[Delay]) -> Vec<Step> {
     let mut calls = vec![
         noisy_network(seed),
         add_drop_rule(None, None, 20, 20),
         add_drop_rule(Some(0), None, 10, 30),
     ];
-    calls.extend(RANDOM_DELAYS.map(|delay| add_latency(None, None, delay, HALF)));
+    calls.extend(delays.iter().map(|&delay| add_latency(None, None, delay, HALF)));
     calls.extend([send(0, 1, MESSAGES), latencies(0, 1, COIN_FLIPS)]);
     calls
 }
@@ -102,7 +100,7 @@ fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
     let change = prop_oneof![
         3 => loss_rule,
         3 => latency_rule,
-        1 => effective_partition(&[Lifetime::Forever]),
+        1 => effective_partition(TWO_WAY, &[Lifetime::Forever]),
         1 => Just(heal_all()),
         1 => Just(heal_expired()),
     ];
@@ -135,14 +133,23 @@ pub fn same_seed_gives_same_network_behaviour(property: &mut PropertyRunner<Scri
 
 /// R7: the same seed and calls give the same latencies and corrupted messages.
 pub fn same_seed_gives_same_latencies(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = SEEDS.map(every_kind_of_draw).map(twice);
+    check_seeded_delays(property, &[UNIFORM_DELAY])
+}
+
+/// R7: the same seed and calls give the same `Normal` and `Exponential` latencies.
+pub fn same_seed_gives_same_normal_and_exponential_latencies(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_seeded_delays(property, &UNBOUNDED_DELAYS)
+}
+
+fn check_seeded_delays(property: &mut PropertyRunner<Script>, delays: &[Delay]) -> Verdict {
+    let scripts = SEEDS.map(|seed| twice(every_kind_of_draw(seed, delays)));
     let verdict = check_each(property, &scripts, second_network_repeats_the_first);
 
     let varies = |response: &Response| match response {
         Response::latencies(drawn) => drawn.iter().min() != drawn.iter().max(),
         _ => false,
     };
-    let progress = Progress::new(&every_kind_of_draw(SEED), "the latency never varies", varies);
+    let progress = Progress::new(&every_kind_of_draw(SEED, delays), "the latency never varies", varies);
     property.require_progress(verdict, progress)
 }
 

@@ -84,8 +84,12 @@ pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -
 
 /// R3, R2: `maybe_fail` runs an action until its `count` or `remaining` is used up.
 pub fn failpoint_stops_at_its_limit(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prop_oneof![2 => exact_limits(), 1 => quiet_callbacks()];
-    property.cases(128).forall(scripts, matches_reference)
+    property.cases(96).forall(exact_limits(), matches_reference)
+}
+
+/// R3, R2: a `Callback` that gives no error also uses up `count` and `remaining`.
+pub fn run_without_an_error_uses_up_the_limit(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(48).forall(quiet_callbacks(), matches_reference)
 }
 
 /// R13: concurrent calls of `maybe_fail` fire as `count` and `remaining` allow, and undo no

@@ -24,12 +24,11 @@ pub fn any_hit() -> impl Strategy<Value = Step> {
     any_point().prop_map(maybe_fail)
 }
 
-/// Generates an action that contains no other action, and does not sleep.
+/// Generates an action that contains no other action, does not sleep and calls nothing.
 pub fn simple_action() -> impl Strategy<Value = Action> {
     prop_oneof![
         1 => Just(Action::Off),
         3 => named(&["e1", "e2"]).prop_map(Action::Return),
-        1 => (0..3_u8).prop_map(Action::Callback),
     ]
 }
 
@@ -40,7 +39,6 @@ pub fn failpoint_follows_register_set_and_disable(property: &mut PropertyRunner<
             2 => (any_point(), simple_action()).prop_map(|(name, action)| set(name, action)),
             1 => any_point().prop_map(disable),
             6 => any_hit(),
-            1 => Just(callback_calls()),
     ];
     let check_ignores_the_setting = vec![
         register_error(None, None),

@@ -18,6 +18,12 @@ use crate::judge::{CERTAIN, Case};
 /// Waits are multiples of these minutes, and faults end halfway between two multiples.
 const TICK: u32 = 10;
 
+const LOSSES: &[Fault] = &[Fault::NetworkDrop(CERTAIN)];
+const PARTITIONS: &[Fault] = &[
+    Fault::NetworkPartition(Kind::Bidirectional),
+    Fault::NetworkPartition(Kind::AsymmetricAtoB),
+];
+
 /// Returns the faults that must cause `symptom`.
 fn causes(symptom: Symptom) -> &'static [Fault] {
     match symptom {
@@ -77,9 +83,13 @@ impl ActiveFaults {
     }
 }
 
-/// Generates a run that injects and removes the causes of `symptom`, and observes after each step.
-fn watched_run(symptom: Symptom, minutes: impl Strategy<Value = Option<u32>>) -> impl Strategy<Value = Vec<Step>> {
-    let injection = (0..PAIRS, select(causes(symptom)), any::<bool>(), minutes);
+/// Generates a run that injects and removes `faults`, and looks for `symptom` after each step.
+fn watched_run(
+    symptom: Symptom,
+    faults: &'static [Fault],
+    minutes: impl Strategy<Value = Option<u32>>,
+) -> impl Strategy<Value = Vec<Step>> {
+    let injection = (0..PAIRS, select(faults), any::<bool>(), minutes);
     let injection = injection.prop_map(|(pair, fault, strikes_both, minutes)| {
         let target = if strikes_both {
             Target::BothOfPair(pair)
@@ -160,15 +170,24 @@ fn wrong_symptoms(
 }
 
 fn check_lasting_faults(property: &mut PropertyRunner<Script>, symptom: Symptom, cases: u32) -> Verdict {
-    property
-        .cases(cases)
-        .forall(watched_run(symptom, Just(None)), symptoms_follow_the_faults)
+    property.cases(cases).forall(
+        watched_run(symptom, causes(symptom), Just(None)),
+        symptoms_follow_the_faults,
+    )
 }
 
-/// R12: in `run`, a network fault affects only its target, from `InjectFault` until its own
+/// R12: in `run`, a `NetworkDrop` affects only its target, from `InjectFault` until its own
 /// `RemoveFault`.
-pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_lasting_faults(property, Symptom::LostMessages, 48)
+pub fn loss_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = watched_run(Symptom::LostMessages, LOSSES, Just(None));
+    property.cases(16).forall(generated, symptoms_follow_the_faults)
+}
+
+/// R12: in `run`, a `NetworkPartition` affects only its target, from `InjectFault` until its own
+/// `RemoveFault`.
+pub fn partition_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = watched_run(Symptom::LostMessages, PARTITIONS, Just(None));
+    property.cases(24).forall(generated, symptoms_follow_the_faults)
 }
 
 /// R12: in `run`, a `NetworkLatency` delays its target's messages until its own `RemoveFault`.
@@ -179,10 +198,10 @@ pub fn latency_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verd
 /// R12: a fault outlasts its branch of a `Parallel`, and the removal of another fault.
 pub fn fault_outlasts_its_branch(property: &mut PropertyRunner<Script>) -> Verdict {
     let faults = causes(Symptom::LostMessages).iter().copied();
-    property.every(
-        shrink::never(faults.map(removal_heals_too_much)),
-        affects_the_first_pair,
-    )
+    let scripts = shrink::never(faults.map(removal_heals_too_much));
+
+    let verdict = property.every(scripts, affects_the_first_pair);
+    verdict.and_then(|| check_lasting_faults(property, Symptom::LostMessages, 16))
 }
 
 /// Returns a script in which a `fault` of a finished branch must outlast the removal of another
@@ -220,13 +239,22 @@ pub fn clock_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
     check_lasting_faults(property, Symptom::SkewedClock, 12)
 }
 
-/// R12: in `run`, a fault acts until its `RemoveFault`, or until `Wait` steps have covered its
-/// `duration`.
-pub fn faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R12: in `run`, a `NetworkDrop` acts until its `RemoveFault`, or until `Wait` steps have covered
+/// its `duration`.
+pub fn loss_faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_expiry(property, LOSSES)
+}
+
+/// R12: in `run`, a `NetworkPartition` acts until its `RemoveFault`, or until `Wait` steps have
+/// covered its `duration`.
+pub fn partition_faults_expire(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_expiry(property, PARTITIONS)
+}
+
+fn check_expiry(property: &mut PropertyRunner<Script>, faults: &'static [Fault]) -> Verdict {
     let minutes = option::weighted(0.8, (0..3_u32).prop_map(|ticks| ticks * TICK + TICK / 2));
-    property
-        .cases(40)
-        .forall(watched_run(Symptom::LostMessages, minutes), symptoms_follow_the_faults)
+    let generated = watched_run(Symptom::LostMessages, faults, minutes);
+    property.cases(28).forall(generated, symptoms_follow_the_faults)
 }
 
 /// R12: `run` injects and logs a fault with its `probability`.

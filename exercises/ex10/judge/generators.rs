@@ -6,7 +6,9 @@ use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::calls::send_one;
 
-const KINDS: [Kind; 3] = [Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
+pub const ALL_KINDS: &[Kind] = &[Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
+pub const TWO_WAY: &[Kind] = &[Kind::Bidirectional];
+pub const ONE_WAY: &[Kind] = &[Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
 
 /// The number of nodes between which the critical checks send messages.
 pub const PROBED_NODES: Node = 4;
@@ -41,12 +43,13 @@ pub fn probe_links() -> Vec<Step> {
     steps
 }
 
-/// Generates a partition with one of the `lifetimes`. Its groups are disjoint and not empty.
-pub fn effective_partition(lifetimes: &'static [Lifetime]) -> impl Strategy<Value = Step> {
+/// Generates a partition with one of the `kinds` and `lifetimes`. Its groups are disjoint and not
+/// empty.
+pub fn effective_partition(kinds: &'static [Kind], lifetimes: &'static [Lifetime]) -> impl Strategy<Value = Step> {
     let group_sizes = select(&[[1, 1], [1, 1], [1, 2], [2, 1], [2, 2], [1, 3], [3, 1]]);
     let nodes = Just(Vec::from_iter(0..PROBED_NODES)).prop_shuffle();
 
-    (nodes, group_sizes, select(&KINDS), select(lifetimes)).prop_map(|(nodes, [size_a, size_b], kind, life)| {
+    (nodes, group_sizes, select(kinds), select(lifetimes)).prop_map(|(nodes, [size_a, size_b], kind, life)| {
         let (group_a, others) = nodes.split_at(size_a);
         partition(group_a.to_vec(), others[..size_b].to_vec(), kind, life)
     })

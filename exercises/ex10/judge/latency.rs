@@ -142,16 +142,34 @@ pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>
         (Delay::Uniform(20_000, 90_000), 40),
         (Delay::Uniform(100, 900), CERTAIN),
         (Delay::Uniform(1_000_000, 9_000_000), CERTAIN),
+        (Delay::Fixed(5000), 30),
+    ];
+    check_rules(property, &rules)
+}
+
+/// R5: `get_latency` draws a `Normal` latency with its mean and standard deviation.
+pub fn normal_latencies_follow_their_distribution(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rules = [
         (Delay::Normal(90_000, 10_000), CERTAIN),
         (Delay::Normal(2500, 400), CERTAIN),
         (Delay::Normal(1000, 5000), CERTAIN),
-        (Delay::Fixed(5000), 30),
+    ];
+    check_rules(property, &rules)
+}
+
+/// R5: `get_latency` draws an `Exponential` latency with its mean.
+pub fn exponential_latencies_follow_their_distribution(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rules = [
         (Delay::Exponential(800), CERTAIN),
         (Delay::Exponential(2_500_000), CERTAIN),
     ];
+    check_rules(property, &rules)
+}
 
+/// Checks the latencies of each rule, which has a delay and a probability in percent.
+fn check_rules(property: &mut PropertyRunner<Script>, rules: &[(Delay, u8)]) -> Verdict {
     let mut verdict = Verdict::Passed;
-    for (delay, percent) in rules {
+    for &(delay, percent) in rules {
         let setup = [lossy_network(SEED, 0), add_latency(None, None, delay, percent)];
         let check = |at, latencies: &[u64]| check_distribution(at, latencies, delay, percent);
         verdict = verdict.and_then(|| check_draws(property, &setup, DRAWS, check));

@@ -14,19 +14,26 @@ use crate::judge::statistics::{Tally, probability};
 /// Enough messages to detect a rate that is off by 0.1.
 const MESSAGES: u16 = 3000;
 
-/// R6: `send` gives `Dropped` at `base_drop_rate` or `drop_rate`, and `Corrupted` at
-/// `corrupt_rate`.
+/// The rates that are tried, in percent.
+const RATES: [u8; 5] = [0, 1, 30, 70, 100];
+
+/// R6: `send` gives `Dropped` at `base_drop_rate` or `drop_rate`.
 pub fn losses_follow_their_rates(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
-    for percent in [0, 1, 30, 70, 100] {
-        let causes = [
-            (lossy_network(SEED, percent), Sent::Dropped),
-            (add_drop_rule(None, None, percent, 0), Sent::Dropped),
-            (add_drop_rule(None, None, 0, percent), Sent::Corrupted),
-        ];
-        for (cause, failure) in causes {
-            verdict = verdict.and_then(|| check_rate(property, cause, &failure, probability(percent)));
+    for percent in RATES {
+        for cause in [lossy_network(SEED, percent), add_drop_rule(None, None, percent, 0)] {
+            verdict = verdict.and_then(|| check_rate(property, cause, &Sent::Dropped, probability(percent)));
         }
+    }
+    verdict
+}
+
+/// R6: `send` gives `Corrupted` at `corrupt_rate`.
+pub fn corruption_follows_its_rate(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut verdict = Verdict::Passed;
+    for percent in RATES {
+        let cause = add_drop_rule(None, None, 0, percent);
+        verdict = verdict.and_then(|| check_rate(property, cause, &Sent::Corrupted, probability(percent)));
     }
     verdict
 }

@@ -70,10 +70,9 @@ impl Model {
         );
 
         if results.contains(&Sent::Arrived) {
-            self.network.check_arrival(at, link)
-        } else {
-            self.network.check_failure(at, results)
+            self.network.check_arrival(at, link)?;
         }
+        Ok(())
     }
 
     fn check_hit(&mut self, at: usize, name: &str, has_failed: bool) -> Result<(), Violation> {

@@ -1,13 +1,14 @@
 //! Critical checks: partitions and certain losses stop every message.
 
-use ex10_protocol::{Kind, Lifetime, Op, Response, Script, Sent, Step, steps::*};
-use judge::{BURST, Progress, PropertyRunner, Verdict};
+use ex10_protocol::{Kind, Lifetime, Node, Op, Response, Script, Sent, Step, steps::*};
+use judge::{BURST, Progress, PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::sample::select;
 use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::calls::{delay_all, drop_all, lossy_network, send_one, separate};
-use crate::judge::generators::{PROBED_NODES, effective_partition, probe_links};
+use crate::judge::comparison::same_arrivals;
+use crate::judge::generators::{ALL_KINDS, ONE_WAY, PROBED_NODES, TWO_WAY, effective_partition, probe_links};
 use crate::judge::model::is_safe;
 use crate::judge::{CERTAIN, DELAY_MICROS, HALF, SEED};
 
@@ -24,27 +25,38 @@ const BRIEF_MS: u32 = 1;
 const BRIEF: Lifetime = Lifetime::Millis(BRIEF_MS as u64);
 const LIFETIMES: [Lifetime; 4] = [Lifetime::Forever, Lifetime::OneHour, Lifetime::Expired, BRIEF];
 
-/// Generates a call that adds a partition or a rule, or heals.
-fn network_change() -> impl Strategy<Value = Step> {
-    let end = || option::weighted(0.7, 0..PROBED_NODES);
-    let drop_percent = select(&[0, HALF, CERTAIN, CERTAIN]);
-    let loss_rule = (end(), end(), drop_percent).prop_map(|(from, to, dropped)| add_drop_rule(from, to, dropped, 0));
+/// Generates the sender or the receiver of a rule. `None` matches any node.
+fn rule_end() -> impl Strategy<Value = Option<Node>> {
+    option::weighted(0.7, 0..PROBED_NODES)
+}
 
+fn loss_rule() -> impl Strategy<Value = Step> {
+    let drop_percent = select(&[0, HALF, CERTAIN, CERTAIN]);
+    (rule_end(), rule_end(), drop_percent).prop_map(|(from, to, dropped)| add_drop_rule(from, to, dropped, 0))
+}
+
+fn latency_rule() -> impl Strategy<Value = Step> {
+    (rule_end(), rule_end()).prop_map(|(from, to)| delay_all(from, to, DELAY_MICROS))
+}
+
+/// Generates a call that adds a rule or a partition of one of the `kinds`, or that heals.
+fn network_change(kinds: &'static [Kind]) -> impl Strategy<Value = Step> {
     prop_oneof![
-        6 => effective_partition(&LIFETIMES),
-        3 => loss_rule,
-        1 => (end(), end()).prop_map(|(from, to)| delay_all(from, to, DELAY_MICROS)),
+        6 => effective_partition(kinds, &LIFETIMES),
+        3 => loss_rule(),
+        1 => latency_rule(),
         2 => Just(heal_expired()),
         2 => Just(heal_all()),
     ]
 }
 
-/// Generates a network and changes to it. Each link is probed after each change.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
-    let base_loss = prop_oneof![6 => Just(0), 1 => Just(HALF), 1 => Just(CERTAIN)];
+/// Generates a network and changes to it, with partitions of these `kinds`. Each link is probed
+/// after each change.
+fn histories(kinds: &'static [Kind]) -> impl Strategy<Value = Vec<Step>> {
+    let base_loss = prop_oneof![6 => Just(0), 1 => Just(HALF)];
     let base_micros = select(&[0, DELAY_MICROS]);
 
-    (base_loss, base_micros, vec(network_change(), 1..7)).prop_map(|(loss, latency, changes)| {
+    (base_loss, base_micros, vec(network_change(kinds), 1..7)).prop_map(|(loss, latency, changes)| {
         let mut script = vec![new_network(SEED, loss, latency, 0)];
         for change in changes {
             script.push(change);
@@ -61,13 +73,6 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
 
 /// Returns scripts in which a partition is easily overlooked or forgotten.
 fn fragile_partitions() -> Vec<Vec<Step>> {
-    let opposite_partition_replaces_the_first = vec![
-        partition(vec![0], vec![1], Kind::AsymmetricAtoB, Lifetime::OneHour),
-        partition(vec![0], vec![1], Kind::AsymmetricBtoA, Lifetime::OneHour),
-        heal_expired(),
-        send_one(0, 1),
-        send_one(1, 0),
-    ];
     let expired_twin_heals_the_link = vec![
         separate(0, 1, Lifetime::OneHour),
         separate(0, 1, Lifetime::Expired),
@@ -76,10 +81,13 @@ fn fragile_partitions() -> Vec<Vec<Step>> {
     ];
     let duration_is_rounded_to_seconds = vec![separate(0, 1, UNDER_A_SECOND), heal_expired(), send_before_expiry(0, 1)];
 
+    let large_group = partition(vec![0, 1], vec![2, 3], Kind::Bidirectional, Lifetime::Forever);
+    let large_group_is_cut_short = [vec![large_group], probe_links()].concat();
+
     vec![
-        opposite_partition_replaces_the_first,
         expired_twin_heals_the_link,
         duration_is_rounded_to_seconds,
+        large_group_is_cut_short,
     ]
 }
 
@@ -87,23 +95,85 @@ fn fragile_partitions() -> Vec<Vec<Step>> {
 fn fragile_losses() -> Vec<Vec<Step>> {
     let base_loss_spares_some = vec![lossy_network(SEED, CERTAIN), send(0, 1, MANY_MESSAGES)];
     let other_rule_hides_the_base = vec![lossy_network(SEED, CERTAIN), drop_all(Some(2), Some(3)), send_one(0, 1)];
-    vec![base_loss_spares_some, other_rule_hides_the_base]
+    let healing_ends_the_loss = vec![lossy_network(SEED, CERTAIN), heal_all(), send_one(0, 1)];
+    vec![base_loss_spares_some, other_rule_hides_the_base, healing_ends_the_loss]
 }
 
-/// R4, R6: `send` fails across an active partition or at a loss rate of 1, and `heal_all` ends all
-/// partitions.
+/// R4: `send` fails across an active `Bidirectional` partition.
 pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [fragile_partitions(), fragile_losses()].concat();
+    let generated = histories(TWO_WAY);
 
     let mut oldest_partition_is_evicted = vec![separate(0, 1, Lifetime::Forever)];
     oldest_partition_is_evicted.extend(vec![separate(2, 3, Lifetime::Forever); BURST.into()]);
     oldest_partition_is_evicted.push(send_one(0, 1));
 
     let verdict = property
-        .every(fixed, is_safe)
-        .and_then(|| property.cases(64).forall(histories(), is_safe))
+        .every(fragile_partitions(), is_safe)
+        .and_then(|| property.cases(40).forall(generated, is_safe))
         .and_then(|| property.burst(&oldest_partition_is_evicted, is_safe));
+    require_arrival(property, verdict)
+}
 
+/// R4: `send` fails in the direction that an active asymmetric partition blocks.
+pub fn one_way_partition_stops_its_messages(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = histories(ALL_KINDS);
+    let opposite_partition_replaces_the_first = vec![
+        partition(vec![0], vec![1], Kind::AsymmetricAtoB, Lifetime::OneHour),
+        partition(vec![0], vec![1], Kind::AsymmetricBtoA, Lifetime::OneHour),
+        heal_expired(),
+        send_one(0, 1),
+        send_one(1, 0),
+    ];
+
+    let mut fixed = vec![opposite_partition_replaces_the_first];
+    for &kind in ONE_WAY {
+        let large_group_is_cut_short = partition(vec![0, 1], vec![2, 3], kind, Lifetime::Forever);
+        fixed.push([vec![large_group_is_cut_short], probe_links()].concat());
+    }
+
+    let verdict = property
+        .every(fixed, is_safe)
+        .and_then(|| property.cases(32).forall(generated, is_safe));
+    require_arrival(property, verdict)
+}
+
+/// R6: at a `base_drop_rate` of 1, `send` fails on each link without a rule.
+pub fn certain_loss_stops_every_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let change = prop_oneof![loss_rule(), latency_rule(), Just(heal_all()), Just(heal_expired())];
+    let generated = vec(change, 1..4).prop_map(|changes| {
+        let network = lossy_network(SEED, CERTAIN);
+        [vec![network], changes, probe_links()].concat()
+    });
+
+    let verdict = property
+        .every(fragile_losses(), is_safe)
+        .and_then(|| property.cases(16).forall(generated, is_safe));
+    require_arrival(property, verdict)
+}
+
+/// R4: after `heal_all`, no partition blocks a link.
+pub fn heal_all_ends_every_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let ending = [vec![heal_all()], probe_links()].concat();
+    let generated = with_suffix(vec(effective_partition(ALL_KINDS, &LIFETIMES), 1..5), &ending);
+
+    let mut some_partition_is_kept = Vec::new();
+    for &kind in ALL_KINDS {
+        some_partition_is_kept.push(partition(vec![0], vec![1], kind, Lifetime::Forever));
+        some_partition_is_kept.push(partition(vec![2], vec![3], kind, Lifetime::OneHour));
+    }
+    some_partition_is_kept.extend(ending.clone());
+
+    let verdict = property
+        .cases(16)
+        .forall(generated, same_arrivals)
+        .and_then(|| property.every(shrink::never([some_partition_is_kept]), same_arrivals));
+
+    let blocked_send = [separate(0, 1, Lifetime::Forever), send_one(0, 1)];
+    property.require_progress(verdict, Progress::checked_by(&blocked_send, is_safe))
+}
+
+/// Fails a vacuous pass: a network without faults must deliver a message.
+fn require_arrival(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let has_arrived = |response: &Response| *response == Response::send(vec![Sent::Arrived]);
     let progress = Progress::new(&[send_one(0, 1)], "no message arrives", has_arrived);
     property.require_progress(verdict, progress)

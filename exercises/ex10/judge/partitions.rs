@@ -7,21 +7,22 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::calls::{send_one, separate};
 use crate::judge::comparison::compare;
-use crate::judge::generators::effective_partition;
+use crate::judge::generators::{ONE_WAY, TWO_WAY, effective_partition, probe_links};
 
 /// The lifetimes of partitions that do not end during a script.
 const LASTING: [Lifetime; 2] = [Lifetime::Forever, Lifetime::OneHour];
 
-/// R4: until `heal_all`, `can_communicate` is false exactly in the directions that a partition
-/// blocks.
+/// R4: `can_communicate` is false exactly between the groups of a `Bidirectional` partition.
 pub fn partition_blocks_exactly_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        3 => effective_partition(&LASTING),
-        3 => Just(blocked_links()),
-        1 => Just(heal_all()),
-    ];
+    let step = prop_oneof![effective_partition(TWO_WAY, &LASTING), Just(blocked_links())];
+    property.cases(128).forall(vec(step, 1..8), matches_reference)
+}
 
-    property.forall(vec(step, 1..10), matches_reference)
+/// R4: an asymmetric partition blocks `send` and `can_communicate` in its own direction only.
+pub fn one_way_partition_blocks_only_its_direction(property: &mut PropertyRunner<Script>) -> Verdict {
+    let partitions = vec(effective_partition(ONE_WAY, &LASTING), 1..4);
+    let generated = partitions.prop_map(|partitions| [partitions, vec![blocked_links()], probe_links()].concat());
+    property.cases(64).forall(generated, matches_reference)
 }
 
 /// R4: `heal_expired` removes the partitions whose duration has elapsed, and no others.
@@ -45,7 +46,7 @@ pub fn partition_blocks_until_it_expires(property: &mut PropertyRunner<Script>) 
 /// R4, R6: `send` gives `Partitioned` across a partition, and delivers other messages unchanged.
 pub fn send_fails_across_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let send_to_another_node = (0..NODES, 1..NODES).prop_map(|(from, offset)| send(from, (from + offset) % NODES, 3));
-    let step = prop_oneof![2 => effective_partition(&LASTING), 1 => Just(heal_all()), 4 => send_to_another_node];
+    let step = prop_oneof![1 => effective_partition(TWO_WAY, &LASTING), 2 => send_to_another_node];
 
     let mut fixed = Vec::new();
     for (node, similar) in RELATED_IDS {

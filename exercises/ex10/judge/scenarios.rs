@@ -29,20 +29,20 @@ pub fn loops_and_branches_run_every_step(property: &mut PropertyRunner<Script>) 
     let generated = plan_of((0..3_u32).prop_map(brief_fault)).prop_map(|plan| vec![run(plan)]);
 
     let branch_is_cut_short = vec![run(vec![nested_branches(), brief_fault(5)])];
-    let empty_scenario_panics = vec![run(Vec::new())];
     let many_faults = (0..1100).map(|id| Plan::InjectFault(loss(id))).collect();
 
     property
         .cases(64)
         .forall(generated, injects_as_often)
-        .and_then(|| {
-            check_each(
-                property,
-                &[branch_is_cut_short, empty_scenario_panics],
-                injects_as_often,
-            )
-        })
+        .and_then(|| check_each(property, &[branch_is_cut_short], injects_as_often))
         .and_then(|| property.burst(&[run(many_faults)], injects_as_often))
+}
+
+/// R9: `run` succeeds on a scenario without steps.
+pub fn empty_scenario_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
+    // The second script shows that `run` executes steps at all.
+    let scripts = [vec![run(Vec::new())], vec![run(vec![Plan::InjectFault(loss(0))])]];
+    check_each(property, &scripts, injects_as_often)
 }
 
 /// R9: a scenario from `ScenarioBuilder::parallel` runs every step of every branch.

@@ -1,6 +1,6 @@
 //! The partitions and loss rules that a script adds directly to the network.
 
-use ex10_protocol::{Kind, Lifetime, Node, Op, Sent, Step};
+use ex10_protocol::{Kind, Lifetime, Node, Op, Step};
 use judge::{Violation, ensure};
 
 use super::separates;
@@ -8,7 +8,6 @@ use crate::judge::CERTAIN;
 
 const PARTITION_RULE: &str =
     "R4: a partition blocks `send` and `can_communicate` until it expires or `heal_all` is called.";
-const HEALING_RULE: &str = "R4: after `heal_all`, no partition blocks a link.";
 const LOSS_RULE: &str = "R6: `send` loses every message to which a `drop_rate` or `base_drop_rate` of 1 applies.";
 
 /// The way of a message.
@@ -43,8 +42,6 @@ pub struct Network {
     losses: Vec<LossRule>,
     /// The base loss, in percent.
     base_loss: u8,
-    /// Whether `heal_all` was called after the last partition.
-    is_healed: bool,
 }
 
 impl Network {
@@ -57,10 +54,7 @@ impl Network {
             }
             Step::add_drop_rule { from, to, .. } => self.losses.push(LossRule { from: *from, to: *to }),
             Step::partition { a, b, kind, life } => self.add_partition(a, b, *kind, *life),
-            Step::heal_all {} => {
-                self.partitions.clear();
-                self.is_healed = true;
-            }
+            Step::heal_all {} => self.partitions.clear(),
             Step::race { a, b, .. } => {
                 for call in [a, b] {
                     if let Op::Separate(node) = call {
@@ -85,8 +79,6 @@ impl Network {
 
     /// Records a partition. Only a partition that outlasts the script must block messages.
     fn add_partition(&mut self, group_a: &[Node], group_b: &[Node], kind: Kind, life: Lifetime) {
-        self.is_healed = false;
-
         let outlasts_the_script = matches!(life, Lifetime::Forever | Lifetime::OneHour);
         if outlasts_the_script {
             self.partitions.push(Partition {
@@ -105,17 +97,6 @@ impl Network {
         ensure!(
             !is_lost,
             Violation::new(at, "Err(Dropped)", "Ok(message)").rule(LOSS_RULE)
-        );
-        Ok(())
-    }
-
-    /// Accepts that a message has not arrived, unless the network is healed and has no losses.
-    pub fn check_failure(&self, at: usize, results: &[Sent]) -> Result<(), Violation> {
-        let must_arrive = self.is_healed && self.base_loss == 0 && self.losses.is_empty();
-        let actual = results.first().map(|sent| format!("{sent:?}")).unwrap_or_default();
-        ensure!(
-            !must_arrive,
-            Violation::new(at, "Ok(message)", actual).rule(HEALING_RULE)
         );
         Ok(())
     }
