@@ -242,12 +242,17 @@ async fn test_snapshot_round_trip() {
 
     let mut target = machine_after(vec![first]).await;
     target.begin_receiving_snapshot().await.unwrap();
+    assert_eq!(target.get("a").await, Some(b"1".to_vec()));
+
     target
         .install_snapshot(&snapshot.meta, snapshot.snapshot)
         .await
         .unwrap();
     assert_eq!(target.get("a").await, None);
     assert_eq!(target.get("b").await, Some(b"2".to_vec()));
+
+    let current = target.get_current_snapshot().await.unwrap();
+    assert!(current.is_some(), "the snapshot is not kept");
 }
 
 /// R2, R3: three nodes choose a leader, which serves writes and reads.

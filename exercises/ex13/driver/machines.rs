@@ -1,5 +1,10 @@
 //! State machines, each with its own storage.
 
+use std::future::poll_fn;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::pin;
+use std::task::Poll;
+
 use ex13::{KvStateMachine, MemStorage, NodeInfo};
 use ex13_protocol::{AppliedState, Op, Record, Reply, Slot, applied_id};
 use openraft::storage::{RaftLogStorageExt, RaftStateMachine, SnapshotMeta};
@@ -58,10 +63,18 @@ pub(super) async fn open_machine(storage: &MemStorage) -> KvStateMachine {
 }
 
 /// Appends `records` to the log, as openraft does before it applies them: a design may build its
-/// snapshots from the log. The checks of the log report a failure.
+/// snapshots from the log. The checks of the log report a failure or a panic.
 pub(super) async fn store(storage: &mut MemStorage, records: Vec<Record>) {
     let entries: Vec<_> = records.into_iter().map(to_openraft_entry).collect();
-    let _ = timeout(TIMEOUT, storage.blocking_append(entries)).await;
+    let mut appending = pin!(timeout(TIMEOUT, storage.blocking_append(entries)));
+
+    poll_fn(
+        |context| match catch_unwind(AssertUnwindSafe(|| appending.as_mut().poll(context))) {
+            Ok(Poll::Pending) => Poll::Pending,
+            Ok(Poll::Ready(_)) | Err(_) => Poll::Ready(()),
+        },
+    )
+    .await;
 }
 
 impl Machine {

@@ -4,6 +4,7 @@ use ex13_protocol::{LEADER, Reply, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::concurrency::check_concurrent_deletions;
 use crate::judge::generators::{
     any_key, any_write, binary_value, ending_with, get_a, leader_request, read_keys, related_keys, set_a,
 };
@@ -17,28 +18,60 @@ const FOLLOWER: u8 = 2;
 /// R3, R2: `client_read` returns the last acknowledged write, or an error if the node cannot be
 /// sure.
 pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let request = prop_oneof![
-        8 => leader_request(),
-        1 => any_write(set_at_follower),
-        1 => any_key().prop_map(delete_at_follower),
-    ];
+    let request = prop_oneof![8 => leader_request(), 1 => any_write(set_at_follower)];
     let requests = ending_with(vec(request, 6..20), read_keys(get));
 
-    let cached_value_is_served = vec![
-        get_a(),
-        set_a(1),
-        get_a(),
-        set_a(2),
+    let cached_value_is_served = vec![get_a(), set_a(1), get_a(), set_a(2), set_a(1), get_a()];
+    let mut fixed = vec![cached_value_is_served];
+    fixed.extend([LEADER, FOLLOWER].map(absent_node_reads_its_map));
+
+    property
+        .cases(6)
+        .forall_in_cluster(requests, keeps_data)
+        .and_then(|| property.every_in_cluster(fixed, keeps_data))
+        .and_then(|| property.cases(3).forall_in_cluster(reads_at_absent_node(), keeps_data))
+}
+
+/// R2, R3: an acknowledged `Delete` removes its key for good, and an isolated node acknowledges no
+/// `Delete`.
+pub fn deleted_keys_stay_deleted(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        6 => leader_request(),
+        3 => any_key().prop_map(delete),
+        1 => any_key().prop_map(delete_at_follower),
+        1 => any_key().prop_map(delete_isolated),
+        1 => Just(isolate(LEADER)),
+    ];
+    let generated = ending_with(vec(step, 6..16), read_keys(get));
+
+    let deletion_is_lost = vec![
         set_a(1),
         get_a(),
         delete("a".into()),
         get_a(),
         set_a(1),
         get_a(),
+        delete_at_follower("a".into()),
+        get_a(),
     ];
-    let mut fixed = vec![cached_value_is_served, related_keys_are_confused()];
-    fixed.extend([LEADER, FOLLOWER].map(absent_node_reads_its_map));
+    let isolated_leader_deletes_locally = vec![
+        set_a(1),
+        isolate(LEADER),
+        delete_isolated("b".into()),
+        delete_isolated("a".into()),
+        rejoin(),
+        get_a(),
+    ];
 
+    property
+        .every_in_cluster(vec![deletion_is_lost, isolated_leader_deletes_locally], keeps_data)
+        .and_then(|| property.cases(3).forall_in_cluster(generated, keeps_data))
+        .and_then(|| check_concurrent_deletions(property))
+}
+
+/// R3, R2: a cluster keeps similar keys apart, and keeps empty and very long values.
+pub fn unusual_keys_and_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
+    let empty_value_is_absent = vec![set_a(1), set("a".into(), Vec::new()), get_a()];
     let long_value_is_not_replicated = [
         start_cluster(3),
         set("a".into(), vec![7; LONG_VALUE]),
@@ -47,11 +80,8 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
     ];
 
     property
-        .cases(6)
-        .forall_in_cluster(requests, keeps_data)
-        .and_then(|| property.every_in_cluster(fixed, keeps_data))
+        .every_in_cluster(vec![related_keys_are_confused(), empty_value_is_absent], keeps_data)
         .and_then(|| property.every(shrink::never([long_value_is_not_replicated]), keeps_data))
-        .and_then(|| property.cases(3).forall_in_cluster(reads_at_absent_node(), keeps_data))
 }
 
 /// Generates scripts in which a node leaves, misses some requests, and is then asked for every key.

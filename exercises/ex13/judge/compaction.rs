@@ -14,16 +14,16 @@ const SNAPSHOT_INTERVAL: u8 = 8;
 /// The number of writes after which every node has certainly purged its log.
 const WRITES_FOR_PURGE: u8 = 30;
 
-/// Generates enough writes for several snapshots, a deletion, and a few more requests.
+/// Generates enough writes for several snapshots, and a few more requests.
 fn many_writes() -> impl Strategy<Value = Vec<Step>> {
-    let deleted_key = (0..FILLED_KEYS).prop_map(filled_key);
     let later_requests = vec(leader_request(), 0..4);
+    (20..40_u8, later_requests).prop_map(|(count, later_requests)| [vec![fill(count)], later_requests].concat())
+}
 
-    (20..40_u8, deleted_key, later_requests).prop_map(|(count, deleted_key, later_requests)| {
-        let mut script = vec![fill(count), delete(deleted_key)];
-        script.extend(later_requests);
-        script
-    })
+/// Generates [`many_writes`], and the deletion of a written key.
+fn many_writes_and_a_deletion() -> impl Strategy<Value = Vec<Step>> {
+    let deletion = (0..FILLED_KEYS).prop_map(filled_key).prop_map(delete);
+    (many_writes(), deletion).prop_map(|(writes, deletion)| [writes, vec![deletion]].concat())
 }
 
 /// Runs `histories`, and requires that every key can then be read with its last value.
@@ -89,7 +89,7 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
 /// R7, R8: a node that missed purged entries gets all writes and deletions through
 /// `install_snapshot`.
 pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let choices = (many_writes(), 1..=3_u8, many_writes());
+    let choices = (many_writes(), 1..=3_u8, many_writes_and_a_deletion());
     let histories = choices.prop_map(|(earlier_writes, lagging_node, missed_writes)| {
         let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(3)];
         script.extend(earlier_writes);
@@ -112,7 +112,7 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
 
 /// R12: a cluster with purged logs keeps its data when all nodes restart.
 pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
-    let choices = (1..=3_u8, many_writes(), vec(leader_request(), 1..4));
+    let choices = (1..=3_u8, many_writes_and_a_deletion(), vec(leader_request(), 1..4));
     let histories = choices.prop_map(|(size, writes, requests_between_restarts)| {
         let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(size)];
         script.extend(writes);

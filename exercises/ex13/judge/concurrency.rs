@@ -24,7 +24,7 @@ const UNAPPLIED_WRITES: u8 = 70;
 /// R3, R8: `client_read` and `client_write` are linearizable, also across changes of leader.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     // A partition causes refusals, which cannot be dropped from a concurrent history.
-    let generated = vec(client(), 3..6).prop_map(|programs| vec![together(programs)]);
+    let generated = vec(client(set_or_get()), 3..6).prop_map(|programs| vec![together(programs)]);
     let read_does_not_wait_for_apply = shrink::never([[get_at_new_leader(UNAPPLIED_WRITES)]]);
 
     let verdict = property
@@ -36,13 +36,20 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
 
 /// R3, R8: concurrent requests stay linearizable while nodes are isolated in turn.
 pub fn operations_stay_linearizable_during_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = (vec(client(), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
+    let generated = (vec(client(set_or_get()), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
         programs.push(faults);
         vec![together(programs)]
     });
 
     let verdict = property.cases(34).forall(generated, is_linearizable);
     property.require_progress(verdict, serves_requests())
+}
+
+/// Helper: requires that deletions are linearizable with the requests of other clients.
+pub fn check_concurrent_deletions(property: &mut PropertyRunner<Script>) -> Verdict {
+    let request = prop_oneof![3 => set_or_get(), 1 => contended_key().prop_map(Action::Delete)];
+    let generated = vec(client(request), 3..6).prop_map(|programs| vec![together(programs)]);
+    property.cases(4).forall(generated, is_linearizable)
 }
 
 fn contended_key() -> impl Strategy<Value = String> {
@@ -61,14 +68,16 @@ fn delayed(
     })
 }
 
-/// Generates the requests of one client.
-fn client() -> impl Strategy<Value = Vec<TimedAction>> {
-    let request = prop_oneof![
-        3 => (contended_key(), 0..50_u8).prop_map(|(key, value)| Action::Set(key, value)),
-        1 => contended_key().prop_map(Action::Delete),
-        3 => contended_key().prop_map(Action::Get),
-    ];
-    vec(delayed(request, 0..=5), 4..12)
+fn set_or_get() -> impl Strategy<Value = Action> {
+    prop_oneof![
+        (contended_key(), 0..50_u8).prop_map(|(key, value)| Action::Set(key, value)),
+        contended_key().prop_map(Action::Get),
+    ]
+}
+
+/// Generates one client, which makes some of the `requests`.
+fn client(requests: impl Strategy<Value = Action>) -> impl Strategy<Value = Vec<TimedAction>> {
+    vec(delayed(requests, 0..=5), 4..12)
 }
 
 /// Generates network faults, mostly isolating the leader for longer than an election.

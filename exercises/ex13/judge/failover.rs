@@ -48,12 +48,7 @@ pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunne
 
 /// Generates a write at a follower or at the isolated node.
 fn write_at_other_node() -> impl Strategy<Value = Step> {
-    prop_oneof![
-        2 => any_write(set_at_follower),
-        1 => any_key().prop_map(delete_at_follower),
-        2 => any_write(set_isolated),
-        1 => any_key().prop_map(delete_isolated),
-    ]
+    prop_oneof![any_write(set_at_follower), any_write(set_isolated)]
 }
 
 /// R2, R8: reads show the acknowledged writes, and never the writes of an isolated leader.
@@ -63,7 +58,6 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
         1 => Just(isolate(LEADER)),
         1 => Just(rejoin()),
         2 => any_write(set_isolated),
-        1 => any_key().prop_map(delete_isolated),
     ];
     let history = beginning_with(vec![isolate(LEADER)], vec(step, 1..12));
     let generated = ending_with(history, [vec![rejoin()], read_keys(get)].concat());
@@ -72,9 +66,8 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
         set_a(1),
         isolate(LEADER),
         set_a(2),
-        // The next two requests change nothing in the isolated node's own map.
+        // The next request changes nothing in the isolated node's own map.
         set_isolated("a".into(), vec![1]),
-        delete_isolated("b".into()),
         set_isolated("a".into(), vec![3]),
         rejoin(),
         get_a(),

@@ -13,9 +13,9 @@ pub fn any_key() -> impl Strategy<Value = String> {
     select(&KEYS).prop_map(str::to_owned)
 }
 
-/// Generates short values. Some are empty, which must not count as absent.
+/// Generates short values that are not empty.
 pub fn any_value() -> impl Strategy<Value = Vec<u8>> {
-    vec(0..4_u8, 0..3)
+    vec(0..4_u8, 1..3)
 }
 
 /// Generates a write with the step `write`, such as `set` or `set_isolated`.
@@ -23,13 +23,9 @@ pub fn any_write(write: fn(String, Vec<u8>) -> Step) -> impl Strategy<Value = St
     (any_key(), any_value()).prop_map(move |(key, value)| write(key, value))
 }
 
-/// Generates a client's request to the leader.
+/// Generates a `Set` or a read at the leader.
 pub fn leader_request() -> impl Strategy<Value = Step> {
-    prop_oneof![
-        3 => any_write(set),
-        1 => any_key().prop_map(delete),
-        2 => any_key().prop_map(get),
-    ]
+    prop_oneof![2 => any_write(set), 1 => any_key().prop_map(get)]
 }
 
 /// Generates a change to between one and four voters.
@@ -37,22 +33,21 @@ pub fn voter_change() -> impl Strategy<Value = Step> {
     vec(1..=MAX_NODES, 1..=4).prop_map(change)
 }
 
-/// Generates the payload of an entry that holds a client's request.
-fn request_op() -> impl Strategy<Value = Op> {
-    prop_oneof![
-        3 => (any_key(), any_value()).prop_map(|(key, value)| Op::Set(key, value)),
-        2 => any_key().prop_map(Op::Delete),
-    ]
+/// Generates the payload of any entry.
+pub fn any_op() -> impl Strategy<Value = Op> {
+    let empty_write = any_key().prop_map(|key| Op::Set(key, Vec::new()));
+    prop_oneof![9 => ordinary_op(), 3 => any_key().prop_map(Op::Delete), 1 => empty_write]
 }
 
-/// Generates the payload of a request, of a blank entry or of a membership entry.
-pub fn any_op() -> impl Strategy<Value = Op> {
+/// Generates the payload of a `Set` that is not empty, of a blank entry or of a membership entry.
+pub fn ordinary_op() -> impl Strategy<Value = Op> {
+    let write = (any_key(), any_value()).prop_map(|(key, value)| Op::Set(key, value));
     let membership = vec(1..=u64::from(MAX_NODES), 1..4).prop_map(|mut voters| {
         voters.sort_unstable();
         voters.dedup();
         Op::Voters(voters)
     });
-    prop_oneof![3 => request_op(), 1 => Just(Op::Blank), 1 => membership]
+    prop_oneof![2 => write, 1 => Just(Op::Blank), 1 => membership]
 }
 
 /// Generates scripts that begin with `beginning` and go on with a script of `scripts`.

@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
-use crate::judge::generators::{KEYS, any_op, binary_value, ending_with, set_op};
+use crate::judge::generators::{KEYS, any_op, binary_value, ending_with, ordinary_op, set_op};
 use crate::judge::model::keeps_state;
 use crate::judge::state_machine::{
     SOURCE, TARGET, any_machine, apply_batch, read_related_keys, similar_memberships, write_related_keys,
@@ -43,14 +43,14 @@ fn transfer_after(change: Step) -> Vec<Step> {
 }
 
 /// Transfers a snapshot after each of several changes, and runs `query` on both machines. The
-/// changes keep the size of the map, change only the metadata, and empty the map.
-fn repeated_transfers(query: fn(Slot) -> Step) -> Vec<Step> {
+/// changes keep the size of the map, or change only the metadata. `last_write` ends the changes of data.
+fn repeated_transfers(last_write: Op, query: fn(Slot) -> Step) -> Vec<Step> {
     let mut changes = vec![
         Op::Set("a".into(), binary_value(1)),
         set_op("a", 2),
         set_op("a", 3),
         Op::Blank,
-        Op::Delete("a".into()),
+        last_write,
     ];
     changes.extend(similar_memberships());
 
@@ -100,15 +100,15 @@ fn snapshot_exchanges(query: fn(Slot) -> Step) -> impl Strategy<Value = Vec<Step
 
 /// R7: `build_snapshot` and `install_snapshot` carry the whole map, the last entry and the voters.
 pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = vec(any_op(), 1..12).prop_map(|ops| {
+    let generated = vec(ordinary_op(), 1..12).prop_map(|ops| {
         let mut script = transfer_after(apply(SOURCE, ops));
         script.push(applied_state(TARGET));
         script.extend(read_both_machines());
         script
     });
 
-    let installed_metadata_is_outdated = repeated_transfers(applied_state);
-    let stored_metadata_is_outdated = repeated_transfers(|machine| fetch_snapshot(machine, FETCHED));
+    let installed_metadata_is_outdated = repeated_transfers(set_op("b", 1), applied_state);
+    let stored_metadata_is_outdated = repeated_transfers(set_op("b", 1), |machine| fetch_snapshot(machine, FETCHED));
     let fixed = [
         installed_metadata_is_outdated,
         stored_metadata_is_outdated,
@@ -162,12 +162,19 @@ fn large_map_is_cut() -> Vec<Step> {
 /// state.
 pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = ending_with(snapshot_exchanges(applied_state), read_both_machines());
-    let similar_or_empty_snapshot_is_ignored = repeated_transfers(|machine| value(machine, "a".into()));
+    let similar_or_empty_snapshot_is_ignored =
+        repeated_transfers(Op::Delete("a".into()), |machine| value(machine, "a".into()));
+    let abandoned_transfer_clears_the_map = vec![
+        apply(TARGET, vec![set_op("a", 1)]),
+        abandon_transfer(TARGET),
+        value(TARGET, "a".into()),
+    ];
+    let fixed = [similar_or_empty_snapshot_is_ignored, abandoned_transfer_clears_the_map];
 
     property
         .cases(QUICK_CASES)
         .forall(generated, keeps_state)
-        .and_then(|| property.every([similar_or_empty_snapshot_is_ignored], keeps_state))
+        .and_then(|| property.every(fixed, keeps_state))
 }
 
 /// R12: `KvStateMachine::open` resumes from the newest snapshot, built or installed.
@@ -184,7 +191,7 @@ pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>
         reopen(TARGET),
         value(TARGET, "a".into()),
     ];
-    let similar_snapshot_is_not_stored = repeated_transfers(reopen);
+    let similar_snapshot_is_not_stored = repeated_transfers(Op::Delete("a".into()), reopen);
 
     let mut second_open_finds_nothing = transfer_after(write_related_keys());
     second_open_finds_nothing.extend([reopen(TARGET), reopen(TARGET)]);

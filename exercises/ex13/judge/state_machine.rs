@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
-use crate::judge::generators::{any_key, any_op, binary_value, joint, related_keys};
+use crate::judge::generators::{any_key, any_op, binary_value, joint, ordinary_op, related_keys};
 use crate::judge::model::keeps_state;
 use crate::judge::{MANY, QUICK_CASES};
 
@@ -74,10 +74,13 @@ pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>
     let mut related_keys_are_confused = vec![write_related_keys(), apply(SOURCE, vec![Op::Delete("a".into())])];
     related_keys_are_confused.extend(read_related_keys(SOURCE));
 
+    let empty_write = Op::Set("a".into(), Vec::new());
+    let empty_value_is_absent = vec![apply(SOURCE, vec![empty_write]), value(SOURCE, "a".into())];
+
     property
         .cases(QUICK_CASES)
         .forall(vec(step, 1..16), keeps_state)
-        .and_then(|| property.every([related_keys_are_confused], keeps_state))
+        .and_then(|| property.every([related_keys_are_confused, empty_value_is_absent], keeps_state))
 }
 
 /// R6: `apply` returns one response for each entry, and `Ok` for a `Set` of a new key.
@@ -121,7 +124,7 @@ fn responds_to_each_entry(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R6: `applied_state` returns the last applied entry of any kind and the latest membership.
 pub fn applied_state_returns_last_entry_and_membership(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![apply_batch(any_op()), any_machine().prop_map(applied_state)];
+    let step = prop_oneof![apply_batch(ordinary_op()), any_machine().prop_map(applied_state)];
 
     let mut ops_without_data = similar_memberships();
     ops_without_data.extend([Op::Blank, Op::Delete("a".into())]);
