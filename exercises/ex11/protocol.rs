@@ -161,7 +161,9 @@ runner::protocol! {
 fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
     let is_ap = matches!(script.first()?, Step::simulate_plain { kind: Kind::AP, .. });
     match (script.last()?, responses.last()?) {
-        (Step::read { level, .. }, _) if is_ap && *level != Level::Eventual => Some(true),
+        (Step::read { level, .. } | Step::read_here { level, .. }, _) if is_ap && *level != Level::Eventual => {
+            Some(true)
+        }
         (_, Response::survey(answers)) => Some(answers.iter().all(|answer| *answer == Ok(None))),
         _ => None,
     }

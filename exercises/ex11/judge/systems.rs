@@ -27,7 +27,8 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
         script.push(read(1, "x".into(), Level::Eventual));
     }
 
-    let has_the_value = |response: &Response| *response == Response::read(Ok(Some(vec![1])));
+    let script = with_separate_connects(script);
+    let has_the_value = |response: &Response| *response == Response::read_here(Ok(Some(vec![1])));
     let progress = Progress::new(&script, "`read` does not return the written value", has_the_value);
     property.require_progress(verdict, progress)
 }
@@ -238,7 +239,7 @@ fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Re
 /// R4: an AP system with its default quorums answers writes and `Eventual` reads on both sides.
 pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| write_or_read(n, &[Level::Eventual]));
-    let verdict = property.forall(histories, obeys(answers));
+    let verdict = property.forall(histories.prop_map(with_separate_connects), obeys(answers));
     require_storage(property, verdict, Kind::AP)
 }
 
