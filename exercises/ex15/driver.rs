@@ -220,6 +220,10 @@ impl Clusters for Driver {
         self.current_cluster().time_out_all(order)
     }
 
+    fn claimants(&mut self) -> Vec<Node> {
+        self.current_cluster().claimants()
+    }
+
     fn shards(&mut self, count: u16) {
         self.shards = Some(new_shards(count));
     }

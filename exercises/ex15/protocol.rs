@@ -291,6 +291,8 @@ runner::protocol! {
         /// call.
         fn time_out_all(order: u16) -> Outcome =>
             "nodes.rev().map(on_timeout); nodes.map(leader) // after handle_message on all messages";
+        /// Returns the running nodes whose `is_leader` is true.
+        fn claimants() -> Vec<Node> => "nodes.filter(is_leader)";
 
         /// Creates a `ShardManager`.
         fn shards(count: u16) => "let shards = ShardManager::new({count});";

@@ -5,7 +5,11 @@ use ex15::{
     LeaderElectionAlgorithm, NodeId, NodeState, PhiAccrualDetector, ShardId, ShardManager,
 };
 use std::collections::{HashMap, HashSet, VecDeque};
+use std::future::{Future, poll_fn};
 use std::net::TcpListener;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::pin;
+use std::task::Poll;
 use std::time::{Duration, Instant};
 
 /// A moment so many seconds after another.
@@ -287,10 +291,26 @@ async fn test_silent_member() {
     assert_ne!(before.contains(&NodeId(2)), now.contains(&NodeId(2)));
 }
 
+/// Runs `call` until it returns or panics.
+async fn ignore_panic(call: impl Future<Output = bool>) {
+    let mut call = pin!(call);
+    poll_fn(|context| {
+        let poll = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context)));
+        match poll {
+            Ok(Poll::Pending) => Poll::Pending,
+            _ => Poll::Ready(()),
+        }
+    })
+    .await;
+}
+
 /// Returns a manager that has heard from `other`, and has then held a bully election.
 async fn after_election(local: NodeId, other: NodeId, config: ClusterConfig) -> ClusterManager {
     let mut manager = ClusterManager::new(local, config);
-    try_to_join(&manager).await;
+
+    // Some managers hold an election without `join`, which has a test of its own.
+    ignore_panic(try_to_join(&manager)).await;
+
     manager.on_heartbeat(other);
     manager.trigger_election().await;
     manager
@@ -299,13 +319,15 @@ async fn after_election(local: NodeId, other: NodeId, config: ClusterConfig) -> 
 /// An ID above any that a manager may make up for its seed.
 const HIGHEST: NodeId = NodeId(u64::MAX - 1000);
 
-/// R8: `trigger_election` on the highest member makes that member the leader.
+/// R8: `trigger_election` makes the local node the leader exactly if it is the highest member.
 #[tokio::test]
 async fn test_trigger_election() {
-    for local in [HIGHEST, NodeId(HIGHEST.0 - 1)] {
-        let manager = after_election(local, NodeId(2), ClusterConfig::default()).await;
-        assert_eq!(manager.leader(), Some(local));
-    }
+    let manager = after_election(HIGHEST, NodeId(2), ClusterConfig::default()).await;
+    assert_eq!(manager.leader(), Some(HIGHEST));
+
+    let still_higher = NodeId(HIGHEST.0 + 1);
+    let manager = after_election(HIGHEST, still_higher, ClusterConfig::default()).await;
+    assert_ne!(manager.leader(), Some(HIGHEST));
 }
 
 /// R8: once the local node leads, `my_shards` returns its part of the `num_shards` shards.

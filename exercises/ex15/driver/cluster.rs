@@ -94,6 +94,17 @@ impl Cluster {
         self.finish_step(is_quiet)
     }
 
+    /// Returns the running nodes whose `is_leader` is true.
+    pub(super) fn claimants(&self) -> Vec<Node> {
+        let mut claimants = Vec::new();
+        for (id, node) in self.nodes.iter() {
+            if node.is_leader() {
+                claimants.push(Node(*id));
+            }
+        }
+        claimants
+    }
+
     /// Drops any remaining messages and reports the leaders.
     fn finish_step(&mut self, is_quiet: bool) -> Outcome {
         self.network.lose_all();

@@ -1,7 +1,7 @@
 //! Elections in simulated clusters, with crashes and varying message orders.
 
-use ex15_protocol::{Algorithm, Crash, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use ex15_protocol::{Algorithm, Crash, Node, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
@@ -108,6 +108,43 @@ pub fn bully_elects_the_highest_node(property: &mut PropertyRunner<Script>) -> V
         .forall(informed_elections(Algorithm::Bully), elects_the_highest)
 }
 
+/// The property that after an election, `is_leader` is true on no node but the highest.
+fn only_the_highest_claims_to_lead(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some(election) = elections(case).pop() else {
+        return Ok(());
+    };
+    let Some(&highest) = election.live.last() else {
+        return Ok(());
+    };
+
+    for (at, _, response) in case.steps().skip(election.at) {
+        let Response::claimants(claimants) = response else {
+            continue;
+        };
+
+        let expected = format!("only n{highest} becomes leader");
+        ensure!(
+            claimants.iter().all(|claimant| *claimant == Node(highest)),
+            Violation::new(at, expected, format!("{claimants:?}"))
+        );
+    }
+    Ok(())
+}
+
+/// R3: after a first `Bully` election, all nodes follow the highest node, and `is_leader` is false
+/// on the other nodes.
+pub fn first_bully_election_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
+    let parts = distinct_ids(0..LATECOMER, 3..7).prop_flat_map(|ids| (select(ids.clone()), Just(ids), any::<u16>()));
+    let scripts = parts.prop_map(|(starter, ids, order)| {
+        vec![cluster(Algorithm::Bully, ids), elect(vec![starter], order), claimants()]
+    });
+
+    property.cases(32).forall(scripts, |case| {
+        elects_the_highest(case)?;
+        only_the_highest_claims_to_lead(case)
+    })
+}
+
 /// The property that an election has one winner, whom all running nodes then follow.
 fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
     for election in elections(case) {
@@ -136,13 +173,22 @@ pub fn ring_agrees_on_one_leader(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(informed_elections(Algorithm::Ring), agrees_on_one_leader)
 }
 
-/// R4, R3: in a ring or bully election, `handle_message` stops returning messages in the end.
-pub fn election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = select(vec![Algorithm::Ring, Algorithm::Bully]).prop_flat_map(informed_elections);
-    let verdict = property.cases(160).forall(scripts, |case| {
+/// Requires that the elections of `algorithm` end, and that an election has a winner.
+fn check_termination(property: &mut PropertyRunner<Script>, algorithm: Algorithm) -> Verdict {
+    let verdict = property.cases(80).forall(informed_elections(algorithm), |case| {
         elections(case).iter().try_for_each(Election::require_quiet)
     });
-    property.require_progress(verdict, elects_a_leader(Algorithm::Ring))
+    property.require_progress(verdict, elects_a_leader(algorithm))
+}
+
+/// R3: in a `Bully` election, `handle_message` stops returning messages in the end.
+pub fn bully_election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_termination(property, Algorithm::Bully)
+}
+
+/// R4: in a `Ring` election, `handle_message` stops returning messages in the end.
+pub fn ring_election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_termination(property, Algorithm::Ring)
 }
 
 /// R14: only the highest running node wins, at the latest after `on_timeout`, and all nodes follow

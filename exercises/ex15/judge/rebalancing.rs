@@ -57,5 +57,5 @@ fn moves_the_fewest(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R15: `rebalance` evens out the loads, and moves as few shards as possible.
 pub fn rebalance_moves_the_fewest_shards(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(128).forall(histories(1..50, 7), moves_the_fewest)
+    property.cases(128).forall(histories(1..50, 1..8), moves_the_fewest)
 }

@@ -1,16 +1,25 @@
 //! The owners in a `ShardManager`: each shard has one of the given nodes as its owner,
 //! however unbalanced the loads are.
 
-use ex15_protocol::{Node, Script, nodes_text};
+use ex15_protocol::{Node, Script, Step, nodes_text};
 use judge::{Case, PropertyRunner, Verdict, Violation};
+use proptest::prelude::*;
 
-use crate::judge::shards::changes::{Change, Rebalance, changes, rebalances};
+use crate::judge::shards::changes::{Change, Rebalance, assignments, changes, rebalances};
 use crate::judge::shards::histories;
 
-/// The property that only the given nodes own shards, and that the moves lead to the new owners.
-fn has_given_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// The property that only the given nodes own shards after `assign`.
+fn assigns_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    assignments(case).iter().try_for_each(require_given_owners)
+}
+
+/// The property that only the given nodes own shards after `rebalance`, and that the moves lead to
+/// the new owners.
+fn moves_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     for change in changes(case) {
-        require_given_owners(&change)?;
+        if change.is_rebalance() {
+            require_given_owners(&change)?;
+        }
     }
     for rebalance in rebalances(case) {
         require_moves_to_the_new_owners(&rebalance)?;
@@ -56,7 +65,27 @@ fn require_moves_to_the_new_owners(rebalance: &Rebalance<'_>) -> Result<(), Viol
     Ok(())
 }
 
-/// R9: after `assign` or `rebalance`, each shard belongs to one of the given nodes.
+/// Generates histories with several nodes, and with more shards than nodes.
+fn ordinary_histories() -> impl Strategy<Value = Vec<Step>> {
+    histories(8..40, 2..8)
+}
+
+/// R9: after `assign`, each shard belongs to one of the given nodes.
 pub fn each_shard_has_one_of_the_given_owners(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(histories(1..40, 7), has_given_owners)
+    property.cases(48).forall(ordinary_histories(), assigns_to_given_nodes)
+}
+
+/// R9: `rebalance` moves each shard to one of the given nodes, and returns the moves.
+pub fn rebalance_moves_shards_to_the_given_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(64).forall(ordinary_histories(), moves_to_given_nodes)
+}
+
+/// R9: `assign` and `rebalance` also work with a single node, and with fewer shards than nodes.
+pub fn few_shards_or_nodes_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = prop_oneof![histories(1..8, 1..8), histories(1..40, 1..3)];
+
+    property.cases(48).forall(scripts, |case| {
+        assigns_to_given_nodes(case)?;
+        moves_to_given_nodes(case)
+    })
 }

@@ -4,17 +4,17 @@ pub mod changes;
 
 use std::ops::Range;
 
-use changes::{changes, descending_loads};
+use changes::{Change, assignments, changes, descending_loads};
 use ex15_protocol::{Script, Step, nodes_text, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::distinct_ids;
 
-/// Generates an assignment, and then changes to other lists of up to `max_nodes` nodes. The script
-/// reads the owners after each call.
-pub fn histories(shard_counts: Range<u16>, max_nodes: usize) -> impl Strategy<Value = Vec<Step>> {
-    let nodes = || distinct_ids(0..12, 1..max_nodes + 1).prop_shuffle();
+/// Generates an assignment, and then changes to other lists of nodes. The script reads the owners
+/// after each call.
+pub fn histories(shard_counts: Range<u16>, node_counts: Range<usize>) -> impl Strategy<Value = Vec<Step>> {
+    let nodes = || distinct_ids(0..12, node_counts.clone()).prop_shuffle();
     let change = prop_oneof![3 => nodes().prop_map(rebalance), 1 => nodes().prop_map(assign)];
 
     (shard_counts, nodes(), vec(change, 1..5)).prop_map(|(shard_count, first_nodes, changes)| {
@@ -26,26 +26,41 @@ pub fn histories(shard_counts: Range<u16>, max_nodes: usize) -> impl Strategy<Va
     })
 }
 
-/// The property that each node holds at least a quarter of an even share, which hashing achieves.
-fn spreads_the_shards(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for change in changes(case) {
-        let least = change.after.len() / change.nodes.len() / 4;
-        let loads = descending_loads(change.after, change.nodes);
+/// Generates histories with so many shards that hashing spreads them.
+fn histories_with_many_shards() -> impl Strategy<Value = Vec<Step>> {
+    histories(128..160, 2..5)
+}
 
-        let expected = format!("at least {least} shards for each of {}", nodes_text(change.nodes));
-        ensure!(
-            loads.iter().all(|load| *load >= least),
-            Violation::new(
-                change.at + 1,
-                expected,
-                format!("shards per node, largest first: {loads:?}")
-            )
-        );
-    }
+/// Requires that after `change` each node holds at least a quarter of an even share, which hashing
+/// achieves.
+fn require_spread(change: &Change<'_>) -> Result<(), Violation> {
+    let least = change.after.len() / change.nodes.len() / 4;
+    let loads = descending_loads(change.after, change.nodes);
+
+    let expected = format!("at least {least} shards for each of {}", nodes_text(change.nodes));
+    ensure!(
+        loads.iter().all(|load| *load >= least),
+        Violation::new(
+            change.at + 1,
+            expected,
+            format!("shards per node, largest first: {loads:?}")
+        )
+    );
     Ok(())
 }
 
-/// R10: `assign` and `rebalance` give each node at least a quarter of an even share.
+/// R10: `assign` gives each node at least a quarter of an even share.
 pub fn assigned_shards_are_balanced(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(64).forall(histories(128..160, 4), spreads_the_shards)
+    property.cases(24).forall(histories_with_many_shards(), |case| {
+        assignments(case).iter().try_for_each(require_spread)
+    })
+}
+
+/// R10: `rebalance` gives each node at least a quarter of an even share.
+pub fn rebalanced_shards_are_balanced(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(48).forall(histories_with_many_shards(), |case| {
+        let changes = changes(case);
+        let mut rebalances = changes.iter().filter(|change| change.is_rebalance());
+        rebalances.try_for_each(require_spread)
+    })
 }

@@ -20,6 +20,12 @@ pub struct Change<'a> {
     pub after: &'a Owners,
 }
 
+impl Change<'_> {
+    pub fn is_rebalance(&self) -> bool {
+        self.moves.is_some()
+    }
+}
+
 /// A call of `rebalance`, before and after which the script reads the owners.
 pub struct Rebalance<'a> {
     /// The index of the call.
@@ -62,6 +68,13 @@ pub fn changes<'a>(case: &Case<'a, Script>) -> Vec<Change<'a>> {
         }
     }
     changes
+}
+
+/// Returns the [`changes`] that are calls of `assign`.
+pub fn assignments<'a>(case: &Case<'a, Script>) -> Vec<Change<'a>> {
+    let mut assignments = changes(case);
+    assignments.retain(|change| !change.is_rebalance());
+    assignments
 }
 
 /// Returns the [`changes`] that are calls of `rebalance`, and before which the owners are known.
