@@ -288,7 +288,11 @@ impl Queues for Driver {
     }
 
     fn next_millisecond(&mut self) {
-        self.runtime.advance_every_clock(Duration::from_millis(1));
+        const MILLISECOND: Duration = Duration::from_millis(1);
+
+        // On a paused runtime, the runner moves the system's clock instead of sleeping.
+        self.runtime.block_on(async { std::thread::sleep(MILLISECOND) });
+        self.runtime.advance(MILLISECOND);
     }
 
     fn send_burst(&mut self, messages: u32) -> Option<u32> {

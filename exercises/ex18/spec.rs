@@ -116,17 +116,21 @@ async fn test_kafka_groups_are_independent() {
 async fn test_kafka_several_topics() {
     let config = KafkaConfig::new("localhost:9092");
     let producer = FutureProducer::new(config.clone());
-    let mut consumer = StreamConsumer::new(config, producer.topics.clone());
-    consumer.subscribe(&["a", "b"]);
     for topic in ["a", "b", "c"] {
         producer.send(topic, None, topic.as_bytes()).await.unwrap();
     }
+
+    let mut consumer = StreamConsumer::new(config, producer.topics.clone());
+    consumer.subscribe(&["a", "b"]);
     let read = [payload(consumer.poll(TIME).await), payload(consumer.poll(TIME).await)];
     assert_eq!(
         read.into_iter().collect::<HashSet<_>>(),
         HashSet::from([b"a".to_vec(), b"b".to_vec()])
     );
-    assert!(consumer.poll(TIME).await.is_none());
+
+    // A paused clock would never end a wait that loops over `yield_now`.
+    tokio::time::resume();
+    assert!(consumer.poll(Duration::from_millis(1)).await.is_none());
 }
 
 /// R6: a client can subscribe and publish.
@@ -142,6 +146,7 @@ async fn test_nats_pubsub() {
 async fn test_nats_subscriber_receives_its_subject() {
     let client = nats_connect("nats://localhost:4222").await.unwrap();
     let mut sub = client.subscribe("events").await.unwrap();
+    let _other_sub = client.subscribe("elsewhere").await.unwrap();
     client.publish("events", b"test event").await.unwrap();
     client.publish("elsewhere", b"another event").await.unwrap();
     client.publish("events", b"last event").await.unwrap();

@@ -17,7 +17,17 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
         1 => Just(poll_payload(0)),
     ];
 
-    let mut unusual_content_is_changed = vec![lone_consumer(0, &[TOPIC])];
+    let first_message = Envelope {
+        key: None,
+        payload: vec![1],
+    };
+    let beginning = vec![
+        send_payload(TOPIC, first_message),
+        lone_consumer(0, &[TOPIC]),
+        poll_payload(0),
+    ];
+
+    let mut unusual_content_is_changed = beginning.clone();
     for payload in unusual_payloads() {
         let key = Some(" É".repeat(payload.len().clamp(1, MAX_KEY_REPETITIONS)));
         unusual_content_is_changed.extend([send_payload(TOPIC, Envelope { key, payload }), poll_payload(0)]);
@@ -26,7 +36,7 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
     let fixed = [unusual_content_is_changed];
     property
         .cases(72)
-        .forall(after(vec![lone_consumer(0, &[TOPIC])], step, 16), matches_reference)
+        .forall(after(beginning, step, 16), matches_reference)
         .and_then(|| property.every(shrink::never(fixed), matches_reference))
 }
 
@@ -35,8 +45,8 @@ pub fn kafka_message_keeps_an_empty_key(property: &mut PropertyRunner<Script>) -
     let scripts = [None, Some(String::new())].map(|key| {
         let envelope = Envelope { key, payload: vec![1] };
         vec![
-            lone_consumer(0, &[TOPIC]),
             send_payload(TOPIC, envelope),
+            lone_consumer(0, &[TOPIC]),
             poll_payload(0),
         ]
     });
@@ -45,8 +55,11 @@ pub fn kafka_message_keeps_an_empty_key(property: &mut PropertyRunner<Script>) -
 
 /// R4: `poll` returns each message of the consumer's topics once, in offset order.
 pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![3 => sending(3), 2 => Just(poll(0))];
-    let histories = after(vec![lone_consumer(0, &[TOPIC, OTHER])], step, 24);
+    let mut beginning = fill_topics(2);
+    beginning.push(lone_consumer(0, &[TOPIC, OTHER]));
+
+    let step = prop_oneof![sending(3), Just(poll(0))];
+    let histories = after(beginning, step, 24);
 
     let mut log_is_bounded_or_compacted = vec![repeat_payloads()];
     log_is_bounded_or_compacted.extend(vec![send(TOPIC, Some(1)); BACKLOG.into()]);
@@ -56,6 +69,16 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
         .cases(96)
         .forall(with_suffix(histories, &drain_all()), reads_every_offset)
         .and_then(|| property.every(shrink::never([log_is_bounded_or_compacted]), respects_offsets))
+}
+
+/// R4: `poll` skips a subscribed topic until the topic exists.
+pub fn poll_skips_topics_that_do_not_exist(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![sending(2), Just(poll(0))];
+    let histories = after(vec![lone_consumer(0, &[TOPIC, OTHER])], step, 8);
+
+    property
+        .cases(32)
+        .forall(with_suffix(histories, &[drain(0)]), reads_every_offset)
 }
 
 /// R4, R16: `poll` returns each message of each partition once, in offset order.
@@ -78,7 +101,10 @@ pub fn consumers_without_a_group_read_everything(property: &mut PropertyRunner<S
         1 => one_of_three().prop_map(|consumer| lone_consumer(consumer, &[TOPIC, OTHER])),
         3 => one_of_three().prop_map(poll),
     ];
-    let histories = after(vec![lone_consumer(0, &[TOPIC])], step, 24);
+
+    let mut beginning = fill_topics(2);
+    beginning.push(lone_consumer(0, &[TOPIC]));
+    let histories = after(beginning, step, 24);
 
     property
         .cases(72)
@@ -92,7 +118,8 @@ pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Scri
 
     let some_steps = || vec(prop_oneof![3 => sending(3), 1 => Just(poll(0))], 1..8);
     let histories = (some_steps(), some_steps()).prop_map(|(before, afterwards)| {
-        let mut script = vec![lone_consumer(0, &[TOPIC, OTHER])];
+        let mut script = fill_topics(3);
+        script.push(lone_consumer(0, &[TOPIC, OTHER]));
         script.extend(before);
         script.push(subscribe(0, vec![NEW_TOPIC]));
         script.extend(afterwards);
@@ -111,7 +138,8 @@ pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Scri
 fn subscribe_resets_a_kept_topic(group: Option<Slot>) -> Vec<Step> {
     let subscriptions = [vec![0, 1], vec![1, 2], vec![1], vec![], vec![0, 1]];
 
-    let mut script = vec![join(0, group, Earliest, vec![TOPIC])];
+    let mut script = fill_topics(1);
+    script.push(join(0, group, Earliest, vec![TOPIC]));
     for topics in subscriptions {
         script.extend(one_of_three().map(|topic| send(topic, None)));
         script.extend([subscribe(0, topics), drain(0)]);

@@ -37,6 +37,7 @@ fn join_at_latest(consumer: Slot, group: Option<Slot>) -> Step {
 /// R5: each group reads everything at its own pace, and so does a consumer without a group.
 pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = vec![
+        send(TOPIC, None),
         member(0),
         join(1, Some(OTHER), Earliest, vec![TOPIC]),
         lone_consumer(2, &[TOPIC]),

@@ -25,19 +25,19 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
         2 => reading_in_group(),
         3 => acknowledging(),
     ];
-    let histories = after(stream_with_group(), step, 14);
+    let histories = after(stream_with_group(), step, 14).prop_map(space_entries);
     let in_unknown_group = group_ack(STREAM, OTHER, vec![0]);
     let ending = [in_unknown_group, group_ack(STREAM, GROUP, vec![0, 1, 2])];
 
     // Old entries must stay pending, and acknowledged entries must stay in the stream.
-    let oldest_entries_in_reverse = (0..=u8::MAX).rev().collect();
-    let old_entries_are_removed = [
-        add(STREAM, BACKLOG),
+    let oldest_entries_in_reverse = vec![2, 1, 0];
+    let mut old_entries_are_removed = add_backlog();
+    old_entries_are_removed.extend([
         create_stream_group(),
         read_new_entries(),
         group_ack(STREAM, GROUP, oldest_entries_in_reverse),
         read(STREAM, START, Some(2)),
-    ];
+    ]);
 
     property
         .cases(96)

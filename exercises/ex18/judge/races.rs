@@ -67,7 +67,7 @@ fn delivers_and_wakes(case: &Case<'_>) -> Result<(), Violation> {
 
 /// Returns races among sends, polls and changes of a Kafka group's members.
 pub fn kafka_races() -> Vec<Vec<Step>> {
-    let two_members = [member(0), member(1), send(TOPIC, None), send(TOPIC, None)];
+    let two_members = [send(TOPIC, None), member(0), member(1), send(TOPIC, None)];
     let after_first_poll = [&two_members[..], &[poll(0)]].concat();
     let one_member = [send(TOPIC, None), member(0)];
     let ending = group_reads_the_rest();

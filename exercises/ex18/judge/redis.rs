@@ -103,16 +103,17 @@ pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Scri
         2 => adding(1),
         3 => (start_id(), count()).prop_map(|(id, count)| read(STREAM, id, count)),
     ];
+    let histories = after(vec![add(STREAM, 1)], step, 14).prop_map(space_entries);
 
-    let long_read_is_cut_short = [
-        add(STREAM, BACKLOG),
+    let mut long_read_is_cut_short = add_backlog();
+    long_read_is_cut_short.extend([
         read(STREAM, START, None),
         read(STREAM, StreamId::Entry(1), Some(MOST_OF_THE_BACKLOG)),
-    ];
+    ]);
 
     property
         .cases(96)
-        .forall(vec(step, 1..14), matches_reference)
+        .forall(histories, matches_reference)
         .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
 }
 
@@ -137,5 +138,6 @@ pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -
         3 => (streams_and_ids, count()).prop_map(|(streams, count)| read_several(streams, count)),
     ];
 
-    property.cases(72).forall(vec(step, 1..12), matches_reference)
+    let histories = vec(step, 1..12).prop_map(space_entries);
+    property.cases(72).forall(histories, matches_reference)
 }

@@ -3,7 +3,7 @@
 
 use ex18_protocol::Reset::Earliest;
 use ex18_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
@@ -36,7 +36,7 @@ pub fn check_delivery(
     let histories = with_suffix(histories, &scripts.ending);
     let verdict = property
         .cases(CASES)
-        .forall(histories, assuming::<Script>(declares_its_queues, delivers_once));
+        .forall(histories, keeping_declarations(delivers_once));
 
     let mut listed = vec![scripts.progress.clone()];
     listed.extend(scripts.fixed);
@@ -76,8 +76,8 @@ fn kafka_ending() -> Vec<Step> {
 /// R5, R4: each group receives each message of its topics once, in order.
 pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let similar_topics_are_confused = for_related(&[
-        |slot| join(slot, Some(GROUP), Earliest, vec![slot]),
         |topic| send(topic, None),
+        |slot| join(slot, Some(GROUP), Earliest, vec![slot]),
         drain,
     ]);
 
@@ -87,20 +87,38 @@ pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -
         drain,
     ]));
 
-    let mut log_is_bounded = vec![member_of_both_topics(0)];
+    let mut log_is_bounded = vec![send(TOPIC, None), member(0)];
     log_is_bounded.extend(vec![send(TOPIC, None); BACKLOG.into()]);
     log_is_bounded.push(drain(0));
 
     let scripts = Scripts {
         ending: kafka_ending(),
-        progress: vec![send(TOPIC, None), member_of_both_topics(0), drain(0)],
+        progress: vec![send(TOPIC, None), member(0), drain(0)],
         fixed: vec![similar_topics_are_confused, similar_groups_are_confused, log_is_bounded],
     };
-    let beginning = vec![member_of_both_topics(0), member_of_both_topics(1)];
+
+    let mut beginning = fill_topics(2);
+    beginning.extend([member_of_both_topics(0), member_of_both_topics(1)]);
+
     check_delivery(property, after(beginning, kafka_step(), 40), scripts)
         .and_then(|| property.burst(&[send_burst(BURST)], loses_no_message))
         .and_then(|| check_races(property, kafka_races()))
         .and_then(|| check_waiting_polls(property))
+}
+
+/// R4, R5: a consumer receives each message of a topic that is created after `subscribe`.
+pub fn topic_created_after_subscribe_is_delivered(property: &mut PropertyRunner<Script>) -> Verdict {
+    let beginning = vec![member(0), lone_consumer(1, &[TOPIC])];
+    let step = prop_oneof![sending(1), one_of_two().prop_map(poll)];
+
+    let empty_poll_ends_the_subscription = vec![member(0), poll(0), send(TOPIC, None), drain(0)];
+
+    let scripts = Scripts {
+        ending: vec![drain(0), drain(1)],
+        progress: vec![member(0), send(TOPIC, None), drain(0)],
+        fixed: vec![empty_poll_ends_the_subscription],
+    };
+    check_delivery(property, after(beginning, step, 6), scripts)
 }
 
 /// R16, R5: a key stays in one partition, and a group receives each partition once, in order.

@@ -5,7 +5,10 @@ use ex18_protocol::{
     Slot, Step, StreamId,
     steps::*,
 };
+use judge::Violation;
 use proptest::{collection::vec, option, prelude::*};
+
+use crate::judge::Case;
 
 /// The topic of a script that needs only one. Races use the same objects.
 pub const TOPIC: Slot = 0;
@@ -97,6 +100,12 @@ pub fn sending(topics: u8) -> impl Strategy<Value = Step> {
     (0..topics, key).prop_map(|(topic, key)| send(topic, key))
 }
 
+/// Sends a message to each of the first `topics` topics, which thus exist. Topics that do not exist
+/// have checks of their own.
+pub fn fill_topics(topics: u8) -> Vec<Step> {
+    (0..topics).map(|topic| send(topic, None)).collect()
+}
+
 /// Sends a message to `topic` for each of the first `keys` keys.
 pub fn send_keys(topic: Slot, keys: u8) -> Vec<Step> {
     (0..keys).map(|key| send(topic, Some(key))).collect()
@@ -164,6 +173,31 @@ pub fn adding(streams: u8) -> impl Strategy<Value = Step> {
     (0..streams, 1..4_u16).prop_map(|(stream, entries)| add(stream, entries))
 }
 
+/// Returns `script` with each entry added in a millisecond of its own. IDs of one millisecond have
+/// checks of their own.
+pub fn space_entries(script: Vec<Step>) -> Vec<Step> {
+    let mut spaced = Vec::new();
+    for step in script {
+        let Step::add { stream, entries } = step else {
+            spaced.push(step);
+            continue;
+        };
+
+        for _ in 0..entries {
+            spaced.extend([add(stream, 1), next_millisecond()]);
+        }
+    }
+    spaced
+}
+
+/// Returns the steps that add three entries to [`STREAM`] in a millisecond each, and then
+/// [`BACKLOG`] entries at once.
+pub fn add_backlog() -> Vec<Step> {
+    let mut steps = space_entries(vec![add(STREAM, 3)]);
+    steps.extend([add(STREAM, BACKLOG), next_millisecond()]);
+    steps
+}
+
 /// Creates [`GROUP`] before the first entry of [`STREAM`].
 pub fn create_stream_group() -> Step {
     group(STREAM, GROUP, START)
@@ -174,11 +208,24 @@ pub fn similar_streams_are_confused() -> Vec<Step> {
     for_related(&[|stream| add(stream, 1), |stream| read(stream, START, None)])
 }
 
-/// Returns whether `script` declares each queue before using the queue. The statement leaves
-/// undeclared queues open, and shrinking may remove a declaration.
-pub fn declares_its_queues(script: &[&Step]) -> bool {
+/// Wraps `property` so that a script which uses an undeclared queue violates a rule of its own.
+///
+/// The statement leaves undeclared queues open, and shrinking keeps the rule, so a counterexample
+/// keeps its declarations. Scripts without declarations are still judged, because the judge drops
+/// the calls of an unwritten `queue_declare`.
+pub fn keeping_declarations(
+    property: fn(&Case<'_>) -> Result<(), Violation>,
+) -> impl Fn(&Case<'_>) -> Result<(), Violation> {
+    move |case| match property(case) {
+        Err(violation) if !declares_its_queues(case) => Err(violation.rule("R8: `queue_declare` creates a queue.")),
+        result => result,
+    }
+}
+
+/// Returns whether the script declares each queue before using the queue.
+fn declares_its_queues(case: &Case<'_>) -> bool {
     let mut declared: Vec<Slot> = Vec::new();
-    for step in script {
+    for (_, step, _) in case.steps() {
         match step {
             Step::declare { queue } => declared.push(*queue),
             Step::put { queue } | Step::put_payload { queue, .. } | Step::consume { queue, .. }

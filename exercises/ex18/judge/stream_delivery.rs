@@ -91,7 +91,18 @@ pub fn stream_groups_read_independently(property: &mut PropertyRunner<Script>) -
         group_read(STREAM, GROUP, 0, Some(10)),
         group_read_all(STREAM, GROUP),
     ];
-    let fixed = [similar_groups_are_confused, sequence_numbers_compare_as_text];
+    let second_creation_repeats_entries = vec![
+        add(STREAM, 1),
+        create_stream_group(),
+        group_read_all(STREAM, GROUP),
+        create_stream_group(),
+        group_read_all(STREAM, GROUP),
+    ];
+    let fixed = [
+        similar_groups_are_confused,
+        sequence_numbers_compare_as_text,
+        second_creation_repeats_entries,
+    ];
 
     let verdict = property
         .cases(CASES)

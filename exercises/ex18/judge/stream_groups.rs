@@ -35,21 +35,21 @@ fn read_one_entry() -> Step {
 /// unknown group.
 pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => adding(1), 3 => reading_in_group()];
-    let histories = after(stream_with_group(), step, 16);
+    let histories = after(stream_with_group(), step, 16).prop_map(space_entries);
 
     let fields_are_changed = vec![
         add_fields(STREAM, unusual_fields()),
         create_stream_group(),
         group_read_fields(STREAM, GROUP),
     ];
-    let long_read_is_cut_short = vec![
-        add(STREAM, BACKLOG),
+    let mut long_read_is_cut_short = add_backlog();
+    long_read_is_cut_short.extend([
         create_stream_group(),
         read_one_entry(),
         read_new_entries(),
         add(STREAM, 1),
         read_new_entries(),
-    ];
+    ]);
     let fixed = [fields_are_changed, long_read_is_cut_short];
 
     property
@@ -62,12 +62,29 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
 fn groups_starting_at(starts: impl Strategy<Value = StreamId>) -> impl Strategy<Value = Vec<Step>> {
     (adding(1), starts, adding(1))
         .prop_map(|(earlier, start, later)| vec![earlier, group(STREAM, GROUP, start), later, read_new_entries()])
+        .prop_map(space_entries)
 }
 
 /// R12: a group receives exactly the entries after the start ID of its `xgroup_create`.
 pub fn stream_group_begins_after_its_start_id(property: &mut PropertyRunner<Script>) -> Verdict {
     let starts = prop_oneof![Just(START), (0..3_u8).prop_map(StreamId::Entry)];
     property.cases(96).forall(groups_starting_at(starts), matches_reference)
+}
+
+/// R12, R14: `xgroup_create` and `xack` tell apart the IDs of one millisecond.
+pub fn stream_groups_tell_apart_ids_of_one_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
+    // These sequence numbers are in another order as text.
+    const STARTS: [u8; 3] = [8, 9, 10];
+
+    let mut script = vec![add(STREAM, 14)];
+    for (name, start) in (GROUP..).zip(STARTS) {
+        script.push(group(STREAM, name, StreamId::Entry(start)));
+        script.push(group_read(STREAM, name, 0, None));
+    }
+    script.push(group_ack(STREAM, GROUP, vec![10]));
+    script.push(group_ack(STREAM, GROUP, vec![13, 10, 9]));
+
+    property.every(shrink::never([script]), matches_reference)
 }
 
 /// R18: after `xgroup_create` at `$`, a group receives exactly the later entries.
@@ -81,9 +98,11 @@ pub fn stream_group_can_begin_at_the_end(property: &mut PropertyRunner<Script>) 
 pub fn creating_a_stream_group_twice_keeps_its_position(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![1 => adding(1), 2 => Just(create_stream_group()), 2 => reading_in_group()];
     let ending = [group_read_all(STREAM, GROUP)];
-    let histories = with_suffix(after(stream_with_group(), step, 12), &ending);
+    let histories = after(stream_with_group(), step, 12).prop_map(space_entries);
 
-    let verdict = property.cases(72).forall(histories, delivers_once);
+    let verdict = property
+        .cases(72)
+        .forall(with_suffix(histories, &ending), delivers_once);
     require_delivery(property, verdict, &[stream_with_group(), ending.to_vec()].concat())
 }
 

@@ -3,12 +3,12 @@
 //! Redis Streams has no call that waits.
 
 use ex18_protocol::{Op, Reset::Earliest, Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, with_suffix};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::subsequence;
 
 use crate::judge::model::delivers_once;
-use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, declares_its_queues, drain, member};
+use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, drain, fill_topics, keeping_declarations, member};
 
 const CASES: u32 = 48;
 /// The most events during one wait.
@@ -48,7 +48,10 @@ pub fn check_waiting_polls(property: &mut PropertyRunner<Script>) -> Verdict {
         Op::Join(NEWCOMER),
     ]);
     let histories = (0..=2_usize, waiters, events).prop_map(|(backlog, waiters, events)| {
-        let mut script = kafka_consumers();
+        let mut script = fill_topics(2);
+        script.extend(kafka_consumers());
+        script.extend((LEAVER..=BYSTANDER).map(drain));
+
         script.extend(vec![send(TOPIC, None); backlog]);
         script.push(while_waiting(waiters, events));
         script
@@ -112,8 +115,7 @@ pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>) -> Verdict
     });
 
     let ending = WAITERS.map(take_all);
-    property.cases(CASES).forall(
-        with_suffix(histories, &ending),
-        assuming::<Script>(declares_its_queues, delivers_once),
-    )
+    property
+        .cases(CASES)
+        .forall(with_suffix(histories, &ending), keeping_declarations(delivers_once))
 }

@@ -1,6 +1,6 @@
 //! The model of RabbitMQ: each message of a queue goes to one consumer, in order.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use ex18_protocol::{Response, Slot, Step, name};
 
@@ -12,7 +12,7 @@ struct Queued {
     queue: Slot,
     /// The consumer that has received the message.
     receiver: Option<Slot>,
-    /// Whether the message must be delivered. It need not be if its queue was unknown.
+    /// Whether the message must be delivered. It need not be if its queue was refused.
     is_owed: bool,
 }
 
@@ -33,7 +33,8 @@ struct Consumer {
 /// All published messages, and the consumers.
 #[derive(Default)]
 pub struct Rabbit {
-    declared: BTreeSet<Slot>,
+    /// Whether a `queue_declare` has succeeded, for each queue that such a call has named.
+    is_declared: BTreeMap<Slot, bool>,
     messages: Vec<Queued>,
     consumers: BTreeMap<Slot, Consumer>,
 }
@@ -41,8 +42,8 @@ pub struct Rabbit {
 impl Model for Rabbit {
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
         match (&call.step, &call.response) {
-            (Step::declare { queue }, Response::declare(true)) => {
-                self.declared.insert(*queue);
+            (Step::declare { queue }, Response::declare(is_ok)) => {
+                *self.is_declared.entry(*queue).or_default() |= is_ok;
             }
             (Step::put { queue }, Response::put(true)) => self.put(*queue, call.number),
             (&Step::consume { worker, queue }, Response::consume(true)) => {
@@ -87,7 +88,7 @@ impl Rabbit {
             payload: format!("m{number}"),
             queue,
             receiver: None,
-            is_owed: self.declared.contains(&queue),
+            is_owed: self.is_declared.get(&queue) != Some(&false),
         });
     }
 
