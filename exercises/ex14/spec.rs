@@ -153,9 +153,22 @@ async fn test_find_node_over_network() {
     }
 }
 
-/// R11, R9: `get` finds a value that another node has put, even if some nodes are gone.
+/// R11: `get` finds a value that another node has put.
 #[tokio::test(start_paused = true)]
 async fn test_put_get_over_network() {
+    let nodes = network();
+    let key = Key::from_bytes(b"name");
+    let mut writer = take(&nodes, 3);
+    writer.put(key, vec![42]).await.expect("the call should succeed");
+    nodes.lock().expect("a node panicked").insert(addr(3).id, writer);
+
+    let reader = take(&nodes, 10);
+    assert_eq!(reader.get(&key).await.expect("the call should succeed"), Some(vec![42]));
+}
+
+/// R11, R9: `get` finds a value that another node has put, even if some nodes are gone.
+#[tokio::test(start_paused = true)]
+async fn test_get_after_failures() {
     let nodes = network();
     let key = Key::from_bytes(b"name");
     let mut writer = take(&nodes, 3);

@@ -105,9 +105,9 @@ pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunne
     })
 }
 
-/// R10, R11: in a network built by `bootstrap`, `get` on any node finds the value that `put`
-/// stored.
-pub fn get_finds_values_in_a_bootstrapped_network(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R10, R11: in a network built by `bootstrap`, `find_node` finds the last newcomer, and `get` on any
+/// node finds the value that `put` stored.
+pub fn bootstrapped_network_finds_nodes_and_values(property: &mut PropertyRunner<Script>) -> Verdict {
     /// More nodes than store a value.
     const MEMBERS: u16 = 25;
     const JOINS: usize = MEMBERS as usize - 1;
@@ -115,18 +115,20 @@ pub fn get_finds_values_in_a_bootstrapped_network(property: &mut PropertyRunner<
     let choices = (joins(JOINS..=JOINS), any_id(), 0..MEMBERS, vec(0..MEMBERS, 6));
     let scripts = choices.prop_map(|(joins, key, writer, readers)| {
         let mut script = joins;
+        script.push(find(0, node_id(MEMBERS - 1)));
         script.push(put(writer, key, vec![4, 2]));
         for reader in readers {
             script.push(get(reader, key));
         }
         script
     });
-    property.cases(3).forall(scripts, members_find_all_values)
+    property.cases(3).forall(scripts, members_find_nodes_and_values)
 }
 
-/// Checks that `get` on a member returns the last value that a member has put under the key. Each
-/// node that has called `bootstrap` counts as a member, whatever the result.
-fn members_find_all_values(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Checks that a lookup of another member finds that member, and that `get` on a member returns the
+/// last value that a member has put under the key. Each node that has called `bootstrap` counts as a
+/// member, whatever the result.
+fn members_find_nodes_and_values(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut members = BTreeSet::from([0]);
     let mut values = BTreeMap::new();
     for (at, step, response) in case.steps() {
@@ -136,6 +138,11 @@ fn members_find_all_values(case: &Case<'_, Script>) -> Result<(), Violation> {
                 if !is_regular_join {
                     return Ok(());
                 }
+            }
+            (Step::find { node, target }, Response::find(found))
+                if members.contains(node) && ids_of_others(&members, *node).contains(target) =>
+            {
+                require_ids(at, &[*target], &found.nodes)?;
             }
             // Shrinking may leave n0 alone, and `put` need not keep a local copy.
             (Step::put { node, key, value }, _) if members.contains(node) && members.len() > 1 => {

@@ -9,14 +9,14 @@ use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 
 use crate::judge::messages::pings_from;
-use crate::judge::metric::{any_id, fixed_key};
+use crate::judge::metric::fixed_key;
 
 /// A node whose ID is farther from n0 than from any other node.
 const OPPOSITE_NODE: u16 = 255;
 /// A number of contacts that leaves n0 outside the 20 nodes closest to [`OPPOSITE_NODE`].
 const CROWD: u16 = 24;
 /// A number of values that overflows a store with 1024 places.
-const MANY_VALUES: u64 = 1100;
+pub const MANY_VALUES: u64 = 1100;
 
 /// Generates one of a few keys: the ID of n0, a far key, a key that differs from that key only in
 /// its first byte, and two keys that differ only in their last byte.
@@ -38,12 +38,11 @@ fn short_value() -> impl Strategy<Value = Vec<u8>> {
     vec(any::<u8>(), 0..4)
 }
 
-/// Generates a message for n0: mostly `Store` or `FindValue`, and sometimes another kind.
-fn any_message() -> impl Strategy<Value = Step> {
+/// Generates a `Store` or a `FindValue` for n0.
+fn value_request() -> impl Strategy<Value = Step> {
     let message = prop_oneof![
-        5 => (few_keys(), short_value()).prop_map(|(key, value)| Message::Store(key, value)),
-        5 => few_keys().prop_map(Message::FindValue),
-        1 => prop_oneof![few_keys(), any_id()].prop_map(Message::FindNode),
+        (few_keys(), short_value()).prop_map(|(key, value)| Message::Store(key, value)),
+        few_keys().prop_map(Message::FindValue),
     ];
     (1..4_u16, message).prop_map(|(sender, message)| receive(sender, message))
 }
@@ -94,7 +93,7 @@ fn describe(value: Option<&Vec<u8>>) -> String {
 /// R5: `handle_message` answers `FindValue` with the value of the last `Store` of that key, if any.
 pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts =
-        (no_or_many_contacts(), vec(any_message(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
+        (no_or_many_contacts(), vec(value_request(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
 
     let keys = (0..MANY_VALUES).map(pseudo_random_id);
     let stores = keys.clone().map(|key| receive(1, Message::Store(key, vec![1])));

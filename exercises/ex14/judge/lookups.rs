@@ -81,7 +81,7 @@ fn misses_no_close_node(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// R7: `find_node` returns the 20 live nodes of the network that are closest to the target.
+/// R7: `find_node` returns the 20 nodes of the network that are closest to the target.
 pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     const SHORT_RING: u16 = 8;
 
@@ -96,13 +96,16 @@ pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>
         lookup_stops_after_few_rounds,
     ];
 
-    let [with_failures @ .., _] = lookups_among_the_dead();
-
     property
         .cases(8)
         .forall(scripts, finds_the_closest)
         .and_then(|| property.every(shrink::if_short(fixed), finds_the_closest))
-        .and_then(|| property.every(shrink::if_short(with_failures), misses_no_close_node))
+}
+
+/// R9, R7: `find_node` leaves out none of the closest live nodes, even if other nodes are dead.
+pub fn find_node_misses_no_live_node_after_failures(property: &mut PropertyRunner<Script>) -> Verdict {
+    let [scripts @ .., _] = lookups_among_the_dead();
+    property.every(shrink::if_short(scripts), misses_no_close_node)
 }
 
 /// R7: in a network, `find_node` returns 1 to 20 nodes, each once.

@@ -29,11 +29,15 @@ fn all_responses(listed: &[Id]) -> Vec<Message> {
     ]
 }
 
-/// R5: `handle_message` answers `Ping` with `Pong`, and `Store` with `StoreAck`.
-pub fn ping_and_store_are_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
-    let store = vec(0..2_u8, 0..2).prop_map(|value| Message::Store(fixed_key(), value));
-    let step = prop_oneof![Just(Message::Ping), store].prop_map(|request| receive(1, request));
-    property.cases(32).forall(vec(step, 1..9), matches_reference)
+/// R5: `handle_message` answers `Ping` with `Pong`.
+pub fn ping_is_answered_with_pong(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([pings_from([1, 2, 1])], matches_reference)
+}
+
+/// R5: `handle_message` answers `Store` with `StoreAck`.
+pub fn store_is_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = vec(0..2_u8, 0..2).prop_map(|value| receive(1, Message::Store(fixed_key(), value)));
+    property.cases(32).forall(vec(step, 1..5), matches_reference)
 }
 
 /// R5: `handle_message` returns `None` for a response.
@@ -124,27 +128,39 @@ fn check_listed_contacts(
     ))
 }
 
-/// R5, R6: `handle_message` adds each requester as a contact, and lists the 20 closest contacts in
-/// any order.
-pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prop_oneof![
-        pings_then_request(Message::FindNode),
-        pings_then_request(Message::FindValue)
-    ];
-
-    let key = fixed_key();
-    let some_senders_are_not_learned = vec![
-        receive(1, Message::FindNode(key)),
-        receive(2, Message::FindValue(key)),
-        receive(3, Message::Store(key, vec![1])),
-        receive(4, Message::FindNode(key)),
-    ];
-    let mut fixed = vec![some_senders_are_not_learned];
-    fixed.extend(known_target_is_special(Message::FindNode));
-    fixed.extend(known_target_is_special(Message::FindValue));
+/// Checks the responses to `request` on generated scripts, and on `sender_is_not_learned`.
+fn check_lists(
+    property: &mut PropertyRunner<Script>,
+    request: fn(Id) -> Message,
+    sender_is_not_learned: Vec<Step>,
+) -> Verdict {
+    let mut fixed = vec![sender_is_not_learned];
+    fixed.extend(known_target_is_special(request));
 
     property
-        .cases(96)
-        .forall(scripts, lists_the_closest)
+        .cases(48)
+        .forall(pings_then_request(request), lists_the_closest)
         .and_then(|| property.every(shrink::if_short(fixed), lists_the_closest))
+}
+
+/// R5, R6: `handle_message` adds each requester as a contact, and answers `FindNode` with the 20
+/// closest contacts in any order.
+pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let sender_is_not_learned = vec![
+        receive(1, Message::FindNode(fixed_key())),
+        receive(2, Message::FindNode(fixed_key())),
+    ];
+    check_lists(property, Message::FindNode, sender_is_not_learned)
+}
+
+/// R5, R6: `handle_message` adds each requester as a contact, and answers `FindValue` of an unknown
+/// key with the 20 closest contacts in any order.
+pub fn find_value_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let stored_key = node_id(CONTACTS);
+    let sender_is_not_learned = vec![
+        receive(1, Message::FindValue(fixed_key())),
+        receive(2, Message::Store(stored_key, vec![1])),
+        receive(3, Message::FindValue(fixed_key())),
+    ];
+    check_lists(property, Message::FindValue, sender_is_not_learned)
 }

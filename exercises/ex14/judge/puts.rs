@@ -21,20 +21,53 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
     }
     let fixed = [small_network_is_special, writer_is_counted_wrongly];
 
-    let is_replicated = |case: &Case<'_, Script>| {
-        stores_on_the_closest(case)?;
-        close_writer_has_the_value(case)
-    };
+    let scripts = (any_key(SIZE), vec(writer_rank(), 2)).prop_map(|(key, writer_ranks)| {
+        let nodes = ranked(0..SIZE, &key);
+
+        let mut script = vec![network(SIZE)];
+        for (value, writer_rank) in (0..).zip(writer_ranks) {
+            script.extend(put_and_ask_the_writer(&nodes, writer_rank, key, value));
+        }
+        script
+    });
+
     property
-        .cases(8)
-        .forall(puts_with_failures(), is_replicated)
+        .cases(4)
+        .forall(scripts, is_replicated)
         .and_then(|| property.every(shrink::if_short(fixed), is_replicated))
+}
+
+/// R11, R9: a successful `put` reaches the live nodes among the 20 closest, even if other nodes die.
+pub fn put_reaches_the_live_replicas_after_failures(property: &mut PropertyRunner<Script>) -> Verdict {
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+
+    let put_ends_at_a_failed_store = vec![
+        network(SIZE),
+        kill_at_store(nodes[0]),
+        kill_at_store(nodes[K / 2]),
+        put(nodes[FARTHEST], key, vec![1]),
+    ];
+
+    property
+        .cases(6)
+        .forall(puts_with_failures(), is_replicated)
+        .and_then(|| property.every(shrink::if_short([put_ends_at_a_failed_store]), is_replicated))
+}
+
+fn is_replicated(case: &Case<'_, Script>) -> Result<(), Violation> {
+    stores_on_the_closest(case)?;
+    close_writer_has_the_value(case)
+}
+
+/// Generates the rank of a writer, which is often among the nodes closest to the key.
+fn writer_rank() -> impl Strategy<Value = usize> {
+    prop_oneof![0..=K, 0..=FARTHEST]
 }
 
 /// Generates a network and three calls of `put` with one key, by near or far writers. Before the
 /// later calls, a node near the key may die, or be set to die between the lookup and its `Store`.
 fn puts_with_failures() -> impl Strategy<Value = Vec<Step>> {
-    let writer_rank = || prop_oneof![0..=K, 0..=FARTHEST];
     let failure_steps: Vec<fn(u16) -> Step> = vec![kill, kill_at_store, kill_at_store];
     let failure = option::weighted(0.8, (select(failure_steps), 0..K));
     let later_puts = vec((failure, writer_rank()), 2);

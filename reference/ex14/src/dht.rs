@@ -23,7 +23,7 @@ impl Dht {
     /// ```
     pub async fn new(listen_addr: &str) -> Result<Self, DhtError> {
         let local = NodeAddr {
-            id: NodeId::random(),
+            id: NodeId::draw(),
             addresses: vec![listen_addr.to_owned()],
         };
         let node = KademliaNode::build(local, None);

@@ -18,6 +18,10 @@ impl NodeId {
     /// assert_ne!(NodeId::random(), NodeId::random());
     /// ```
     pub fn random() -> Self {
+        Self::draw()
+    }
+
+    pub(crate) fn draw() -> Self {
         let mut bytes = [0; 32];
         rand::thread_rng().fill_bytes(&mut bytes);
         Self(bytes)
