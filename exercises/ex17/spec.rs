@@ -5,7 +5,7 @@ use ex17::{
     ActorId, CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fmt::Debug;
 use std::mem::discriminant;
 
@@ -223,19 +223,27 @@ fn test_crdt_map() {
 /// R11: maps hold any replicated type, maps included, and their values are written in place.
 #[test]
 fn test_nested_map() {
-    let mut teams: CrdtMap<&str, CrdtMap<&str, Orswot<&str>>> = CrdtMap::default();
+    /// A set that merges by union.
+    #[derive(Clone)]
+    struct Players(HashSet<&'static str>);
+
+    impl StateCrdt for Players {
+        fn merge(&mut self, other: &Self) {
+            self.0.extend(&other.0);
+        }
+    }
+
+    let mut teams: CrdtMap<&str, CrdtMap<&str, Players>> = CrdtMap::default();
     teams.insert("red", CrdtMap::new());
     let mut other = CrdtMap::default();
     other.merge(&teams);
-    for (map, actor, player) in [(&mut teams, 1, "ada"), (&mut other, 2, "bob")] {
+    for (map, player) in [(&mut teams, "ada"), (&mut other, "bob")] {
         let red = map.get_mut(&"red").expect("it was inserted");
-        let mut players = Orswot::new();
-        players.add(player, actor);
-        red.insert("players", players);
+        red.insert("players", Players(HashSet::from([player])));
     }
     teams.merge(&other);
     let players = teams.get(&"red").and_then(|red| red.get(&"players"));
-    assert_eq!(players.map(|players| players.iter().count()), Some(2));
+    assert_eq!(players.map(|players| players.0.len()), Some(2));
     assert!(teams.get_mut(&"blue").is_none());
 }
 

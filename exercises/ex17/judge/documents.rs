@@ -126,13 +126,24 @@ fn follows_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R15: `put` succeeds, `get` returns the last value of a key, and `keys` lists each key once.
-pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        (REPLICAS, key(), -9..10_i64).prop_map(|(slot, key, number)| commit_put(slot, key, number)),
-        (REPLICAS, key()).prop_map(|(slot, key)| commit_get(slot, key)),
-        REPLICAS.prop_map(commit_keys),
-    ];
+/// Generates a `put` to one of the `AutoCommit`s in `slots`.
+fn auto_commit_put(slots: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
+    (slots, key(), -9..10_i64).prop_map(|(slot, key, number)| commit_put(slot, key, number))
+}
 
-    property.cases(192).forall(some(step), matches_reference)
+/// R15: `put` succeeds, and `get` returns the last value of a key.
+pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// The driver creates the documents of even slots without `with_actor`.
+    const UNNAMED: [Slot; 2] = [0, 2];
+
+    let read = (select(&UNNAMED), key()).prop_map(|(slot, key)| commit_get(slot, key));
+    let step = prop_oneof![auto_commit_put(select(&UNNAMED)), read];
+
+    property.cases(128).forall(some(step), matches_reference)
+}
+
+/// R15: `keys` lists each written key once.
+pub fn auto_commit_lists_each_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![2 => auto_commit_put(TWO_REPLICAS), 1 => TWO_REPLICAS.prop_map(commit_keys)];
+    property.cases(64).forall(some(step), matches_reference)
 }

@@ -43,12 +43,15 @@ fn contains_x(slot: Slot) -> Step {
     orswot_contains(slot, "x".to_owned())
 }
 
+/// Generates an addition to one of the sets in `slots`.
+fn addition(slots: Range<Slot>) -> impl Strategy<Value = Step> {
+    (slots, element(), ACTOR_INDICES).prop_map(|(slot, element, actor_index)| orswot_add(slot, element, actor_index))
+}
+
 /// Generates an addition or a removal in one of the sets in `slots`.
 fn write(slots: Range<Slot>) -> impl Strategy<Value = Step> {
-    let addition = (slots.clone(), element(), ACTOR_INDICES)
-        .prop_map(|(slot, element, actor_index)| orswot_add(slot, element, actor_index));
-    let removal = (slots, element()).prop_map(|(slot, element)| orswot_remove(slot, element));
-    prop_oneof![3 => addition, 2 => removal]
+    let removal = (slots.clone(), element()).prop_map(|(slot, element)| orswot_remove(slot, element));
+    prop_oneof![3 => addition(slots), 2 => removal]
 }
 
 /// Generates a write, a merge or a message among the sets in `slots`.
@@ -77,6 +80,19 @@ pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut Property
     let read = (TWO_REPLICAS, element()).prop_map(|(slot, element)| orswot_contains(slot, element));
     let scripts = some(prop_oneof![write(TWO_REPLICAS), read]);
     property.cases(128).forall(scripts, is_observed_remove_set)
+}
+
+/// R7: without removals, `Orswot::merge` keeps the additions of both sets.
+pub fn merged_orswots_keep_all_additions(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        ORSWOT.among(REPLICAS, addition(REPLICAS)),
+        REPLICAS.prop_map(contains_x)
+    ];
+    let scripts = some_meetings(step, ORSWOT.meeting(REPLICAS, contains_x));
+
+    property
+        .cases(64)
+        .forall(scripts, illustrated(ORSWOT, is_observed_remove_set))
 }
 
 /// R7: `Orswot::remove` cancels exactly the additions that its replica has observed, also after

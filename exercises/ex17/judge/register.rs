@@ -8,7 +8,8 @@ use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict};
-use proptest::{collection::vec, prelude::*};
+use proptest::collection::{btree_map, vec};
+use proptest::prelude::*;
 
 use crate::judge::register_model::{Clock, shows_the_latest_writes};
 use crate::judge::{READER, WRITER};
@@ -130,6 +131,47 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
         .and_then(|| replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS)))
         .and_then(|| replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count)))
         .and_then(|| property.burst(&full_register_drops_writes(), shows_the_latest_writes))
+}
+
+/// Generates the clocks of concurrent writes, each by another author.
+fn concurrent_writes() -> impl Strategy<Value = Vec<Clock>> {
+    let counts = btree_map(1..6_u64, 1..4_u64, 2..5);
+    let clocks = counts.prop_map(|counts| Vec::from_iter(counts.into_iter().map(|count| Clock::from([count]))));
+    clocks.prop_shuffle()
+}
+
+/// R10: `MVReg::merge` keeps the concurrent writes of both registers.
+pub fn register_merge_keeps_concurrent_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = concurrent_writes().prop_map(merge_and_read);
+    property
+        .cases(16)
+        .forall(scripts, illustrated(REGISTER, shows_the_latest_writes))
+}
+
+/// R10: `MVReg::merge` drops each write that a write of the other register has replaced.
+pub fn register_merge_drops_replaced_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = history().prop_shuffle().prop_map(merge_and_read);
+    property
+        .cases(64)
+        .forall(scripts, illustrated(REGISTER, shows_the_latest_writes))
+}
+
+/// R10, R17: after `MVReg::merge`, a write that both registers have shows once.
+pub fn register_merge_shows_a_shared_write_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = concurrent_writes().prop_map(|writes| {
+        vec![
+            set(WRITER, &writes[0]),
+            set(READER, &writes[1]),
+            mvreg_merge(READER, WRITER),
+            mvreg_merge(WRITER, READER),
+            mvreg_merge(READER, WRITER),
+            mvreg_read(WRITER),
+            mvreg_read(READER),
+        ]
+    });
+    property
+        .cases(8)
+        .forall(scripts, illustrated(REGISTER, shows_the_latest_writes))
 }
 
 /// Returns a script that gives each of the `writes` to a new register. The register in slot 0
