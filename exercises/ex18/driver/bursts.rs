@@ -54,12 +54,11 @@ async fn fill_queue(channel: &RabbitChannel, count: u32) -> u32 {
     count
 }
 
-/// Publishes `count` messages to a queue. Returns the first number that the consumer
+/// Publishes `count` messages to the declared queue `q0`. Returns the first number that the consumer
 /// does not receive in its turn.
 pub(super) fn put(driver: &mut Driver, count: u32) -> Option<u32> {
     let channel = rabbit::channel(driver)?;
     driver.runtime.block_on(async {
-        channel.queue_declare("q0").await.ok()?;
         let consumer = channel.basic_consume("q0", "w0").await.ok()?;
         let sent = fill_queue(&channel, count).await;
 

@@ -1,9 +1,10 @@
 //! Checks of RabbitMQ's queues and competing consumers.
 
 use ex18_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::Case;
 use crate::judge::model::delivers_once;
 use crate::judge::progress::require_delivery;
 use crate::judge::scripts::*;
@@ -27,6 +28,17 @@ fn round_trips(queue: Slot, payloads: Vec<Vec<u8>>) -> Vec<Step> {
     script
 }
 
+/// The property that `next` returns the same payloads as in the reference.
+fn takes_the_same_payloads(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let is_take = matches!(step, Step::take_payload { .. });
+        if is_take && *response != case.expected()[at] {
+            return Err(case.wrong_response(at));
+        }
+    }
+    Ok(())
+}
+
 /// R8: `next` returns each payload as `basic_publish` was given it.
 pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = vec(short_payload(), 1..4).prop_map(|payloads| round_trips(QUEUE, payloads));
@@ -34,8 +46,8 @@ pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) ->
 
     property
         .cases(32)
-        .forall(histories, keeping_declarations(matches_reference))
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
+        .forall(histories, keeping_declarations(takes_the_same_payloads))
+        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), takes_the_same_payloads))
 }
 
 /// R8: all channels from `create_channel` share the connection's queues and their messages.

@@ -54,7 +54,7 @@ pub fn queues_deliver_each_message_once(property: &mut PropertyRunner<Script>) -
         fixed: vec![similar_queues_are_confused(), queue_is_bounded()],
     };
     check_delivery(property, after(beginning(), delivery_step(), 24), scripts)
-        .and_then(|| property.burst(&[put_burst(BURST)], loses_no_message))
+        .and_then(|| property.burst(&[declare(QUEUE), put_burst(BURST)], loses_no_message))
         .and_then(|| check_races(property, rabbit_races()))
         .and_then(|| check_waiting_consumers(property))
 }
