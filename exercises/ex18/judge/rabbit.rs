@@ -1,9 +1,12 @@
 //! Checks of RabbitMQ's queues and competing consumers.
 
 use ex18_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::Case;
+use crate::judge::model::delivers_once;
+use crate::judge::progress::require_delivery;
 use crate::judge::scripts::*;
 
 /// R9, R8: `next` returns the messages of its queue in the order of `basic_publish`, and no others.
@@ -11,10 +14,9 @@ pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> V
     let beginning = vec![declare(QUEUE), declare(OTHER), consume(0, QUEUE), consume(1, OTHER)];
     let step = prop_oneof![3 => one_of_two().prop_map(put), 2 => one_of_two().prop_map(take)];
 
-    property.cases(72).forall(
-        after(beginning, step, 20),
-        assuming::<Script>(declares_its_queues, matches_reference),
-    )
+    property
+        .cases(72)
+        .forall(after(beginning, step, 20), keeping_declarations(matches_reference))
 }
 
 /// Returns a script that publishes each of `payloads` to `queue`, and takes it at once.
@@ -26,6 +28,17 @@ fn round_trips(queue: Slot, payloads: Vec<Vec<u8>>) -> Vec<Step> {
     script
 }
 
+/// The property that `next` returns the same payloads as in the reference.
+fn takes_the_same_payloads(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let is_take = matches!(step, Step::take_payload { .. });
+        if is_take && *response != case.expected()[at] {
+            return Err(case.wrong_response(at));
+        }
+    }
+    Ok(())
+}
+
 /// R8: `next` returns each payload as `basic_publish` was given it.
 pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = vec(short_payload(), 1..4).prop_map(|payloads| round_trips(QUEUE, payloads));
@@ -33,8 +46,8 @@ pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) ->
 
     property
         .cases(32)
-        .forall(histories, assuming::<Script>(declares_its_queues, matches_reference))
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
+        .forall(histories, keeping_declarations(takes_the_same_payloads))
+        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), takes_the_same_payloads))
 }
 
 /// R8: all channels from `create_channel` share the connection's queues and their messages.
@@ -46,8 +59,21 @@ pub fn channels_share_the_queues(property: &mut PropertyRunner<Script>) -> Verdi
         2 => Just(take(0)),
     ];
 
-    property.cases(64).forall(
-        after(beginning, step, 14),
-        assuming::<Script>(declares_its_queues, matches_reference),
-    )
+    property
+        .cases(64)
+        .forall(after(beginning, step, 14), keeping_declarations(matches_reference))
+}
+
+/// R8: a second `queue_declare` leaves the messages of the queue as they are.
+pub fn declaring_a_queue_twice_keeps_its_messages(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [
+        declare(QUEUE),
+        put(QUEUE),
+        declare(QUEUE),
+        consume(0, QUEUE),
+        take_all(0),
+    ];
+
+    let verdict = property.every(shrink::never([&script]), delivers_once);
+    require_delivery(property, verdict, &script)
 }
