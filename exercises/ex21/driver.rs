@@ -164,7 +164,7 @@ impl Clusters for Driver {
         let cluster = self.leaderless.as_ref();
         let perform = |call| async move {
             match cluster {
-                Some(cluster) => cluster.perform(call).await,
+                Some(cluster) => cluster.perform(call, false).await,
                 None => Returned::Nothing,
             }
         };

@@ -9,6 +9,7 @@ mod multi_leader;
 mod races;
 mod single_leader;
 mod single_leader_model;
+mod single_leader_scripts;
 
 use ex21_protocol::{Script, Value};
 

@@ -169,9 +169,33 @@ runner::protocol! {
         fn replicated_copies() -> Copies => "cluster.replicate().await; // then k0 on each leader";
     }
     setup = lines::setup;
-    refusal = |_, responses| match responses.last()? {
+    refusal = |script, responses| match responses.last()? {
         Response::put(written) => Some(!written.is_ok),
+        Response::perform(_) if ends_with_sloppy_write(script) => Some(true),
         Response::perform(observed) => Some(matches!(observed.returned, Returned::Write(Err(_)) | Returned::Read(None))),
         _ => None,
     };
+}
+
+/// Returns whether the last step of `script` is a write with fewer than `W` available nodes. A
+/// critical check has such a write only after it has dropped a call of `set_available`.
+fn ends_with_sloppy_write(script: &[Step]) -> bool {
+    let [Step::leaderless { quorums, .. }, .., Step::perform { call }] = script else {
+        return false;
+    };
+
+    let mut unavailable = Vec::new();
+    for step in script {
+        if let Step::perform { call } = step
+            && let QuorumCall::SetAvailable(node, is_available) = *call
+        {
+            unavailable.retain(|&other| other != node);
+            if !is_available {
+                unavailable.push(node);
+            }
+        }
+    }
+
+    let has_quorum = quorums.n >= quorums.w + unavailable.len();
+    matches!(call, QuorumCall::Write(..)) && !has_quorum
 }

@@ -3,7 +3,7 @@
 use chrono::{Duration, Utc};
 use ex21::{
     ConflictResolver, ConflictableValue, LeaderlessCluster, MultiLeaderCluster, QuorumNode, ReplicaNode,
-    ReplicationError, ReplicationMode, SingleLeaderCluster,
+    ReplicationError, ReplicationMode, SingleLeaderCluster, VersionedValue,
 };
 use std::sync::Arc;
 
@@ -146,13 +146,29 @@ async fn test_sloppy_write_leaves_a_hint() {
     assert_eq!(hint.value.value, "v");
 }
 
-/// R13: anti-entropy keeps a write readable.
+/// R13: `anti_entropy` copies a key to a node that lacks the key.
 #[tokio::test(start_paused = true)]
-async fn test_anti_entropy_keeps_a_write() {
-    let cluster = three_nodes().await;
-    cluster.write("k".into(), "v".into()).await.unwrap();
-    cluster.anti_entropy().await;
-    assert_eq!(cluster.read("k").await.as_deref(), Some("v"));
+async fn test_anti_entropy_copies_a_missing_key() {
+    let written = VersionedValue {
+        value: "v".into(),
+        version: 1,
+        timestamp: Utc::now(),
+    };
+    let informed = quorum_node("a");
+    informed.data.write().await.insert("k".into(), written);
+    let empty = quorum_node("b");
+    let data = Arc::clone(&empty.data);
+
+    let cluster = LeaderlessCluster::new(2, 2, 1);
+    cluster.add_node(informed).await;
+    cluster.add_node(empty).await;
+    for _ in 0..4 {
+        cluster.anti_entropy().await;
+        tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+    }
+
+    let data = data.read().await;
+    assert_eq!(data.get("k").map(|held| held.value.as_str()), Some("v"));
 }
 
 /// R3: `ReplicationError` has the variants of the statement.

@@ -6,8 +6,13 @@ use ex21::{LeaderlessCluster, QuorumNode, VersionedValue};
 use ex21_protocol::{Observed, QuorumCall, Quorums, Returned, Table, Value, variable};
 use runner::errors::*;
 use runner::trace;
+use std::any::Any;
 use std::collections::HashMap;
+use std::future::poll_fn;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::pin::pin;
 use std::sync::Arc;
+use std::task::Poll;
 use tokio::sync::RwLock;
 
 type Data = HashMap<String, VersionedValue>;
@@ -32,6 +37,14 @@ fn initial_data(versions: &[u8]) -> Data {
         }
     }
     data
+}
+
+/// Returns whether a panic with this `payload` comes from `todo!()` or `unimplemented!()`.
+fn is_placeholder(payload: &(dyn Any + Send)) -> bool {
+    let literal = payload.downcast_ref::<&str>().copied();
+    let formatted = payload.downcast_ref::<String>().map(String::as_str);
+    let message = literal.or(formatted).unwrap_or_default();
+    message.starts_with("not yet implemented") || message.starts_with("not implemented")
 }
 
 impl Leaderless {
@@ -65,6 +78,20 @@ impl Leaderless {
         self.cluster.read(&key.to_string()).await
     }
 
+    /// Reads `key`. Unless the nodes are known to agree, a placeholder may stand for read repair,
+    /// and is returned as a result.
+    async fn try_read(&self, key: u8, nodes_agree: bool) -> Returned {
+        let mut read = pin!(self.read(key));
+        poll_fn(
+            |context| match catch_unwind(AssertUnwindSafe(|| read.as_mut().poll(context))) {
+                Ok(polled) => polled.map(|value| Returned::Read(value.map(Value))),
+                Err(payload) if !nodes_agree && is_placeholder(&*payload) => Poll::Ready(Returned::Placeholder),
+                Err(payload) => resume_unwind(payload),
+            },
+        )
+        .await
+    }
+
     async fn set_available(&self, node: usize, available: bool) {
         if node < self.nodes.len() {
             trace::local(format!("n{node}"), if available { "available" } else { "unavailable" });
@@ -76,11 +103,12 @@ impl Leaderless {
         self.cluster.anti_entropy().await;
     }
 
-    /// Makes a call, and returns its result.
-    pub(super) async fn perform(&self, call: QuorumCall) -> Returned {
+    /// Makes a call, and returns its result. `nodes_agree` says whether all nodes are known to have
+    /// the same data.
+    pub(super) async fn perform(&self, call: QuorumCall, nodes_agree: bool) -> Returned {
         match call {
             QuorumCall::Write(key, value) => Returned::Write(self.write(&key.to_string(), value).await),
-            QuorumCall::Read(key) => Returned::Read(self.read(key).await.map(Value)),
+            QuorumCall::Read(key) => self.try_read(key, nodes_agree).await,
             QuorumCall::SetAvailable(node, available) => {
                 self.set_available(node, available).await;
                 Returned::Nothing
@@ -93,8 +121,10 @@ impl Leaderless {
     }
 
     pub(super) async fn observe(&self, call: QuorumCall, last_tables: &[Table]) -> Observed {
+        let nodes_agree = last_tables.windows(2).all(|pair| pair[0] == pair[1]);
+
         wait_for_next_timestamp();
-        let returned = self.perform(call).await;
+        let returned = self.perform(call, nodes_agree).await;
         let at_return = self.tables().await;
 
         tokio::time::sleep(SETTLING_TIME).await;

@@ -1,5 +1,7 @@
 //! The checks of leaderless replication.
 
+use std::collections::BTreeSet;
+
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
 use ex21_protocol::steps::{accepts_quorums, leaderless, perform, race_quorum, synchronize_keys, write_many};
 use ex21_protocol::{Quorums, Response, Returned, Script, Step};
@@ -29,7 +31,14 @@ pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R10: `read` returns the last write that had a quorum, whichever nodes are available.
 pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property, outages(false), reads_the_last_write);
+    // Node 0 misses two writes, and then takes a write alone.
+    let mut calls = vec![SetAvailable(0, false), Write(0, 1), Write(0, 2), SetAvailable(0, true)];
+    calls.extend([SetAvailable(1, false), Write(0, 3), SetAvailable(1, true), Read(0)]);
+    let version_ignores_absent_nodes = script(Quorums { n: 2, r: 2, w: 1 }, Vec::new(), &calls);
+
+    let is_read = |case: &Case<'_>| check_history(case, reads_the_last_write);
+    let verdict = check(property, outages(false), reads_the_last_write)
+        .and_then(|| property.every([version_ignores_absent_nodes], is_read));
     property.require_progress(verdict, confirms_a_write(MAJORITY, &[Write(0, 1)]))
 }
 
@@ -54,16 +63,20 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
 
 /// R12: `read` updates the nodes that answered with an older version.
 pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
-        repairs(model, call, observed, true)
-    })
+    check(
+        property.cases(128),
+        reads_of_diverged_nodes(),
+        |model, call, observed| repairs(model, call, observed, true),
+    )
 }
 
 /// R12: `read` updates the nodes that answered without the key.
 pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
-        repairs(model, call, observed, false)
-    })
+    check(
+        property.cases(128),
+        reads_of_diverged_nodes(),
+        |model, call, observed| repairs(model, call, observed, false),
+    )
 }
 
 /// R13: `anti_entropy` gives every available node the newest version of every key.
@@ -150,6 +163,8 @@ fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
 
         let mut history = Vec::new();
         let mut previous = vec![true; quorums.n];
+        let mut written_keys = BTreeSet::new();
+        let mut keys_on_a_quorum = BTreeSet::new();
         for (mut available, mut calls) in periods {
             available.truncate(quorums.n);
             let available_count = available.iter().filter(|&&is_up| is_up).count();
@@ -160,7 +175,27 @@ fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
 
             history.extend(change_availability(&previous, &available));
 
-            history.extend(calls);
+            for call in calls {
+                match call {
+                    Write(key, _) if has_quorum => {
+                        written_keys.insert(key);
+                        keys_on_a_quorum.insert(key);
+                    }
+                    Write(key, _) if available_count > 0 => {
+                        written_keys.insert(key);
+                    }
+                    // Only a critical check can drop a read that panics because it finds nothing.
+                    Read(key) if has_sloppy_writes => {
+                        let is_delivered = available_count == quorums.n && written_keys.contains(&key);
+                        let is_readable = available_count >= quorums.r && keys_on_a_quorum.contains(&key);
+                        if !is_delivered && !is_readable {
+                            continue;
+                        }
+                    }
+                    _ => {}
+                }
+                history.push(call);
+            }
             previous = available;
         }
 
@@ -174,15 +209,41 @@ fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
+/// Generates the versions of two keys for each node. As strings, their values have another order
+/// than the versions.
+fn any_versions() -> impl Strategy<Value = Vec<Vec<u8>>> {
+    vec(vec(select(&[0_u8, 2, 9, 10][..]), 2), MAX_NODES)
+}
+
 /// Generates nodes that start with different versions, some outages, and then `calls`.
 fn diverged(calls: &'static [QuorumCall]) -> impl Strategy<Value = Vec<Step>> {
-    // As strings, these values have another order than their versions.
-    let versions = vec(vec(select(&[0_u8, 2, 9, 10][..]), 2), MAX_NODES);
+    let availability = vec(weighted(0.8), MAX_NODES);
 
-    (any_quorums(), versions, vec(weighted(0.8), MAX_NODES)).prop_map(move |(quorums, mut versions, available)| {
+    (any_quorums(), any_versions(), availability).prop_map(move |(quorums, mut versions, available)| {
         versions.truncate(quorums.n);
         let mut history = change_availability(&vec![true; quorums.n], &available);
         history.extend(calls);
+        script(quorums, versions, &history)
+    })
+}
+
+/// Generates nodes that start with different versions, of which exactly `R` stay available, and
+/// then a read of each key that an available node has.
+fn reads_of_diverged_nodes() -> impl Strategy<Value = Vec<Step>> {
+    let order = Just(Vec::from_iter(0..MAX_NODES)).prop_shuffle();
+
+    (any_quorums(), any_versions(), order).prop_map(|(quorums, mut versions, mut nodes)| {
+        versions.truncate(quorums.n);
+        nodes.retain(|&node| node < quorums.n);
+        let (available, unavailable) = nodes.split_at(quorums.r);
+
+        let mut history = Vec::from_iter(unavailable.iter().map(|&node| SetAvailable(node, false)));
+        for key in 0..2 {
+            let is_known = available.iter().any(|&node| versions[node][usize::from(key)] > 0);
+            if is_known {
+                history.push(Read(key));
+            }
+        }
         script(quorums, versions, &history)
     })
 }

@@ -50,6 +50,14 @@ impl Model {
             .max()
     }
 
+    /// Returns whether some available node lacks the newest entry of `key`, so that a read has a
+    /// node to repair.
+    fn has_stale_node(&self, key: u8) -> bool {
+        let key = key.to_string();
+        let newest = self.newest(&key);
+        self.available.iter().any(|&node| self.tables[node].get(&key) != newest)
+    }
+
     fn apply(&mut self, call: QuorumCall, observed: &Observed) {
         if let Write(_, value) = call {
             self.write_order.insert(Value::of(value), self.at);
@@ -172,6 +180,10 @@ pub fn reads_the_last_write(model: &Model, call: QuorumCall, observed: &Observed
 
     let is_right = match &observed.returned {
         Returned::Read(Some(value)) => values.contains(value),
+        // Only the checks of read repair fail an unwritten repair.
+        Returned::Placeholder if model.has_stale_node(key) => {
+            values.iter().any(|value| model.copies(&model.tables, key, value) > 0)
+        }
         _ => model.available.len() < model.quorums.r,
     };
     if !is_right && !model.sloppy_keys.contains(&key) {

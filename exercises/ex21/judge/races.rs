@@ -6,7 +6,7 @@ use runner::schedule::Schedule;
 
 use crate::judge::Case;
 use crate::judge::leaderless::{MAJORITY, script};
-use crate::judge::single_leader::cluster;
+use crate::judge::single_leader_scripts::cluster;
 
 /// R5: after two concurrent calls of `write`, the leader and its follower have the same new value.
 pub fn concurrent_writes_leave_equal_copies(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -39,14 +39,20 @@ pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script
         SetAvailable(0, true),
         SetAvailable(2, false),
     ];
-    let scripts = [Write(0, 2), Read(0), AntiEntropy].map(|other| {
+    let with_outages = [Write(0, 2), Read(0), AntiEntropy].map(|other| {
         let mut steps = script(MAJORITY, Vec::new(), &setup);
         steps.push(race_quorum(Write(0, 1), other, Schedule::default()));
         steps.extend([SetAvailable(1, false), SetAvailable(2, true), Read(0)].map(perform));
         steps
     });
 
-    property.races(scripts.to_vec(), keeps_a_new_value)
+    // This script needs no `set_available`.
+    let mut without_outages = script(MAJORITY, Vec::new(), &[Write(0, 8)]);
+    without_outages.extend([race_quorum(Write(0, 1), Read(0), Schedule::default()), perform(Read(0))]);
+
+    let mut scripts = vec![without_outages];
+    scripts.extend(with_outages);
+    property.races(scripts, keeps_a_new_value)
 }
 
 /// Checks that the last step finds only the value 1, or only the value 2.
@@ -66,7 +72,15 @@ fn keeps_a_new_value(case: &Case<'_>) -> Result<(), Violation> {
         }
         Response::perform(observed) => {
             let read = &observed.returned;
-            let is_kept = matches!(read, Returned::Read(Some(value)) if new_values.contains(value));
+            let is_kept = match read {
+                Returned::Read(Some(value)) => new_values.contains(value),
+                // Only the checks of read repair fail an unwritten repair.
+                Returned::Placeholder => {
+                    let entries = observed.settled.iter().filter_map(|table| table.get("0"));
+                    entries.filter(|(_, value)| new_values.contains(value)).count() >= MAJORITY.w
+                }
+                _ => false,
+            };
             ensure!(
                 is_kept,
                 Violation::new(at, "the value of the last `write`", format!("{read:?}"))

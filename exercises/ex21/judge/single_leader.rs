@@ -1,44 +1,54 @@
 //! The checks of single-leader replication.
 
-use std::ops::Range;
-
 use ex21_protocol::Mode::{self, Asynchronous, SemiSynchronous, Synchronous};
 use ex21_protocol::{Response, Script, Step, Timing, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
-use proptest::collection::{btree_map, vec};
-use proptest::{prelude::*, sample::select};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::races::check_concurrent_writes;
 use crate::judge::single_leader_model::*;
+use crate::judge::single_leader_scripts::*;
 use crate::judge::{Case, LONG_BURST};
 
 const ALL_MODES: &[Mode] = &[Synchronous, Asynchronous, SemiSynchronous(1), SemiSynchronous(2)];
-const KEYS: Range<u8> = 0..2;
-const IDS: Range<u8> = 0..30;
 
 /// R2: when a synchronous `write` succeeds, every node has the value.
 pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(
-        property,
-        Synchronous,
-        histories(&[Synchronous], 1),
-        |model, step, response| {
-            has_enough_copies(model, step, response)?;
-            converges(model, step, response)
-        },
-    )
+    let rule: Rule = |model, step, response| {
+        has_enough_copies(model, step, response)?;
+        converges(model, step, response)
+    };
+
+    let mut one_write_confirms_another = cluster(Synchronous, [(0, 40), (1, 40), (2, 40)]);
+    one_write_confirms_another.push(put(0, 1, Timing::OverlapsWrite(10)));
+
+    check(property, Synchronous, histories(&[Synchronous]), rule).and_then(|| {
+        property.every([one_write_confirms_another], |case: &Case<'_>| {
+            check_history(case, rule)
+        })
+    })
 }
 
 /// R3: when a semi-synchronous `write` succeeds, the leader and `min_acks` followers have the
 /// value.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let modes = &[
-        SemiSynchronous(0),
-        SemiSynchronous(1),
-        SemiSynchronous(2),
-        SemiSynchronous(3),
-    ];
-    check(property, SemiSynchronous(1), histories(modes, 1), has_enough_copies)
+    let modes = &[SemiSynchronous(1), SemiSynchronous(2), SemiSynchronous(3)];
+    check(property, SemiSynchronous(1), histories(modes), has_enough_copies)
+}
+
+/// R3: a semi-synchronous `write` succeeds exactly if there are at least `min_acks` followers.
+pub fn semi_synchronous_write_needs_enough_followers(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = Vec::new();
+    for min_acks in 0..=3 {
+        for followers in 0..=3 {
+            let mut script = cluster(SemiSynchronous(min_acks), (0..=followers).map(|id| (id, 0)));
+            script.push(put(0, 1, Timing::Normal));
+            scripts.push(script);
+        }
+    }
+
+    let verdict = property.every(scripts, |case: &Case<'_>| check_history(case, has_enough_copies));
+    require_confirmed_write(property, verdict, SemiSynchronous(1))
 }
 
 /// R3: with `min_acks: 1`, `write` succeeds without waiting for all three followers.
@@ -72,22 +82,62 @@ pub fn asynchronous_followers_catch_up(property: &mut PropertyRunner<Script>) ->
         .and_then(|| property.burst(&queue_overflows, |case: &Case<'_>| check_history(case, converges)))
 }
 
-/// R6: `read_from_leader` returns the last confirmed write, also after another election.
+/// R6: `read_from_leader` returns the last confirmed write.
 pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(
+        property.cases(96),
+        Synchronous,
+        histories(&[Synchronous]),
+        reads_the_last_write,
+    )
+}
+
+/// R6: after another election, the leader reads the last synchronous `write`, and later writes
+/// reach every node.
+pub fn election_keeps_synchronous_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut newcomer_is_elected = cluster(Synchronous, [(14, 0), (15, 0)]);
     newcomer_is_elected.push(put(0, 1, Timing::Normal));
     for id in IDS {
         newcomer_is_elected.extend([add_node(id, 10), elect(), get(0)]);
     }
 
-    let is_read = |case: &Case<'_>| check_history(case, reads_the_last_write);
-    check(
-        property,
-        Synchronous,
-        histories(&[Synchronous], 4),
-        reads_the_last_write,
-    )
-    .and_then(|| property.every([newcomer_is_elected], is_read))
+    let mut later_write_is_lost = cluster(Synchronous, [(14, 0), (15, 0)]);
+    later_write_is_lost.extend([put(0, 1, Timing::Normal), put(0, 2, Timing::Normal)]);
+    for (id, value) in [(16, 3), (13, 4)] {
+        later_write_is_lost.extend([add_node(id, 0), settled_copies(0), elect()]);
+        later_write_is_lost.extend([put(0, value, Timing::Normal), get(0), settled_copies(0)]);
+    }
+
+    let fixed = [newcomer_is_elected, later_write_is_lost];
+    let generated = histories_with_elections(&[Synchronous]);
+    check(property, Synchronous, generated, keeps_the_last_write)
+        .and_then(|| property.every(fixed, |case: &Case<'_>| check_history(case, keeps_the_last_write)))
+}
+
+/// R5, R6: another election loses no semi-synchronous `write`, and no asynchronous `write` that has
+/// arrived.
+pub fn election_keeps_writes_of_the_other_modes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = histories_with_elections(&[SemiSynchronous(1), SemiSynchronous(2), Asynchronous]);
+    check(property, SemiSynchronous(1), scripts, keeps_the_last_write)
+}
+
+/// R1: the only node of a cluster is elected, and confirms a synchronous or asynchronous `write`.
+pub fn single_node_confirms_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [Synchronous, Asynchronous].map(|mode| {
+        let mut script = cluster(mode, [(0, 0)]);
+        script.extend([put(0, 1, Timing::Normal), get(0), settled_copies(0)]);
+        script
+    });
+    let rule: Rule = |model, step, response| {
+        has_enough_copies(model, step, response)?;
+        keeps_the_last_write(model, step, response)
+    };
+
+    let elects = |response: &Response| matches!(response, Response::elect(Some(_)));
+    let progress = Progress::new(&cluster(Synchronous, [(0, 0)]), "`elect_leader` returns `None`", elects);
+
+    let verdict = property.every(scripts, |case: &Case<'_>| check_history(case, rule));
+    property.require_progress(verdict, progress)
 }
 
 /// R15: `write` reaches a follower only after that follower's `replication_lag`.
@@ -120,10 +170,7 @@ pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) 
 /// Checks that confirmed writes are read and reach all nodes in each of `modes`. The first mode must
 /// need at most one follower.
 fn check_catching_up(property: &mut PropertyRunner<Script>, modes: &'static [Mode]) -> Verdict {
-    let verdict = check(property, modes[0], histories(modes, 2), |model, step, response| {
-        reads_the_last_write(model, step, response)?;
-        converges(model, step, response)
-    });
+    let verdict = check(property.cases(160), modes[0], histories(modes), keeps_the_last_write);
     verdict.and_then(|| check_concurrent_writes(property, modes[0]))
 }
 
@@ -135,7 +182,11 @@ fn check(
     rule: Rule,
 ) -> Verdict {
     let verdict = property.forall(scripts, |case: &Case<'_>| check_history(case, rule));
+    require_confirmed_write(property, verdict, mode)
+}
 
+/// Fails a passing `verdict` unless two nodes in `mode` elect a leader and confirm a write.
+fn require_confirmed_write(property: &mut PropertyRunner<Script>, verdict: Verdict, mode: Mode) -> Verdict {
     let mut script = cluster(mode, [(0, 0), (1, 0)]);
     script.push(put(0, 1, Timing::Normal));
     let elects = |response: &Response| matches!(response, Response::elect(Some(_)));
@@ -176,44 +227,5 @@ fn check_some_write_is_prompt(property: &mut PropertyRunner<Script>, mode: Mode,
             )
         );
         Ok(())
-    })
-}
-
-/// Returns the steps that create a cluster with these IDs and lags, and elect a leader.
-pub fn cluster(mode: Mode, nodes: impl IntoIterator<Item = (u8, u64)>) -> Vec<Step> {
-    let mut steps = vec![single_leader(mode)];
-    steps.extend(nodes.into_iter().map(|(id, lag)| add_node(id, lag)));
-    steps.push(elect());
-    steps
-}
-
-fn any_lag() -> impl Strategy<Value = u64> {
-    prop_oneof![Just(0), 1..50_u64]
-}
-
-fn any_cluster(modes: &'static [Mode], min_nodes: usize) -> impl Strategy<Value = Vec<Step>> {
-    (select(modes), btree_map(IDS, any_lag(), min_nodes..=5)).prop_map(|(mode, nodes)| cluster(mode, nodes))
-}
-
-/// Generates histories in which new nodes and elections each have the weight `change_weight`.
-fn histories(modes: &'static [Mode], change_weight: u32) -> impl Strategy<Value = Vec<Step>> {
-    let slow = (any::<u8>(), 1..120_000_u64).prop_map(|(mask, ms)| Timing::SlowFollowers { mask, ms });
-    let timing = prop_oneof![
-        2 => Just(Timing::Normal),
-        2 => Just(Timing::TasksStartLate),
-        2 => slow,
-        1 => (0..20_u64).prop_map(Timing::OverlapsWrite),
-    ];
-    let step = prop_oneof![
-        10 => (KEYS, any::<u16>(), timing).prop_map(|(key, value, timing)| put(key, value, timing)),
-        3 => KEYS.prop_map(get),
-        1 => KEYS.prop_map(settled_copies),
-        change_weight => (IDS, any_lag()).prop_map(|(id, lag)| add_node(id, lag)),
-        change_weight => Just(elect()),
-    ];
-
-    (any_cluster(modes, 1), vec(step, 1..12)).prop_map(|(start, steps)| {
-        let ending = vec![get(0), settled_copies(0), settled_copies(1), get(1)];
-        [start, steps, ending].concat()
     })
 }

@@ -162,6 +162,12 @@ pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), 
     Ok(())
 }
 
+/// Checks that the last confirmed write is read, and ends up on the nodes.
+pub fn keeps_the_last_write(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
+    reads_the_last_write(model, step, response)?;
+    converges(model, step, response)
+}
+
 /// Checks that no follower has the first write of a key before that follower's lag has passed.
 pub fn respects_lags(model: &Model, _: &Step, response: &Response) -> Result<(), Violation> {
     let (Response::put(written), Some(leader)) = (response, &model.leader) else {

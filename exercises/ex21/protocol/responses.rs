@@ -54,6 +54,8 @@ pub enum Returned {
     Write(Result<(), ErrorVariant>),
     /// The result of `read`.
     Read(Option<Value>),
+    /// `read` has reached a placeholder while the nodes differed, so read repair may be unwritten.
+    Placeholder,
 }
 
 impl Debug for Returned {
@@ -62,6 +64,7 @@ impl Debug for Returned {
             Self::Nothing => formatter.write_str("()"),
             Self::Write(result) => write!(formatter, "{result:?}"),
             Self::Read(value) => write!(formatter, "{value:?}"),
+            Self::Placeholder => formatter.write_str("todo!()"),
         }
     }
 }
