@@ -74,10 +74,12 @@ fn test_hot_spot_detection() {
     assert!(detector.detect_hot_spots().contains(&0));
 }
 
-/// R6: `get_node` returns the assigned node, and `None` for an unassigned or nonexistent partition.
+/// R6: `get_node` returns the last assigned node, and `None` for an unassigned or nonexistent
+/// partition.
 #[test]
 fn test_fixed_partitions() {
     let mut scheme = FixedPartitionScheme::new(2);
+    scheme.assign_partition(1, "lille".to_owned());
     scheme.assign_partition(1, "paris".to_owned());
     scheme.assign_partition(2, "lyon".to_owned());
     assert_eq!(scheme.get_node(1).map(String::as_str), Some("paris"));
@@ -123,12 +125,12 @@ fn test_rebalancing() {
 /// R10: a key is on the node of its partition.
 #[test]
 fn test_partition_lookup() {
-    let boundaries = vec![0];
+    let boundaries = vec![5];
     let mut router = PartitionRouter::new(Partitioner::new(PartitionStrategy::Range { boundaries }, 2));
     assert_eq!(router.lookup(&TestKey(7)), None);
     router.update_routing(1, "paris".to_owned());
     assert_eq!(router.lookup(&TestKey(7)).map(String::as_str), Some("paris"));
-    assert_eq!(router.lookup(&TestKey(-7)), None);
+    assert_eq!(router.lookup(&TestKey(3)), None);
 }
 
 /// R11: `SecondaryIndexType` has both variants.
@@ -172,7 +174,8 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
 #[test]
 fn test_scatter_gather() {
     let mut gathering = ScatterGather::new();
-    block_on(gathering.scatter(&[3, 1, 2], |partition| async move { partition * 10 }));
+    block_on(gathering.scatter(&[3, 1], |partition| async move { partition * 10 }));
+    block_on(gathering.scatter(&[2], |partition| async move { partition * 10 }));
     let mut answers: Vec<u32> = gathering.gather();
     answers.sort_unstable();
     assert_eq!(answers, [10, 20, 30]);

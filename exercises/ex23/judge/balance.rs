@@ -24,7 +24,6 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
     let names_cluster = hashed(7, Keys::Names, 4000);
     let only_an_end_is_hashed = hashed(5, Keys::LongUrls, 1000);
     let low_bits_are_constant = hashed(4, Keys::Spaced(1), 1000);
-    let empty_key_panics = hash(2, Vec::new());
 
     let scripts = each_alone([
         key_is_its_own_hash,
@@ -32,7 +31,6 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
         names_cluster,
         only_an_end_is_hashed,
         low_bits_are_constant,
-        empty_key_panics,
     ]);
     property.every(scripts, spreads_evenly)
 }

@@ -80,6 +80,12 @@ pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>)
     require_spread(property, verdict, &assorted_by_hash())
 }
 
+/// R3: with `Hash`, `partition_for_key` gives an empty key an existing partition.
+pub fn hash_partitioning_accepts_an_empty_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every([vec![hash(2, Vec::new())]], is_deterministic);
+    require_spread(property, verdict, &assorted_by_hash())
+}
+
 /// Requires that each key goes to an existing partition, and that equal steps give equal results.
 fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut earlier_calls: Vec<(&Step, u32)> = Vec::new();

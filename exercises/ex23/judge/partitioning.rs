@@ -14,9 +14,16 @@ fn any_number() -> impl Strategy<Value = i64> {
     ]
 }
 
-/// Generates up to four boundaries, which the driver sorts.
-fn any_boundaries() -> impl Strategy<Value = Vec<i64>> {
-    vec(any_number(), 1..5)
+/// Generates small numbers that are not negative.
+fn ordinary_number() -> impl Strategy<Value = i64> {
+    prop_oneof![0..=10_i64, 0..=1000_i64]
+}
+
+/// Generates up to four boundaries, which the driver sorts, and asks for the partitions of some
+/// keys that are not on a boundary.
+fn inner_keys<S: Strategy<Value = i64>>(number: fn() -> S) -> impl Strategy<Value = Vec<Step>> {
+    let arguments = (vec(number(), 1..5), vec(number(), 1..6));
+    arguments.prop_map(|(boundaries, keys)| place_inner_keys(&boundaries, &keys))
 }
 
 /// Returns more boundaries than a byte can count: 0, 2, and so on up to 598.
@@ -39,18 +46,26 @@ fn place_inner_keys(boundaries: &[i64], keys: &[i64]) -> Vec<Step> {
 /// R2: `partition_for_key` reads a key as an `i64`, and partition `i + 1` starts at
 /// `boundaries[i]`.
 pub fn boundary_key_belongs_to_the_next_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = any_boundaries().prop_map(|boundaries| place_each(&boundaries, &boundaries));
-    let single_range_is_mishandled = place_each(&[], &[-1, 1]);
+    let generated = vec(ordinary_number(), 1..5).prop_map(|boundaries| place_each(&boundaries, &boundaries));
 
-    let verdict = property.cases(96).forall(generated, matches_reference);
-    verdict.and_then(|| property.every([single_range_is_mishandled], matches_reference))
+    let single_range_is_mishandled = place_each(&[], &[0, 1]);
+    let last_key_is_mishandled = place_each(&[0, i64::MAX], &[i64::MAX]);
+    let fixed = [single_range_is_mishandled, last_key_is_mishandled];
+
+    let verdict = property.cases(48).forall(generated, matches_reference);
+    verdict.and_then(|| property.every(fixed, matches_reference))
 }
 
 /// R2: `partition_for_key` puts a key that is not a boundary in the partition of its range.
 pub fn key_belongs_to_the_partition_of_its_range(property: &mut PropertyRunner<Script>) -> Verdict {
-    let arguments = (any_boundaries(), vec(any_number(), 1..6));
-    let generated = arguments.prop_map(|(boundaries, keys)| place_inner_keys(&boundaries, &keys));
+    property
+        .cases(64)
+        .forall(inner_keys(ordinary_number), matches_reference)
+}
 
+/// R2: `partition_for_key` finds the range of a negative or very large key, and among many
+/// boundaries.
+pub fn extreme_key_belongs_to_the_partition_of_its_range(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
     for magnitude in boundary_values(0..=i64::MAX as u64 - 1) {
         for boundary in [magnitude as i64, -(magnitude as i64)] {
@@ -64,6 +79,6 @@ pub fn key_belongs_to_the_partition_of_its_range(property: &mut PropertyRunner<S
 
     property
         .cases(96)
-        .forall(generated, matches_reference)
+        .forall(inner_keys(any_number), matches_reference)
         .and_then(|| property.every(fixed, matches_reference))
 }

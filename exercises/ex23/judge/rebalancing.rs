@@ -4,7 +4,7 @@
 
 use ex23_protocol::PlanStrategy::{MinimumMovement, ProportionalCapacity, Random};
 use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, steps::*};
-use judge::{BURST, Progress, PropertyRunner, Verdict, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, shrink};
 use proptest::sample::subsequence;
 use proptest::{collection::vec, prelude::*};
 
@@ -23,32 +23,58 @@ fn all_on(node: u32, partitions: u32) -> Vec<u32> {
     vec![node; partitions as usize]
 }
 
-/// Generates `MinimumMovement` plans in which some nodes may be empty, and others removed.
-fn minimum_movement_plans() -> impl Strategy<Value = Vec<Step>> {
-    let current = (1..=5_u32).prop_flat_map(|used_nodes| vec(0..used_nodes, 0..18));
-    let nodes = (1..=5_u32).prop_map(first_nodes).prop_shuffle();
-    (current, nodes).prop_map(|(current, nodes)| vec![plan(MinimumMovement, current, nodes)])
+/// Generates `MinimumMovement` plans that remove no node. Some nodes may be empty.
+fn plans_without_removals() -> impl Strategy<Value = Vec<Step>> {
+    let arguments = (1..=5_u32, 0..3_u32).prop_flat_map(|(used_nodes, new_nodes)| {
+        let nodes = Just(first_nodes(used_nodes + new_nodes)).prop_shuffle();
+        (vec(0..used_nodes, 1..18), nodes)
+    });
+    arguments.prop_map(|(current, nodes)| vec![plan(MinimumMovement, current, nodes)])
 }
 
-/// R8: `plan_rebalance` leaves no node overloaded while another is underloaded, and accepts empty
-/// `nodes`.
+/// R8: `plan_rebalance` leaves no node overloaded while another is underloaded.
 pub fn minimum_movement_plan_balances_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let without_nodes = plan(MinimumMovement, vec![0, 1], Vec::new());
-    let long_plan_is_cut = plan(MinimumMovement, all_on(0, 300), first_nodes(12));
-    let fixed = each_alone([without_nodes, long_plan_is_cut]);
+    let long_plan_is_cut = vec![plan(MinimumMovement, all_on(0, 300), first_nodes(12))];
 
     property
         .cases(96)
-        .forall(minimum_movement_plans(), balances_the_nodes)
-        .and_then(|| property.every(fixed, balances_the_nodes))
+        .forall(plans_without_removals(), balances_the_nodes)
+        .and_then(|| property.every([long_plan_is_cut], balances_the_nodes))
 }
 
 /// R8: a `MinimumMovement` plan has no more moves than an even placement needs.
 pub fn minimum_movement_plan_has_the_fewest_moves(property: &mut PropertyRunner<Script>) -> Verdict {
+    let extra_partition_moves =
+        [0, 1].map(|fuller_node| plan(MinimumMovement, vec![0, 1, fuller_node], first_nodes(2)));
+
     let verdict = property
         .cases(96)
-        .forall(minimum_movement_plans(), has_the_fewest_moves);
+        .forall(plans_without_removals(), has_the_fewest_moves)
+        .and_then(|| property.every(each_alone(extra_partition_moves), has_the_fewest_moves));
+    require_moves(property, verdict)
+}
 
+/// R8: a `MinimumMovement` plan that removes nodes is balanced too, and has no needless move.
+pub fn plan_with_removed_nodes_is_balanced_and_short(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = changes_of_nodes().prop_map(|(current, nodes)| vec![plan(MinimumMovement, current, nodes)]);
+
+    property.cases(128).forall(scripts, |case: &Case<'_, Script>| {
+        balances_the_nodes(case)?;
+        has_the_fewest_moves(case)
+    })
+}
+
+/// R8: without nodes or without partitions, a `MinimumMovement` plan has no moves.
+pub fn plan_without_nodes_or_partitions_is_empty(property: &mut PropertyRunner<Script>) -> Verdict {
+    let without_nodes = plan(MinimumMovement, vec![0, 1], Vec::new());
+    let without_partitions = plan(MinimumMovement, Vec::new(), first_nodes(2));
+
+    let verdict = property.every(each_alone([without_nodes, without_partitions]), has_the_fewest_moves);
+    require_moves(property, verdict)
+}
+
+/// Fails a passing `verdict` unless a new node gets a partition. An empty plan is always short.
+fn require_moves(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let node_joins = [plan(MinimumMovement, all_on(0, 8), first_nodes(2))];
     let has_moves = |response: &Response| matches!(response, Response::plan(moves) if !moves.is_empty());
     property.require_progress(
