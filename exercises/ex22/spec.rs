@@ -105,7 +105,7 @@ async fn test_new_node() {
 /// R3: the higher heartbeat wins in any order of arrival.
 #[tokio::test]
 async fn test_later_heartbeat_wins() {
-    let gossip = announced("a", GossipMode::Push).await;
+    let gossip = GossipProtocol::new("a".to_string(), GossipMode::Push);
     for heartbeat in [3, 7, 5] {
         let late = news("b", heartbeat, MemberState::Alive);
         gossip.handle_data(GossipMessage::Push(vec![late])).await;

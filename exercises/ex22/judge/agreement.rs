@@ -1,23 +1,55 @@
 //! Checks of clusters: without message loss, the member tables end up agreeing.
 
 use crate::judge::updates::{state_at, update};
-use crate::judge::{MODES, NEXT_PORT, PORT};
-use ex22_protocol::{DEFAULT_FANOUT, Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, steps::*};
+use crate::judge::{NEXT_PORT, PORT};
+use ex22_protocol::{Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// The number of nodes in a generated cluster.
 const SIZE: Node = 4;
+/// The fan-out of a cluster whose nodes know each other.
+const FANOUT: u16 = 2;
 /// The first member that is no node of any cluster. Only `tell` brings updates about such members.
 const FIRST_OUTSIDER: Node = 100;
 
-/// R8: without message loss, rounds bring every member's latest entry and new heartbeats to all
+/// R8: in `Push` mode, rounds bring every member's latest entry and new heartbeats to all nodes.
+pub fn member_tables_converge_in_push_mode(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_mode(property, Mode::Push)
+}
+
+/// R8: in `Pull` mode, rounds bring every member's latest entry and new heartbeats to all nodes.
+pub fn member_tables_converge_in_pull_mode(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_mode(property, Mode::Pull)
+}
+
+/// R8: in `PushPull` mode, rounds bring every member's latest entry and new heartbeats to all
 /// nodes.
-pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+pub fn member_tables_converge_in_push_pull_mode(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_mode(property, Mode::PushPull)
+}
+
+/// R8: rounds bring every member to all nodes, even if each node starts with only one seed.
+pub fn member_tables_converge_from_one_seed(property: &mut PropertyRunner<Script>) -> Verdict {
+    const SEEDED_MODES: [Mode; 2] = [Mode::Push, Mode::PushPull];
+
+    let generated = histories(select(&SEEDED_MODES).prop_map(|mode| seeded(SIZE, mode)));
+    let new_members_are_not_peers = SEEDED_MODES.map(|mode| vec![seeded(5, mode), settle()]);
+
     property
-        .cases(20)
-        .forall(with_suffix(histories(), &[settle()]), check_agreement)
-        .and_then(|| property.every(shrink::never(fixed_scripts()), check_agreement))
+        .cases(5)
+        .forall(with_suffix(generated, &[settle()]), check_agreement)
+        .and_then(|| property.every(shrink::never(new_members_are_not_peers), check_agreement))
+}
+
+/// Checks that clusters in `mode` end up agreeing. Each node knows at least `fanout` others.
+fn check_mode(property: &mut PropertyRunner<Script>, mode: Mode) -> Verdict {
+    let generated = histories(Just(cluster(SIZE, mode, FANOUT)));
+
+    property
+        .cases(5)
+        .forall(with_suffix(generated, &[settle()]), check_agreement)
+        .and_then(|| property.every(shrink::never(fixed_scripts(mode)), check_agreement))
 }
 
 /// R2: after a second `announce`, rounds bring the new address to all nodes, even in an old
@@ -26,19 +58,15 @@ pub fn new_address_reaches_all_nodes(property: &mut PropertyRunner<Script>) -> V
     let address_change = (0..2_u16, PORT..=NEXT_PORT).prop_map(|(node, port)| change_address(node, port));
 
     // In so old a cluster, a heartbeat that restarts does not catch up merely by counting.
-    let scripts = (select(&MODES), vec(address_change, 3..7)).prop_map(|(mode, changes)| {
-        let start = vec![cluster(2, mode, DEFAULT_FANOUT), run_rounds(2 * SETTLING_ROUNDS)];
+    let scripts = vec(address_change, 3..7).prop_map(|changes| {
+        let start = vec![cluster(2, Mode::Push, 1), run_rounds(2 * SETTLING_ROUNDS)];
         [start, changes].concat()
     });
-    property.cases(6).forall(scripts, matches_reference)
+    property.cases(4).forall(scripts, matches_reference)
 }
 
 /// Generates a cluster, and then events that make its tables differ.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
-    let connected = select(&MODES).prop_map(|mode| cluster(SIZE, mode, 2));
-    let with_one_seed = select(&[Mode::Push, Mode::PushPull]).prop_map(|mode| seeded(SIZE, mode));
-    let any_cluster = prop_oneof![3 => connected, 1 => with_one_seed];
-
+fn histories(any_cluster: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     (any_cluster, vec(event(), 1..7)).prop_map(|(start, events)| [vec![start], events].concat())
 }
 
@@ -53,21 +81,23 @@ fn event() -> impl Strategy<Value = Step> {
 }
 
 /// Returns clusters that the generator does not produce, or not on every seed.
-fn fixed_scripts() -> Vec<Vec<Step>> {
-    let new_members_are_not_peers = [Mode::Push, Mode::PushPull].map(|mode| vec![seeded(5, mode), settle()]);
-
+fn fixed_scripts(mode: Mode) -> Vec<Vec<Step>> {
     let outsiders = FIRST_OUTSIDER..FIRST_OUTSIDER + 130;
     let many_dead: Vec<Update> = outsiders.map(|node| update(node, 1, State::Dead)).collect();
-    let messages_omit_members =
-        MODES.map(|mode| vec![cluster(3, mode, DEFAULT_FANOUT), tell(0, many_dead.clone()), settle()]);
+    let messages_omit_members = vec![cluster(3, mode, FANOUT), tell(0, many_dead), settle()];
 
-    // Nodes that always choose the same two peers are unlikely to reach all others four times.
-    let modes = [Mode::Push, Mode::Pull, Mode::Push, Mode::Pull];
-    let peers_are_always_the_same = modes.map(|mode| vec![cluster(16, mode, 2), settle()]);
+    let mut newer_entry_is_not_spread = vec![cluster(3, mode, FANOUT)];
+    for heartbeat in 1..=4 {
+        let newer = update(FIRST_OUTSIDER, heartbeat, state_at(heartbeat));
+        newer_entry_is_not_spread.extend([tell(0, vec![newer]), settle()]);
+    }
 
-    let mut scripts = new_members_are_not_peers.to_vec();
-    scripts.extend(messages_omit_members);
-    scripts.extend(peers_are_always_the_same);
+    let mut scripts = vec![messages_omit_members, newer_entry_is_not_spread];
+    if mode == Mode::Push {
+        // Nodes that always choose the same peer are unlikely to form one cycle three times.
+        let peer_is_always_the_same = vec![cluster(8, mode, 1), settle()];
+        scripts.extend(vec![peer_is_always_the_same; 3]);
+    }
     scripts
 }
 

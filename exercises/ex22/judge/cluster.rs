@@ -1,15 +1,10 @@
 //! The bounds of R8 on whole clusters. `notes.md` gives their error probabilities.
 
-use crate::judge::MODES;
-use ex22_protocol::{DEFAULT_FANOUT, Mode, Node, Response, Script, Step, spreading_rounds, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::{prelude::*, sample::Index, sample::select};
-
-/// The cluster sizes in the checks of spreading.
-const SIZES: &[u16] = &[2, 5, 8, 16];
+use ex22_protocol::{DEFAULT_FANOUT, Mode, Response, Script, Step, spreading_rounds, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
 /// Returns the number of nodes in the script's cluster, or `None` if R8 promises nothing for the
-/// script. Shrinking can produce such scripts.
+/// script.
 fn size_if_bound_applies(case: &Case<'_, Script>) -> Option<u64> {
     let mut size = None;
     let mut highest_named_node = 0;
@@ -30,11 +25,6 @@ fn size_if_bound_applies(case: &Case<'_, Script>) -> Option<u64> {
     (size > 1 && has_all_named_nodes).then_some(size.into())
 }
 
-/// Generates one of these cluster sizes, and a node of that cluster.
-fn size_and_node(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Node)> {
-    (select(sizes), any::<Index>()).prop_map(|(size, choice)| (size, choice.index(size.into()) as Node))
-}
-
 /// Checks that each wait ended within the bound of R8.
 fn ends_within_bound(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some(size) = size_if_bound_applies(case) else {
@@ -50,16 +40,44 @@ fn ends_within_bound(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R8: with a fan-out of 3, a heartbeat reaches all nodes within 4 log2 n + 4 rounds.
-pub fn heartbeat_reaches_all_nodes_in_logarithmic_rounds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (size_and_node(SIZES), select(&MODES))
-        .prop_map(|((size, source), mode)| vec![cluster(size, mode, DEFAULT_FANOUT), spread(source)]);
-    property.cases(12).forall(scripts, ends_within_bound)
+/// R8: in `Push` mode with a fan-out of 3, a heartbeat reaches all nodes within 4 log2 n + 4
+/// rounds.
+pub fn heartbeat_spreads_in_logarithmic_push_rounds(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_spreading(property, Mode::Push)
 }
 
-/// R8: n nodes that know one seed all know each other within 4 log2 n + 4 rounds.
-pub fn nodes_discover_all_members_from_one_seed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let modes = select(&[Mode::Push, Mode::PushPull]);
-    let scripts = (select(SIZES), modes).prop_map(|(size, mode)| vec![seeded(size, mode), until_met()]);
-    property.cases(8).forall(scripts, ends_within_bound)
+/// R8: in `Pull` mode with a fan-out of 3, a heartbeat reaches all nodes within 4 log2 n + 4
+/// rounds.
+pub fn heartbeat_spreads_in_logarithmic_pull_rounds(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_spreading(property, Mode::Pull)
+}
+
+/// R8: in `PushPull` mode with a fan-out of 3, a heartbeat reaches all nodes within 4 log2 n + 4
+/// rounds.
+pub fn heartbeat_spreads_in_logarithmic_push_pull_rounds(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_spreading(property, Mode::PushPull)
+}
+
+/// R8: in `Push` mode, n nodes that know one seed all know each other within 4 log2 n + 4 rounds.
+pub fn nodes_discover_each_other_in_push_mode(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_discovery(property, Mode::Push)
+}
+
+/// R8: in `PushPull` mode, n nodes that know one seed all know each other within 4 log2 n + 4
+/// rounds.
+pub fn nodes_discover_each_other_in_push_pull_mode(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_discovery(property, Mode::PushPull)
+}
+
+/// Checks the spreading of a heartbeat in clusters whose nodes know at least `fanout` others.
+fn check_spreading(property: &mut PropertyRunner<Script>, mode: Mode) -> Verdict {
+    let sizes_and_sources = [(5, 0), (8, 7), (16, 0), (16, 15)];
+    let scripts = sizes_and_sources.map(|(size, source)| vec![cluster(size, mode, DEFAULT_FANOUT), spread(source)]);
+    property.every(shrink::never(scripts), ends_within_bound)
+}
+
+/// Checks that the nodes of clusters with one seed discover each other.
+fn check_discovery(property: &mut PropertyRunner<Script>, mode: Mode) -> Verdict {
+    let scripts = [2, 5, 8, 16].map(|size| vec![seeded(size, mode), until_met()]);
+    property.every(shrink::never(scripts), ends_within_bound)
 }

@@ -36,7 +36,7 @@ pub fn check_convergence_compares_members_and_heartbeats(property: &mut Property
         scripts.extend(DIFFERENCES.map(|difference| vec![agree(more_members, difference)]));
     }
 
-    let tables_never_agree = vec![meet(Vec::new(), Vec::new())];
+    let tables_never_agree = vec![agree(1, Difference::Nothing)];
     let large_table_is_compared_in_part = vec![agree(98, Difference::Heartbeat), agree(299, Difference::More)];
     scripts.extend([tables_never_agree, large_table_is_compared_in_part]);
 

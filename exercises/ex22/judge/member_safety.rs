@@ -1,18 +1,13 @@
 //! The critical checks of the single node's member table.
 
 use crate::judge::member_model::check_table;
-use crate::judge::updates::{alive, any_update};
+use crate::judge::updates::{alive, any_update, update};
 use crate::judge::{MODES, NEXT_PORT, PORT};
+use ex22_protocol::State::Dead;
 use ex22_protocol::{DEFAULT_FANOUT, MemberCall, Mode, SELF, Script, Step, Update, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
-
-/// Generates a `Push` or a `PushPull` of one to three of these updates.
-fn messages(update: impl Strategy<Value = Update>) -> impl Strategy<Value = Step> {
-    let deliveries: Vec<fn(Vec<Update>) -> Step> = vec![receive, push, push_pull, push_pull];
-    (select(deliveries), vec(update, 1..4)).prop_map(|(deliver, updates)| deliver(updates))
-}
 
 /// Generates an update about one of three members. The few heartbeats make ties frequent.
 fn updates_about_others() -> impl Strategy<Value = Update> {
@@ -24,23 +19,56 @@ fn start(mode: Mode) -> Vec<Step> {
     vec![node(mode, DEFAULT_FANOUT), announce(PORT)]
 }
 
-/// R3: a node keeps each member's update with the highest heartbeat, and a tie revives no member.
-pub fn member_entries_never_revert_to_older_updates(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Generates histories in which `deliver` brings one to three updates at a time.
+fn histories(deliver: fn(Vec<Update>) -> Step) -> impl Strategy<Value = Vec<Step>> {
     let about_self = any_update(SELF..SELF + 1, 0..5_u64);
+    let updates = vec(prop_oneof![8 => updates_about_others(), 1 => about_self], 1..4);
     let step = prop_oneof![
-        7 => messages(prop_oneof![8 => updates_about_others(), 1 => about_self]),
+        7 => updates.prop_map(deliver),
         2 => Just(members()),
         2 => select(vec![round(), pull(), announce(NEXT_PORT), set_fanout(1)]),
     ];
-    let histories = (select(&MODES), vec(step, 2..16)).prop_map(|(mode, steps)| [start(mode), steps].concat());
+    (select(&MODES), vec(step, 2..16)).prop_map(|(mode, steps)| [start(mode), steps].concat())
+}
+
+/// Checks the member table while `deliver` brings updates.
+fn check_deliveries(property: &mut PropertyRunner<Script>, deliver: fn(Vec<Update>) -> Step) -> Verdict {
+    let tie_revives_a_member = vec![deliver(vec![update(1, 3, Dead)]), deliver(vec![alive(1, 3)]), members()];
+
     property
-        .cases(64)
-        .forall(with_suffix(histories, &[round(), members()]), check_table)
+        .cases(48)
+        .forall(with_suffix(histories(deliver), &[round(), members()]), check_table)
+        .and_then(|| property.every([tie_revives_a_member], check_table))
+}
+
+/// R3: a node keeps each member's update with the highest heartbeat, and a tie revives no member.
+pub fn member_entries_never_revert_to_older_updates(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_deliveries(property, push)
+}
+
+/// R3: a `PushPull` follows the same precedence as a `Push`, even if calls overlap.
+pub fn push_pull_keeps_the_newest_updates(property: &mut PropertyRunner<Script>) -> Verdict {
+    let overlapping = race_script(MemberCall::Push(newer_updates()), MemberCall::PushPull(older_updates()));
+    check_deliveries(property, push_pull).and_then(|| property.races(vec![overlapping], check_table))
+}
+
+/// R3: a `Pull` that overlaps with a `Push` finishes, and loses no update.
+pub fn concurrent_pull_loses_no_update(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = race_script(MemberCall::Push(newer_updates()), MemberCall::Pull);
+    property.races(vec![script], check_table)
+}
+
+fn newer_updates() -> Vec<Update> {
+    vec![alive(1, 5), alive(2, 5)]
+}
+
+fn older_updates() -> Vec<Update> {
+    vec![alive(1, 3), alive(2, 3), alive(3, 1)]
 }
 
 /// Returns a script in which two calls race on a node that knows n1.
 fn race_script(first: MemberCall, second: MemberCall) -> Vec<Step> {
-    let mut script = start(Mode::PushPull);
+    let mut script = start(Mode::Push);
     script.push(receive(vec![alive(1, 1)]));
     script.push(race_members(first, second, Schedule::default()));
     script.extend([own(), members()]);
@@ -49,16 +77,12 @@ fn race_script(first: MemberCall, second: MemberCall) -> Vec<Step> {
 
 /// R3: calls that overlap on one node finish, and lose no update or address.
 pub fn concurrent_membership_calls_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    use MemberCall::{Announce, Pull, Push, PushPull, Round};
+    use MemberCall::{Announce, Push, Round};
 
-    let newer = vec![alive(1, 5), alive(2, 5)];
-    let older = vec![alive(1, 3), alive(2, 3), alive(3, 1)];
     let pairs = [
-        (Push(newer.clone()), Push(older.clone())),
-        (Push(newer.clone()), PushPull(older)),
-        (Push(newer.clone()), Pull),
-        (Push(newer.clone()), Round),
-        (Push(newer), Announce(NEXT_PORT)),
+        (Push(newer_updates()), Push(older_updates())),
+        (Push(newer_updates()), Round),
+        (Push(newer_updates()), Announce(NEXT_PORT)),
         (Round, Announce(NEXT_PORT)),
     ];
 

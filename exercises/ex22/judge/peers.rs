@@ -2,29 +2,44 @@
 
 use crate::judge::PORT;
 use crate::judge::member_model::Model;
-use crate::judge::updates::{alive_members, mixed_members, updates_without_ties};
-use ex22_protocol::{Id, Mode, Response, Script, Step, steps::*};
+use crate::judge::updates::{alive_members, enough_peers, mixed_members, updates_without_ties};
+use ex22_protocol::{Id, Mode, Response, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// The probability that a uniform selection fails the comparison of one count.
 const FALSE_ALARM_PROBABILITY: f64 = 1e-12;
 
-/// R5: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
+/// R5: `select_peers` returns `fanout` distinct other `Alive` members.
 pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fanout_change = (0..6_u16).prop_map(set_fanout);
+    let scripts = selections(1..6, enough_peers());
+    property.cases(48).forall(scripts, check_peers)
+}
+
+/// R5: `select_peers` returns all other `Alive` members if there are fewer than `fanout`, and none
+/// for a `fanout` of 0.
+pub fn select_peers_returns_all_of_too_few_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = selections(0..6, Vec::new());
+    property.cases(48).forall(scripts, check_peers)
+}
+
+/// Generates updates, changes among these `fanouts`, and selections, on a node that starts with the
+/// `known` members.
+fn selections(fanouts: Range<u16>, known: Vec<Update>) -> impl Strategy<Value = Vec<Step>> {
+    let fanout_change = fanouts.clone().prop_map(set_fanout);
     let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers()), 1 => fanout_change];
-    let scripts = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_announced, steps)| {
+
+    (fanouts, any::<bool>(), vec(step, 1..10)).prop_map(move |(fanout, is_announced, steps)| {
         let mut script = vec![node(Mode::PushPull, fanout)];
         if is_announced {
             script.push(announce(PORT));
         }
+        script.push(receive(known.clone()));
         script.extend(steps);
         script
-    });
-
-    property.cases(64).forall(scripts, check_peers)
+    })
 }
 
 /// Checks that each selection has the right number of distinct `Alive` members.

@@ -6,9 +6,20 @@ use ex22_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-/// R4: `handle_data` merges a `Push` and replies `Ack`, and answers a `Pull` with all members.
-pub fn push_is_acknowledged_and_pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![updates_without_conflicts().prop_map(push), Just(pull())];
+/// R4: `handle_data` merges a `Push` and replies `Ack`.
+pub fn push_is_merged_and_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![updates_without_conflicts().prop_map(push), Just(members())];
+    let reply_depends_on_mode = MODES.map(|mode| vec![node(mode, 1), push(mixed_members(4)), members()]);
+
+    property
+        .cases(16)
+        .forall(vec(step, 1..6), matches_reference)
+        .and_then(|| property.every(reply_depends_on_mode, matches_reference))
+}
+
+/// R4: `handle_data` answers a `Pull` with all members.
+pub fn pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![updates_without_conflicts().prop_map(receive), Just(pull())];
 
     let long_reply_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), pull()];
     let mut fixed = MODES.map(reply_omits_the_node_itself).to_vec();
@@ -27,7 +38,7 @@ fn reply_omits_the_node_itself(mode: Mode) -> Vec<Step> {
         node(mode, 1),
         announce(PORT),
         pull_has_own(),
-        push(mixed_members(4)),
+        receive(mixed_members(4)),
         pull(),
         pull_has_own(),
     ]

@@ -23,6 +23,12 @@ pub fn alive_members(count: Node) -> Vec<Update> {
     (1..=count).map(|node| alive(node, 1)).collect()
 }
 
+/// Returns as many `Alive` members as the largest generated fan-out. No generated update is about
+/// these members.
+pub fn enough_peers() -> Vec<Update> {
+    (11..=15).map(|node| alive(node, 1)).collect()
+}
+
 /// Returns members from n1 to n`count` that are in turn `Alive`, `Suspect` and `Dead`.
 pub fn mixed_members(count: Node) -> Vec<Update> {
     let nodes_and_states = (1..=count).zip(STATES.into_iter().cycle());
