@@ -110,10 +110,12 @@ fn test_network_presets() {
 #[tokio::test]
 async fn test_lost_and_cut_messages() {
     let mut network = NetworkSimulator::reliable();
+    network.max_latency_ms = 1;
     network.packet_loss_rate = 1.0;
     assert!(matches!(network.send_message(1).await, Err(NetworkError::PacketLost)));
 
     let mut network = NetworkSimulator::reliable();
+    network.max_latency_ms = 1;
     network.partition_probability = 1.0;
     assert!(matches!(network.send_message(1).await, Err(NetworkError::Partitioned)));
 }

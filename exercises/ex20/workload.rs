@@ -25,13 +25,13 @@ fn count_polls(millis: usize, mut future: Boxed<'_>) -> u64 {
     })
 }
 
-/// Sends one message with a latency of `size` ms.
+/// Sends one message with a latency of about `size` ms.
 fn latency(size: usize) -> Work {
     runner::work(move || {
         let send = async {
             let mut network = NetworkSimulator::reliable();
             network.min_latency_ms = size as u64;
-            network.max_latency_ms = size as u64;
+            network.max_latency_ms = size as u64 + 1;
             assert!(network.send_message(7).await.is_ok(), "the message must arrive");
         };
         count_polls(size, Box::pin(send))

@@ -4,6 +4,7 @@ use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
 use ex20_protocol::{CONTENT, Delivery, Tally, Timed};
 use runner::errors::*;
+use std::panic::catch_unwind;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -17,11 +18,26 @@ pub(super) fn configure(mut network: NetworkSimulator, settings: Settings) -> Ne
     network
 }
 
+/// Creates a network. Uses a struct literal only if `reliable` is unwritten.
+pub(super) fn new_network() -> NetworkSimulator {
+    catch_unwind(NetworkSimulator::reliable).unwrap_or_else(|_| network_from_fields())
+}
+
+/// This function does not compile for a network with private fields, and is then disabled.
+fn network_from_fields() -> NetworkSimulator {
+    NetworkSimulator {
+        packet_loss_rate: 0.0,
+        min_latency_ms: 0,
+        max_latency_ms: 0,
+        partition_probability: 0.0,
+    }
+}
+
 /// Returns the script's network, after giving it the current settings.
 fn network(driver: &mut Driver) -> Rc<NetworkSimulator> {
     // The fields can be set only while the network is out of its `Rc`.
     let previous = driver.network.take().and_then(Rc::into_inner);
-    let network = previous.unwrap_or_else(NetworkSimulator::reliable);
+    let network = previous.unwrap_or_else(new_network);
 
     let shared = Rc::new(configure(network, driver.settings));
     driver.network = Some(Rc::clone(&shared));

@@ -1,7 +1,7 @@
 //! Failure injection and messages between nodes.
 
 use super::{Driver, Settings, messages, vocabulary};
-use ex20::{DistributedSystem, NetworkSimulator, Node, NodeState};
+use ex20::{DistributedSystem, Node, NodeState};
 use ex20_protocol::{Delivery, Failure, State, Tally, Timed, name};
 use runner::trace;
 use tokio::time::Instant;
@@ -28,7 +28,7 @@ pub(super) fn new_system(settings: Settings, states: Vec<State>) -> DistributedS
         });
     }
 
-    let network = messages::configure(NetworkSimulator::reliable(), settings);
+    let network = messages::configure(messages::new_network(), settings);
     DistributedSystem { nodes, network }
 }
 

@@ -1,4 +1,4 @@
-//! The check of the failure detector.
+//! The checks of the failure detector.
 
 use ex20_protocol::{MARGIN_MS, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
@@ -8,6 +8,16 @@ use proptest::{collection::vec, prelude::*};
 pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let query = (1..24_u8, 0..20_u16, 0..48_u8).prop_map(|(timeout, node, silence)| ask_new(timeout, node, silence));
 
+    // The listed script comes first, because it shows at which silence the answers go wrong.
+    let each_hour = Vec::from_iter((0..=24).map(|silence| ask_new(12, 0, silence)));
+
+    property
+        .every([each_hour], follows_the_timeout)
+        .and_then(|| property.cases(48).forall(vec(query, 1..6), follows_the_timeout))
+}
+
+/// R6: `is_node_alive` follows a timeout of milliseconds, and a silence of many days.
+pub fn silence_is_neither_rounded_nor_wrapped(property: &mut PropertyRunner<Script>) -> Verdict {
     // These scripts are not shrunk, which would leave margins too small for the real clock.
     let times_are_rounded = [300, 900, 1500, 2000, 70_000].map(|timeout_ms| {
         let silences = [
@@ -21,10 +31,7 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
         silences.map(|silence_ms| ask_new_ms(timeout_ms, silence_ms))
     });
 
-    // The listed scripts come first, because they show at which silence the answers go wrong.
-    property
-        .every(shrink::never(times_are_rounded), follows_the_timeout)
-        .and_then(|| property.cases(48).forall(vec(query, 1..6), follows_the_timeout))
+    property.every(shrink::never(times_are_rounded), follows_the_timeout)
 }
 
 /// Checks each answer of a detector, except at the very instant of the timeout.

@@ -87,9 +87,9 @@ fn check_quartiles(at: usize, network: Network, latencies: &[u64]) -> Result<(),
     Ok(())
 }
 
-/// R5: `send_message` takes from `min_latency_ms` to `max_latency_ms`, which may be equal.
+/// R5: `send_message` takes from `min_latency_ms` to `max_latency_ms`.
 pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let width = prop_oneof![1 => Just(0), 2 => 0..400_u64];
+    let width = prop_oneof![1 => Just(1), 2 => 1..400_u64];
     let round = (0..400_u64, width).prop_map(|(min_ms, width_ms)| [lossless(min_ms, min_ms + width_ms), latencies(20)]);
     let generated = vec(round, 1..4).prop_map(|rounds| rounds.concat());
 
@@ -97,6 +97,12 @@ pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>)
 
     let verdict = property.cases(24).forall(generated, is_within_bounds);
     verdict.and_then(|| property.every([long_latency_is_cut], is_within_bounds))
+}
+
+/// R5: if both bounds of the latency are equal, `send_message` takes that time.
+pub fn equal_bounds_give_a_fixed_latency(property: &mut PropertyRunner<Script>) -> Verdict {
+    let range_is_empty = [100, 1, 0].map(|latency_ms| vec![lossless(latency_ms, latency_ms), latencies(20)]);
+    property.every(range_is_empty, is_within_bounds)
 }
 
 /// R5: `send_message` draws each latency uniformly between the bounds, inclusive.

@@ -36,6 +36,12 @@ impl Rates {
         network(self.loss, self.partition, min_ms, max_ms)
     }
 
+    /// Returns the step that gives the network these rates, and the shortest latency whose bounds
+    /// differ. Equal bounds have checks of their own.
+    pub fn with_short_latency(self) -> Step {
+        self.with_latency(0, 1)
+    }
+
     /// Returns the step that gives the network these rates and no latency.
     pub fn without_latency(self) -> Step {
         self.with_latency(0, 0)

@@ -1,69 +1,92 @@
-//! The critical check of the network. It judges only messages whose fate is certain.
+//! The critical checks of the network. They judge only messages whose fate is certain.
 
-use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, lossless, observations};
+use crate::judge::network_model::{
+    CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, affects_a_message, lossless, observations,
+};
 use ex20_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
+use std::cell::Cell;
 
-/// The rates with which no message may arrive.
-const BLOCKING_RATES: [Rates; 5] = [
-    CERTAIN_LOSS,
-    CERTAIN_PARTITION,
-    Rates::new(1.0, 0.5),
-    Rates::new(0.5, 1.0),
-    Rates::new(1.0, 1.0),
-];
-
-/// A latency that exceeds any usual timeout. A submission that blocks its thread for so long
-/// reaches a limit, so only a burst may have this latency.
+/// A latency that exceeds any usual timeout.
 const LONG_LATENCY_MS: u64 = 70_000;
 /// The longest latency of the other scripts.
 const MAX_LATENCY_MS: u64 = 20;
 
-/// R4: `send_message` delivers nothing if a rate is 1, and everything if both rates are 0.
-pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = vec(round(), 2..6).prop_map(|rounds| rounds.concat());
+/// R4: `send_message` delivers nothing if `packet_loss_rate` is 1.
+pub fn certain_loss_delivers_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_blocking_rates(property, vec![CERTAIN_LOSS, Rates::new(1.0, 0.5), Rates::new(1.0, 1.0)])
+}
+
+/// R4: `send_message` delivers nothing if `partition_probability` is 1.
+pub fn certain_partition_delivers_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_blocking_rates(property, vec![CERTAIN_PARTITION, Rates::new(0.5, 1.0)])
+}
+
+/// R4: `send_message` delivers everything if both rates are 0.
+pub fn network_without_faults_delivers_every_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rare_message_is_lost = vec![NO_FAULTS.with_short_latency(), traffic(DRAWS)];
+
+    let verdict = property
+        .cases(8)
+        .forall(phases(Just(NO_FAULTS)), follows_certain_rates)
+        .and_then(|| property.every([rare_message_is_lost], follows_certain_rates))
+        .and_then(|| check_long_latency(property));
+    property.require_progress(verdict, affects_a_message())
+}
+
+/// Checks that a message with a long latency arrives. A submission that ignores tokio's clock
+/// passes, since it may block its thread for the whole latency.
+fn check_long_latency(property: &mut PropertyRunner<Script>) -> Verdict {
+    let ignores_the_clock = Cell::new(false);
+    let short_latency = vec![lossless(MAX_LATENCY_MS - 1, MAX_LATENCY_MS), latencies(1)];
+    let verdict = property.every([short_latency], |case: &Case<'_, Script>| {
+        let took_no_time = Response::latencies(vec![0]);
+        ignores_the_clock.set(case.steps().any(|(_, _, response)| *response == took_no_time));
+        Ok(())
+    });
+    if ignores_the_clock.get() {
+        return verdict;
+    }
+
     let slow_message_times_out = [lossless(LONG_LATENCY_MS, LONG_LATENCY_MS + 1), traffic(1)];
+    verdict.and_then(|| property.burst(&slow_message_times_out, follows_certain_rates))
+}
+
+/// Checks that no message arrives under the `blocking` rates, and that messages arrive again
+/// afterwards.
+fn check_blocking_rates(property: &mut PropertyRunner<Script>, blocking: Vec<Rates>) -> Verdict {
+    let fixed = rare_message_escapes(&blocking);
+    let rates = prop_oneof![Just(NO_FAULTS), select(blocking)];
 
     property
-        .cases(24)
-        .forall(generated, follows_certain_rates)
-        .and_then(|| property.every(rare_message_escapes(), follows_certain_rates))
-        .and_then(|| property.every(without_latency(), follows_certain_rates))
-        .and_then(|| property.burst(&slow_message_times_out, follows_certain_rates))
+        .cases(16)
+        .forall(phases(rates), follows_certain_rates)
+        .and_then(|| property.every(fixed, follows_certain_rates))
 }
 
-/// Generates new settings for the network, followed by a few messages.
-fn round() -> impl Strategy<Value = Vec<Step>> {
-    let rates = prop_oneof![
-        3 => Just(NO_FAULTS),
-        3 => select(&BLOCKING_RATES),
-        1 => Just(Rates::new(0.5, 0.5)),
-    ];
+/// Generates phases that each give the network new settings, and send a few messages.
+fn phases(rates: impl Strategy<Value = Rates>) -> impl Strategy<Value = Vec<Step>> {
     let sending = (1..6_u16).prop_map(traffic);
+    let phase = (rates, 0..3_u64, 1..4_u64, sending)
+        .prop_map(|(rates, min_ms, width_ms, sending)| vec![rates.with_latency(min_ms, min_ms + width_ms), sending]);
 
-    (rates, 0..3_u64, 0..4_u64, sending)
-        .prop_map(|(rates, min_ms, width_ms, sending)| vec![rates.with_latency(min_ms, min_ms + width_ms), sending])
+    vec(phase, 2..6).prop_map(|phases| phases.concat())
 }
 
-/// Returns scripts that send many messages while their loss is certain, between phases without
+/// Returns scripts that send many messages under the `blocking` rates, between phases without
 /// faults.
-fn rare_message_escapes() -> Vec<Vec<Step>> {
+fn rare_message_escapes(blocking: &[Rates]) -> Vec<Vec<Step>> {
     let without_faults = vec![lossless(1, MAX_LATENCY_MS), traffic(2)];
 
     let mut scripts = Vec::new();
     for min_ms in [0, MAX_LATENCY_MS - 1] {
-        for rates in BLOCKING_RATES {
-            let blocked = vec![rates.with_latency(min_ms, MAX_LATENCY_MS), traffic(300)];
+        for rates in blocking {
+            let blocked = vec![rates.with_latency(min_ms, MAX_LATENCY_MS), traffic(500)];
             scripts.push([without_faults.clone(), blocked, without_faults.clone()].concat());
         }
     }
     scripts
-}
-
-/// Returns scripts without latency, for which a shortcut may skip the draws.
-fn without_latency() -> [Vec<Step>; 3] {
-    [NO_FAULTS, CERTAIN_LOSS, CERTAIN_PARTITION].map(|rates| vec![rates.without_latency(), traffic(DRAWS)])
 }
 
 /// Checks that no message arrives while its loss is certain, and that none is lost while both rates

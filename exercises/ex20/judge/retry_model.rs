@@ -2,13 +2,14 @@
 //! rounding.
 
 use crate::judge::SLACK_MS;
-use crate::judge::retry_scripts::SHORT_BACKOFF;
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step};
 use judge::{Case, Violation, ensure};
 use std::collections::BTreeMap;
 
 /// The lowest limit at which a design may stop doubling the delay.
 const LOWEST_CAP_MS: u64 = 1000;
+/// The shortest backoff that the timer's rounding cannot double.
+const MIN_MEASURABLE_BACKOFF_MS: u64 = 10;
 /// The most delays of one retry that jitter may double by chance.
 const MAX_DOUBLED_DELAYS: usize = 6;
 
@@ -179,7 +180,7 @@ pub fn has_no_excessive_delay(retry: &Retry<'_>) -> Result<(), Violation> {
         let backoff_ms = retry.backoff_ms(index);
         let doubled_ms = backoff_ms.saturating_mul(2);
         let is_allowed = delay_ms <= doubled_ms.saturating_add(SLACK_MS);
-        if backoff_ms >= SHORT_BACKOFF && delay_ms >= doubled_ms {
+        if backoff_ms >= MIN_MEASURABLE_BACKOFF_MS && delay_ms >= doubled_ms {
             doubled_delays += 1;
         }
 
