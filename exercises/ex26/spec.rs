@@ -17,30 +17,47 @@ fn test_clock_skew() {
     );
 }
 
+/// The error that is accepted in a reading of the system clock.
+const TOLERANCE: Duration = Duration::from_millis(10);
+
+/// Returns a clock whose time of creation cannot pass for the current time.
+fn aged_clock() -> PhysicalClock {
+    let clock = PhysicalClock::new();
+    std::thread::sleep(3 * TOLERANCE);
+    clock
+}
+
+/// R1: `wall_time` is the system time.
+#[test]
+fn test_wall_time() {
+    let clock = aged_clock();
+
+    // Retried, because the system clock may be set back between two readings.
+    let is_right = |_| {
+        let start = SystemTime::now();
+        let time = clock.wall_time();
+
+        let margin = TOLERANCE + start.elapsed().unwrap_or_default();
+        (start - margin..=start + margin).contains(&time)
+    };
+    assert!((0..3).any(is_right), "`wall_time` must be the system time");
+}
+
 /// R1: `calculate_skew` is the distance from `wall_time`, whichever clock is ahead.
 #[test]
 fn test_skew_is_a_distance() {
-    let clock = PhysicalClock::new();
-    let tolerance = Duration::from_millis(10);
-
-    // The time at which the clock was created must not pass for the current time.
-    std::thread::sleep(3 * tolerance);
+    let clock = aged_clock();
 
     for gap in [Duration::from_millis(1500), Duration::from_secs(86_400)] {
         // Retried, because the system clock may be set back between two readings.
         let is_right = |_| {
             let start = SystemTime::now();
-            let time = clock.wall_time();
             let skews = [start + gap, start - gap].map(|remote| clock.calculate_skew(remote));
 
-            let margin = tolerance + start.elapsed().unwrap_or_default();
-            let is_system_time = (start - margin..=start + margin).contains(&time);
-            is_system_time && skews.iter().all(|skew| skew.abs_diff(gap) <= margin)
+            let margin = TOLERANCE + start.elapsed().unwrap_or_default();
+            skews.iter().all(|skew| skew.abs_diff(gap) <= margin)
         };
-        assert!(
-            (0..3).any(is_right),
-            "`wall_time` must be the system time, and a time {gap:?} away must have that skew"
-        );
+        assert!((0..3).any(is_right), "a time {gap:?} away must have that skew");
     }
 }
 
@@ -53,24 +70,45 @@ fn test_clock_drift() {
     assert!(drift > Duration::from_millis(300));
 }
 
-/// R3: with a server, `sync` succeeds, and `synchronized_time` is then close to the system time.
-#[tokio::test]
-async fn test_ntp_sync() {
-    let mut client = NTPClient::new(vec!["time.example".to_owned()]);
-    let before = Instant::now();
-    assert!(client.sync().await.is_ok());
+/// Asserts that `synchronized_time` is within a second of the system time, and advances. `created`
+/// is the time at which the client was created.
+fn assert_follows_the_system_time(client: &NTPClient, created: Instant) {
     let apart = match client.synchronized_time().duration_since(SystemTime::now()) {
         Ok(ahead) => ahead,
         Err(behind) => behind.duration(),
     };
     assert!(
-        apart < Duration::from_secs(1) + before.elapsed(),
+        apart < Duration::from_secs(1) + created.elapsed(),
         "the synchronized time must be within a second of the system time"
     );
 
     let earlier = client.synchronized_time();
     std::thread::sleep(Duration::from_millis(10));
     assert_ne!(client.synchronized_time(), earlier);
+}
+
+/// R3: with a server, `sync` succeeds.
+#[tokio::test]
+async fn test_ntp_sync() {
+    let mut client = NTPClient::new(vec!["time.example".to_owned()]);
+    assert!(client.sync().await.is_ok());
+}
+
+/// R3: a new client has no offset, so `synchronized_time` is close to the system time.
+#[test]
+fn test_time_before_sync() {
+    let created = Instant::now();
+    let client = NTPClient::new(vec!["time.example".to_owned()]);
+    assert_follows_the_system_time(&client, created);
+}
+
+/// R3: after `sync`, `synchronized_time` is close to the system time.
+#[tokio::test]
+async fn test_time_after_sync() {
+    let created = Instant::now();
+    let mut client = NTPClient::new(vec!["time.example".to_owned()]);
+    assert!(client.sync().await.is_ok());
+    assert_follows_the_system_time(&client, created);
 }
 
 /// R4: `tick` and `send` add 1 to a Lamport clock, and `receive` takes the maximum plus 1.

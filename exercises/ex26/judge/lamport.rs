@@ -4,19 +4,31 @@ use std::collections::BTreeMap;
 
 use ex26_protocol::{PROCESSES, Response, Script, Stamp, Step, happenings, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::causality::{HISTORIES, History, histories};
 use crate::judge::extremes::{times, times_and_nodes};
 
+/// R4: from 0, `tick` and `send` add 1 and return the new time.
+pub fn lamport_tick_and_send_add_one(property: &mut PropertyRunner<Script>) -> Verdict {
+    let call = select(vec![lamport_time(2), lamport_tick(2), lamport_send(2)]);
+    property.cases(16).forall(vec(call, 2..10), matches_reference)
+}
+
 /// R4: from 0, `tick` and `send` add 1, and `receive` takes the larger time plus 1.
 pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRunner<Script>) -> Verdict {
-    let own_message_is_ignored = vec![lamport_receive(2, 50, 2), lamport_time(2)];
-
     property
         .cases(HISTORIES)
         .forall(histories(lamport), follows_lamports_rules)
-        .and_then(|| property.every(unusual_message_is_mishandled(), matches_reference))
+}
+
+/// R4: `receive` also takes the larger time plus 1 for a very large, a repeated or the clock's own
+/// timestamp.
+pub fn lamport_receive_accepts_unusual_timestamps(property: &mut PropertyRunner<Script>) -> Verdict {
+    let own_message_is_ignored = vec![lamport_receive(2, 50, 2), lamport_time(2)];
+
+    property
+        .every(unusual_message_is_mishandled(), matches_reference)
         .and_then(|| property.every([own_message_is_ignored], matches_reference))
 }
 

@@ -1,6 +1,6 @@
 //! Checks of the comparison of vector clocks.
 
-use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
+use ex26_protocol::{Entries, Event, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::btree_map, prelude::*};
 
@@ -13,7 +13,7 @@ const SECOND: u32 = 3;
 
 const MORE_THAN_AN_EVENT_ADDS: u64 = 1000;
 
-/// The pairs of events or clocks that a check is about.
+/// The pairs of clocks that a check is about.
 #[derive(Clone, Copy, PartialEq)]
 enum Pairs {
     Ordered,
@@ -30,24 +30,32 @@ pub fn vector_compare_detects_concurrent_events(property: &mut PropertyRunner<Sc
     check_comparisons(property, Pairs::Concurrent)
 }
 
-/// Checks the `pairs` among the events of histories, and among clocks that differ in one entry.
+/// R8, R7: `compare` orders the clocks of two events exactly if one event is a cause of the other.
+pub fn vector_clocks_capture_the_causal_order(property: &mut PropertyRunner<Script>) -> Verdict {
+    let reception_is_no_event = vec![relations(vec![Event::Send(0), Event::Receive(1, 0)])];
+    let sending_is_no_event = vec![relations(vec![Event::Local(0), Event::Send(0), Event::Local(1)])];
+
+    property
+        .cases(HISTORIES)
+        .forall(histories(relations), follows_causality)
+        .and_then(|| property.every([reception_is_no_event, sending_is_no_event], follows_causality))
+}
+
+/// Checks the `pairs` among clocks that differ in one entry. The results do not depend on which
+/// calls count as events.
 fn check_comparisons(property: &mut PropertyRunner<Script>, pairs: Pairs) -> Verdict {
     let script = move |difference: Difference| compare_with_any_increment(&difference, pairs);
     let fixed: Vec<_> = easily_missed_differences().into_iter().map(script).collect();
 
-    property
-        .cases(HISTORIES)
-        .forall(histories(relations), |case| follows_causality(case, pairs))
-        .and_then(|| property.every(fixed, matches_reference))
-        .and_then(|| {
-            property
-                .cases(24)
-                .forall(differences().prop_map(script), matches_reference)
-        })
+    property.every(fixed, matches_reference).and_then(|| {
+        property
+            .cases(48)
+            .forall(differences().prop_map(script), matches_reference)
+    })
 }
 
-/// The property that `compare` gives the causal relation of the `pairs` of events in a history.
-fn follows_causality(case: &Case<'_, Script>, pairs: Pairs) -> Result<(), Violation> {
+/// The property that `compare` gives the causal relation of any two events in a history.
+fn follows_causality(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         let (Step::relations { events }, Response::relations(rows)) = (step, response) else {
             continue;
@@ -63,9 +71,7 @@ fn follows_causality(case: &Case<'_, Script>, pairs: Pairs) -> Result<(), Violat
         for (first, row) in rows.iter().enumerate() {
             for (second, &actual) in row.iter().enumerate() {
                 let expected = history.relation(first, second);
-                let is_checked = (expected == Relation::Concurrent) == (pairs == Pairs::Concurrent);
-
-                if is_checked && actual != expected {
+                if actual != expected {
                     let [a, b] = [first, second].map(|event| by_node(&history.vector_time(event)));
                     let expected = format!("{expected:?}, with a = {a:?} after e{first} and b = {b:?} after e{second}");
                     return Err(Violation::new(at, expected, format!("{actual:?}")));

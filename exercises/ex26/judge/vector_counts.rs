@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use ex26_protocol::{Entries, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, with_suffix};
 use proptest::collection::{btree_map, vec};
-use proptest::prelude::*;
+use proptest::{prelude::*, sample::select};
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
 use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
@@ -13,13 +13,26 @@ use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
 /// A node that is in no message.
 const RECEIVER: u32 = 7;
 
+/// R7: `tick` and `send` add 1 to the node's own entry, and `send` returns the vector.
+pub fn vector_tick_and_send_add_one(property: &mut PropertyRunner<Script>) -> Verdict {
+    let call = select(vec![vector_tick(2), vector_send(2)]);
+    let scripts = vec(call, 1..10);
+    property
+        .cases(16)
+        .forall(with_suffix(scripts, &[vector_send(2)]), matches_reference)
+}
+
 /// R7: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
 /// maximum.
 pub fn vector_clock_counts_causally_earlier_events(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.cases(HISTORIES).forall(histories(vectors), counts_the_causes)
+}
+
+/// R7: `receive` also takes the maximum of very large counts, of many nodes, and of the node's own
+/// entry.
+pub fn vector_receive_accepts_unusual_vectors(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .cases(HISTORIES)
-        .forall(histories(vectors), counts_the_causes)
-        .and_then(|| property.every(unusual_vector_is_mishandled(), matches_reference))
+        .every(unusual_vector_is_mishandled(), matches_reference)
         .and_then(|| property.every(own_entry_is_not_merged(), matches_reference))
 }
 
