@@ -35,8 +35,8 @@ pub fn network_without_faults_delivers_every_message(property: &mut PropertyRunn
     property.require_progress(verdict, affects_a_message())
 }
 
-/// Checks that a message with a long latency arrives. A submission that ignores tokio's clock
-/// passes, since it may block its thread for the whole latency.
+/// Helper: checks that a message with a long latency arrives. A submission that ignores tokio's
+/// clock passes, because that submission may block its thread for the whole latency.
 fn check_long_latency(property: &mut PropertyRunner<Script>) -> Verdict {
     let ignores_the_clock = Cell::new(false);
     let short_latency = vec![lossless(MAX_LATENCY_MS - 1, MAX_LATENCY_MS), latencies(1)];
