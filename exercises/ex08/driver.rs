@@ -13,6 +13,7 @@ mod limits;
 mod metrics;
 mod responses;
 mod retries;
+mod slow_creation;
 mod tasks;
 mod watches;
 

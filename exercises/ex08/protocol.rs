@@ -412,16 +412,23 @@ runner::protocol! {
         fn timeout(timeout_ms: u64) -> bool
             => "GrpcServerBuilder::new(GrpcServerConfig {{ request_timeout_ms: {timeout_ms}, .. }}).build()?.serve(); \
                 client.import_tasks(/* an endless stream */).is_err() // and not too early";
-        /// Shuts down during an import.
+        /// Shuts down during an import, or during a creation if imports do not work.
         fn shutdown() -> Shutdown => "spawn(server.serve_with_shutdown(shutdown)); \
-                client.import_tasks(/* 4 tasks, and `shutdown` completes before the last */) // number of IDs";
+                client.import_tasks(/* 4 tasks, and `shutdown` completes before the last */) \
+                // number of IDs; if `import_tasks` fails, `create_task` is called instead";
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
         fn limit_connections(limit: u8) -> Vec<Admitted>
             => "GrpcServerBuilder::new(GrpcServerConfig {{ max_concurrent_connections: {limit}, .. }}).build()?.serve(); \
                 client.create_task(..) // connections served at once: at first, and after one has closed";
     }
     setup = text::setup;
-    refusal = |_, responses| match responses.last()? {
+    // The critical checks accept an error from these streaming calls, and so also a handler's panic.
+    refusal = |script, responses| match responses.last()? {
+        Response::list(_) | Response::import(_) => Some(true),
+        Response::update(_) | Response::update_at_once(_) => {
+            let is_watched = script.iter().any(|step| matches!(step, Step::watch { .. }));
+            (!is_watched).then_some(true)
+        }
         Response::auth(code) => Some(code.is_error()),
         _ => None,
     };

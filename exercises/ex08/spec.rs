@@ -347,6 +347,7 @@ async fn test_request_timeout() {
     let (_listener, endpoint) = listening();
     let mut config = client_config(vec![endpoint]);
     config.request_timeout_ms = 900;
+    config.retry_policy.retryable_codes = vec![Code::Unavailable];
     let client: GrpcClient<()> = GrpcClient::connect(config).await.unwrap();
     let stalled = |_: ()| std::future::pending::<Result<Response<()>, Status>>();
 

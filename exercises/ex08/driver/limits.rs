@@ -1,7 +1,8 @@
 //! Server limits and shutdown.
 
+use super::slow_creation::create_around;
 use super::tasks::{create, create_any, titled};
-use super::{Client, await_response, client, code, config, start, wait_for, wait_until_listening};
+use super::{Client, await_response, channel, client, code, config, start, wait_for, wait_until_listening};
 use ex08::GrpcServerBuilder;
 use ex08_protocol::{Admitted, Code, SHUTDOWN_ITEMS, Shutdown};
 use std::net::SocketAddr;
@@ -39,7 +40,8 @@ pub(super) async fn timeout(timeout_ms: u64) -> bool {
     code(&result).is_error() && !is_early
 }
 
-/// Shuts a server down during an import. A server may end its endless streams at shutdown.
+/// Shuts a server down during an import, or during a creation if imports do not work. A server may
+/// end its endless streams at shutdown.
 pub(super) async fn shutdown() -> Shutdown {
     let config = config();
     let server = GrpcServerBuilder::new(config.clone())
@@ -51,7 +53,8 @@ pub(super) async fn shutdown() -> Shutdown {
     let serving = runner::task::spawn(server.serve_with_shutdown(async move {
         let _ = stopped.await;
     }));
-    let client = client(wait_until_listening(&config).await);
+    let channel = channel(wait_until_listening(&config).await);
+    let client = Client::new(channel.clone());
 
     let mut returned_early = false;
     let shut_down = async {
@@ -59,7 +62,11 @@ pub(super) async fn shutdown() -> Shutdown {
         tokio::time::sleep(OBSERVATION).await;
         returned_early = serving.is_finished();
     };
-    let items_served = import_around(client, shut_down).await;
+    let items_served = if can_import(client.clone()).await {
+        import_around(client, shut_down).await
+    } else {
+        create_around(channel, shut_down).await
+    };
 
     let returned_ok = matches!(wait_for(serving).await, Some(Ok(Ok(()))));
     Shutdown {
@@ -67,6 +74,13 @@ pub(super) async fn shutdown() -> Shutdown {
         items_served,
         returned_ok,
     }
+}
+
+/// Returns whether `ImportTasks` works. A panic of its handler does not fail the step.
+async fn can_import(mut client: Client) -> bool {
+    let requests = tokio_stream::iter([titled("a".into())]);
+    let result = wait_for(client.import_tasks(requests)).await;
+    matches!(result, Some(Ok(summary)) if summary.get_ref().ids.len() == 1)
 }
 
 /// Imports tasks, and runs `interruption` before the last one. Returns the number of created tasks.

@@ -5,7 +5,7 @@ use super::{from_tonic, lock};
 use ex08::{ClientError, GrpcClient, GrpcClientConfig, RetryPolicy};
 use ex08_protocol::{Code, Outcome, Policy, RetriedCall};
 use runner::errors::*;
-use runner::trace;
+use runner::{std_hooks, trace};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -28,7 +28,9 @@ pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<Re
         }
     };
 
+    // The runner must know of the pause, so that a wait in a loop of `yield_now` ends.
     tokio::time::pause();
+    let _paused = std_hooks::set_clock_paused(true);
     let mut calls = Vec::new();
     for _ in 0..times {
         calls.push(timed_call(&client, codes.clone()).await);
@@ -81,6 +83,9 @@ async fn timed_call(client: &GrpcClient<()>, codes: Vec<Code>) -> RetriedCall {
 
 /// Plays the server in one attempt: answers with `code`.
 async fn respond(request: u32, code: Code) -> Result<Response<u32>, Status> {
+    // This ends a busy wait for the runner, whose clock would otherwise advance in ever larger steps.
+    runner::aio::yield_now().await;
+
     trace::message("server", "client", format_args!("{code:?}"));
     match code {
         Code::Ok => Ok(Response::new(request)),

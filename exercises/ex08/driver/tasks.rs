@@ -1,7 +1,7 @@
 //! Calls of the task service that create, read and change tasks.
 
 use super::events::{next_task, read};
-use super::{Client, UNKNOWN_ID, await_response, status_number};
+use super::{Client, UNKNOWN_ID, await_response, status_number, wait_for};
 use ex08::proto::{
     CreateTaskRequest, GetTaskRequest, ImportSummary, ListTasksRequest, Task, TaskEvent, TaskUpdate, WatchTaskRequest,
 };
@@ -9,7 +9,7 @@ use ex08_protocol::{Code, Method, State};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::MetadataMap;
-use tonic::{Response, Streaming};
+use tonic::{Response, Status, Streaming};
 
 /// Returns a request for a task that has only a title.
 pub(super) fn titled(title: String) -> CreateTaskRequest {
@@ -44,16 +44,23 @@ pub(super) async fn get(mut client: Client, id: String) -> Result<Task, Code> {
 }
 
 /// Reads the whole list of tasks.
-pub(super) async fn list(mut client: Client) -> Result<Vec<Task>, Code> {
-    let read_all = async move {
-        let mut stream = client.list_tasks(ListTasksRequest {}).await?.into_inner();
-        let mut tasks = Vec::new();
-        while let Some(task) = stream.message().await? {
-            tasks.push(task);
-        }
-        Ok(tasks)
-    };
-    await_response(read_all).await
+pub(super) async fn list(client: Client) -> Result<Vec<Task>, Code> {
+    await_response(read_list(client)).await
+}
+
+/// Like [`list`], but returns no tasks if the call fails, even if its handler has panicked.
+pub(super) async fn list_or_empty(client: Client) -> Vec<Task> {
+    let result = wait_for(read_list(client)).await;
+    result.and_then(Result::ok).unwrap_or_default()
+}
+
+async fn read_list(mut client: Client) -> Result<Vec<Task>, Status> {
+    let mut stream = client.list_tasks(ListTasksRequest {}).await?.into_inner();
+    let mut tasks = Vec::new();
+    while let Some(task) = stream.message().await? {
+        tasks.push(task);
+    }
+    Ok(tasks)
 }
 
 /// Imports a task for each title. All have the same description and metadata.

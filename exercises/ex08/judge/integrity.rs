@@ -67,7 +67,14 @@ fn fixed_histories() -> Vec<Vec<Step>> {
         update(vec![(T0, InProgress), (UNKNOWN_TASK, Failed)]),
         list(),
     ];
+    let completion_drops_other_fields = vec![
+        create("a".into(), "d".into(), vec![("k".into(), "v".into())]),
+        update(vec![(T0, InProgress), (T0, Failed), (T0, Completed)]),
+        get(T0),
+        list(),
+    ];
     vec![
+        completion_drops_other_fields,
         equal_tasks_share_a_status,
         failed_stream_undoes_its_changes,
         large_fields_are_cut,

@@ -18,12 +18,27 @@ const METHODS: [Method; 6] = [
 /// R6: a request and its metadata pass the interceptors in order, and the first rejection is the
 /// response.
 pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let chain_is_reordered = chain(Method::GetTask, 5, None);
-    let chain_goes_on_after_a_rejection = chain(Method::GetTask, 3, Some(1));
+    let chain_is_reordered = chain(Method::CreateTask, 5, None);
+    let chain_goes_on_after_a_rejection = chain(Method::CreateTask, 3, Some(1));
     property.every(
         each_alone([chain_is_reordered, chain_goes_on_after_a_rejection]),
-        matches_reference,
+        passes_the_chain_as_the_reference,
     )
+}
+
+/// Compares with the reference, except for the call's effect on the tasks.
+fn passes_the_chain_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for ((_, _, actual), expected) in case.steps().zip(case.expected()) {
+        if let (Response::chain(actual), Response::chain(expected)) = (actual, expected)
+            && actual.saw_request == expected.saw_request
+            && actual.path == expected.path
+            && actual.code == expected.code
+        {
+            continue;
+        }
+        return matches_reference(case);
+    }
+    Ok(())
 }
 
 /// R6: in every method, a request that an interceptor rejects fails and changes no task.

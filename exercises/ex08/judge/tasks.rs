@@ -4,9 +4,9 @@
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::generators::{after_creating, any_changes, any_title, task, titles};
+use crate::judge::generators::{after_creating, any_title, task, titles};
 use crate::judge::model::CREATE_RULE;
 use crate::judge::{PAST_U8, T0, T1, T2, UNKNOWN_TASK, W0, W1};
 
@@ -31,12 +31,18 @@ pub fn streams_of_an_unknown_id_return_not_found(property: &mut PropertyRunner<S
 /// R2: `list_tasks` streams each task once, and then ends.
 pub fn list_streams_every_task(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..12_u16).prop_map(|count| {
-        let mut script = vec![list()];
+        let mut script = vec![task("a"), list()];
         script.extend(titles(count).iter().map(|title| task(title)));
         script.push(list());
         script
     });
     property.cases(4).forall(scripts, responds_as_the_reference)
+}
+
+/// R2: without tasks, `list_tasks` streams nothing, and ends without an error.
+pub fn list_is_empty_without_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [list(), task("a"), list()];
+    property.every(shrink::never([script]), responds_as_the_reference)
 }
 
 /// R3: `import_tasks` stores a task for each request, and returns the IDs in order.
@@ -49,19 +55,31 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
 /// R4: `stream_updates` stores each update, answers at once with the task, and ends with the
 /// client's stream.
 pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = any_changes(T0..T2).prop_map(|changes| vec![task("a"), task("b"), update(changes), get(T0)]);
+    let changes = vec((T0..T2, select(vec![InProgress, Pending])), 1..5);
+    let scripts = changes.prop_map(|mut changes| {
+        changes.extend([(T0, Completed), (T1, Failed)]);
+        vec![task("a"), task("b"), update(changes), get(T0)]
+    });
+    property.cases(4).forall(scripts, responds_as_the_reference)
+}
 
-    let finished_task_is_frozen = vec![task("a"), update(vec![(T0, Failed), (T0, Pending)])];
-    let long_stream_loses_events = vec![
-        task("a"),
-        update_at_once([(T0, InProgress), (T0, Pending)].repeat(PAST_U8.into())),
-    ];
-    let fixed = [finished_task_is_frozen, long_stream_loses_events];
+/// R4: `stream_updates` also changes a task that is `Completed` or `Failed`.
+pub fn finished_task_accepts_updates(property: &mut PropertyRunner<Script>) -> Verdict {
+    let changes = vec![(T0, Failed), (T0, Pending), (T0, Completed), (T0, InProgress)];
+    property.every([vec![task("a"), update(changes), get(T0)]], responds_as_the_reference)
+}
 
-    property
-        .cases(4)
-        .forall(scripts, responds_as_the_reference)
-        .and_then(|| property.every(shrink::if_short(fixed), responds_as_the_reference))
+/// R4: `stream_updates` answers each update of a long stream, even if the client does not wait.
+pub fn long_update_stream_loses_no_event(property: &mut PropertyRunner<Script>) -> Verdict {
+    let changes = [(T0, InProgress), (T0, Pending)].repeat(PAST_U8.into());
+    let script = vec![task("a"), update_at_once(changes)];
+    property.every(shrink::if_short([script]), responds_as_the_reference)
+}
+
+/// R5: the first event of `watch_task` holds the watched task.
+pub fn watch_starts_with_its_task(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [task("a"), task("b"), watch(W0, T0), watch(W1, T1)];
+    property.every(shrink::never([script]), responds_as_the_reference)
 }
 
 /// R5: `watch_task` streams its task as it is, and then after each change by `stream_updates`.
@@ -74,11 +92,24 @@ pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Scr
         watch(W1, T1),
         update_at_once(vec![(T0, InProgress)]),
         events(W0, 1),
-        update_at_once(vec![(T1, Failed), (T0, Completed)]),
+        update_at_once(vec![(T1, Pending), (T0, Pending)]),
         events(W0, 1),
         events(W1, 1),
     ];
     property.every(shrink::never([script]), responds_as_the_reference)
+}
+
+/// R5: `watch_task` streams the change to `Completed` or `Failed` before the watch ends.
+pub fn watch_streams_the_final_status(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [Completed, Failed].map(|status| {
+        [
+            task("a"),
+            watch(W0, T0),
+            update_at_once(vec![(T0, status)]),
+            events(W0, 1),
+        ]
+    });
+    property.every(shrink::never(scripts), responds_as_the_reference)
 }
 
 /// Compares with the reference. A wrong `create_task` has its own rule, because most scripts only
