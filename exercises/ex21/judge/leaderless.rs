@@ -36,9 +36,14 @@ pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<S
     calls.extend([SetAvailable(1, false), Write(0, 3), SetAvailable(1, true), Read(0)]);
     let version_ignores_absent_nodes = script(Quorums { n: 2, r: 2, w: 1 }, Vec::new(), &calls);
 
+    // Node 0 misses a write, and is then the only available node.
+    let mut calls = vec![Write(0, 1), SetAvailable(0, false), Write(0, 2), SetAvailable(1, false)];
+    calls.extend([SetAvailable(2, false), SetAvailable(0, true), Read(0)]);
+    let stale_node_answers_alone = script(MAJORITY, Vec::new(), &calls);
+
+    let fixed = [version_ignores_absent_nodes, stale_node_answers_alone];
     let is_read = |case: &Case<'_>| check_history(case, reads_the_last_write);
-    let verdict = check(property, outages(false), reads_the_last_write)
-        .and_then(|| property.every([version_ignores_absent_nodes], is_read));
+    let verdict = check(property, outages(false), reads_the_last_write).and_then(|| property.every(fixed, is_read));
     property.require_progress(verdict, confirms_a_write(MAJORITY, &[Write(0, 1)]))
 }
 
