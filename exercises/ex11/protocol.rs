@@ -124,7 +124,9 @@ runner::protocol! {
         /// Connects the client to a node.
         fn connect(node: u32) => "sim.connect(\"node-{node}\");";
         /// Writes the [`bytes_of`] a value through the client's current node.
-        fn write_here(key: String, value: u8) -> Result<(), Refusal> => { format!("sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value)) };
+        fn write_here(key: String, value: u8) -> Result<(), Refusal> => {
+            format!("sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value))
+        };
         /// Reads a value through the client's current node.
         fn read_here(key: String, level: Level) -> Found => "sim.read({key:?}, {level:?}).await.map(|r| r.value)";
         /// Writes `count` times through a node, under a key that no step reads.
