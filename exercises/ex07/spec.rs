@@ -346,7 +346,14 @@ fn test_baggage() {
 /// R6: an event can have a severity.
 #[test]
 fn test_event_severity() {
-    let (tracer, _) = tracer_with(AlwaysOnSampler);
+    struct SamplesAll;
+    impl Sampler for SamplesAll {
+        fn should_sample(&self, _: &TraceContext, _: &str) -> bool {
+            true
+        }
+    }
+
+    let (tracer, _) = tracer_with(SamplesAll);
     let mut span = tracer.span("any").start();
     span.add_event("event");
     let mut event = span.end().events.remove(0);

@@ -55,6 +55,13 @@ enum Phase {
     Other,
 }
 
+impl Phase {
+    /// Returns `latest`, unless this phase is earlier, as that of a syntax error is.
+    fn at_latest(self, latest: Self) -> Self {
+        self.min(latest)
+    }
+}
+
 /// An edit that removes the code around one error.
 struct Removal {
     phase: Phase,
@@ -157,7 +164,7 @@ fn plan_file(
             && let Some(bytes) = locate_declaration(&submitted, item)
         {
             let part = RemovedPart::Module(shorten(&item.name));
-            add(Phase::Import.min(*phase), remove(text, bytes), part);
+            add(phase.at_latest(Phase::Import), remove(text, bytes), part);
         } else if item.keyword == "fn"
             && let Some((_, phase)) = own_places.clone().next()
             && let Some((patch, part)) = plan_function(text, &submitted, item, parent, exercise)
@@ -166,7 +173,7 @@ fn plan_file(
             if own_places.all(|(offset, _)| is_in_body(offset)) {
                 add(*phase, patch, part);
             } else {
-                add(Phase::Signature.min(*phase), patch, part);
+                add(phase.at_latest(Phase::Signature), patch, part);
             }
         }
     }
@@ -192,7 +199,8 @@ fn plan_function(
     };
 
     let declaration = locate_declaration(masked, function);
-    if declaration.is_none() {
+    let has_own_body = declaration.is_none();
+    if has_own_body {
         let patch = replace_body(masked, function)?;
         if hides_unsafe_code(&patch.0) {
             return None;

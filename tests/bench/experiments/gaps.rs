@@ -70,8 +70,7 @@ impl Gaps {
             }
         }
 
-        // Until a check has run, it is taken to favour the empty body. So each round lowers the
-        // bound of a gain, and only the gains that may still be too high need the next round.
+        // To save time, each round runs more checks only for the gains that may still be too high.
         trials.retain(|trial| trial.may_gain_too_much(setup, package));
         grade_empty(setup, package, &mut trials).await?;
         trials.retain(|trial| trial.may_gain_too_much(setup, package));
@@ -131,7 +130,8 @@ impl Gaps {
 }
 
 impl Trial {
-    /// Returns whether the gain would be too high if only `todo!()` failed the budgets.
+    /// Returns whether the gain is too high in the worst case: `todo!()` fails every budget, and the
+    /// empty body passes every check that has not run yet.
     fn may_gain_too_much(&self, setup: &Setup, package: &Package) -> bool {
         let mut unwritten = self.unwritten.clone();
         unwritten.extend(marks::list_checks(package, |it| it == CheckKind::Budget));

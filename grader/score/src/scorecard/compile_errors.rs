@@ -2,24 +2,29 @@
 
 use super::ExerciseScore;
 use moulinette_model::crates::{CrateRequest, RequestKind};
-use moulinette_model::verdict::{FindingKind, REMOVED_ITEM, REPLACED_FUNCTION};
+use moulinette_model::verdict::{Finding, FindingKind, REMOVED_ITEM, REPLACED_FUNCTION};
 
 impl ExerciseScore {
     /// Returns the names of the functions that were graded as placeholders.
     pub fn replaced_functions(&self) -> Vec<&str> {
-        self.list_names(REPLACED_FUNCTION)
+        let replaced = self.name_findings(REPLACED_FUNCTION);
+        replaced.map(|(name, _)| name).collect()
     }
 
-    /// Returns the names of the functions and `mod` lines that were left out.
-    pub fn removed_items(&self) -> Vec<&str> {
-        self.list_names(REMOVED_ITEM)
+    /// Returns each function or `mod` line that was left out, as `name (file:line)`. The line tells
+    /// two items with one name apart.
+    pub fn removed_items(&self) -> Vec<String> {
+        let mut items = Vec::new();
+        for (name, finding) in self.name_findings(REMOVED_ITEM) {
+            items.push(format!("{name} ({}:{})", finding.file, finding.line));
+        }
+        items
     }
 
-    /// Returns the argument `name` of each finding with this `rule`.
-    fn list_names(&self, rule: &str) -> Vec<&str> {
-        let findings = self.findings.iter().filter(|it| it.rule == rule);
-        let names = findings.filter_map(|it| it.message.args.get("name"));
-        names.map(|name| name.text.as_str()).collect()
+    /// Returns each finding with this `rule`, after the argument `name` of its message.
+    fn name_findings(&self, rule: &'static str) -> impl Iterator<Item = (&str, &Finding)> {
+        let findings = self.findings.iter().filter(move |it| it.rule == rule);
+        findings.filter_map(|it| Some((it.message.args.get("name")?.text.as_str(), it)))
     }
 
     /// Returns the later release that the work asks for, if its first error concerns that crate.

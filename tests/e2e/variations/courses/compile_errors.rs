@@ -108,7 +108,11 @@ fn an_item_that_still_does_not_compile_is_left_out() {
     let text = Vec::from_iter(report.stdout.split_whitespace()).join(" ");
     assert_contains(
         &text,
-        "Graded without: mod forgotten, Id::get, two, later, pinned, declared, closure",
+        "Graded without: mod forgotten (src/lib.rs:2), Id::get (src/lib.rs:8), two (src/lib.rs:9)",
+    );
+    assert_eq!(
+        list_names(&graded, "removed-item").join(", "),
+        "mod forgotten, Id::get, two, later, pinned, declared, closure"
     );
     assert_eq!(list_names(&graded, "replaced-function"), ["caller"]);
 }
