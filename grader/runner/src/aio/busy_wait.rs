@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::task::{Context, Poll, Wake, Waker};
 use std::time::Duration;
 
+use tokio::runtime::Handle;
 use tokio::time::{Instant, Sleep};
 
 use crate::std_hooks;
@@ -47,6 +48,8 @@ pub(crate) struct Throttled<F> {
     relay: Option<Arc<Relay>>,
     /// The paused clock's time at the last poll of `inner`.
     polled_at: Option<Instant>,
+    /// The number of the runtime's tasks after the last poll of `inner`.
+    tasks: usize,
     /// The number of yields in a row at `polled_at`.
     yields: u32,
     /// The start of the current busy wait, if there is one.
@@ -60,6 +63,7 @@ impl<F: Future + Unpin> Throttled<F> {
             inner,
             relay: None,
             polled_at: None,
+            tasks: 0,
             yields: 0,
             waiting_since: None,
             suspension: None,
@@ -133,19 +137,29 @@ impl<F: Future + Unpin> Future for Throttled<F> {
         let is_woken_by_task = relay.is_woken_by_task.swap(false, Relaxed);
         let waker = Waker::from(relay);
 
+        // A task that ends calls the waker of its `JoinHandle` outside any task, as a yield does.
+        let has_task_ended = count_tasks() < this.tasks;
+
         HAS_DRIVER_YIELDED.set(false);
         let poll = Pin::new(&mut this.inner).poll(&mut Context::from_waker(&waker));
         if poll.is_pending() {
             // Tokio also makes a task yield after it has done much work without waiting.
             let has_used_budget = !tokio::task::coop::has_budget_remaining();
-            this.count_poll(is_woken_by_task || has_used_budget || HAS_DRIVER_YIELDED.get());
+            let has_task_progressed = is_woken_by_task || has_task_ended;
+
+            this.tasks = count_tasks();
+            this.count_poll(has_task_progressed || has_used_budget || HAS_DRIVER_YIELDED.get());
         }
         poll
     }
 }
 
-/// A waker that notes whether a task has called it. Tokio calls the waker of a future that has
-/// yielded outside any task.
+fn count_tasks() -> usize {
+    Handle::current().metrics().num_alive_tasks()
+}
+
+/// A waker that notes whether a task has called it. After a yield, the caller is tokio's scheduler,
+/// and not a task.
 struct Relay {
     outer: Waker,
     is_woken_by_task: AtomicBool,
