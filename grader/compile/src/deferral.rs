@@ -26,8 +26,8 @@ mod tests;
 /// The most lexical errors of one file that a round looks at.
 const MAX_LEXICAL_ERRORS: usize = 256;
 
-/// The words with which an item can start. No line of a signature starts with such a word, except
-/// the first line.
+/// The words with which an item can start. A later line of a signature rarely starts with such a
+/// word.
 const ITEM_STARTS: [&str; 11] = [
     "async",
     "enum",
@@ -167,13 +167,19 @@ fn plan_file(
             add(phase.at_latest(Phase::Import), remove(text, bytes), part);
         } else if item.keyword == "fn"
             && let Some((_, phase)) = own_places.clone().next()
-            && let Some((patch, part)) = plan_function(text, &submitted, item, parent, exercise)
         {
+            // A signature without an error ends at its own body, however its lines start.
             let is_in_body = |offset| as_compiled.body.iter().any(|it| it.contains(offset));
-            if own_places.all(|(offset, _)| is_in_body(offset)) {
-                add(*phase, patch, part);
+            let (phase, declaration) = if own_places.all(|(offset, _)| is_in_body(offset)) {
+                (*phase, None)
             } else {
-                add(phase.at_latest(Phase::Signature), patch, part);
+                let declaration = locate_declaration(&submitted, item);
+                (phase.at_latest(Phase::Signature), declaration)
+            };
+
+            let plan = plan_function(text, &submitted, item, declaration, parent, exercise);
+            if let Some((patch, part)) = plan {
+                add(phase, patch, part);
             }
         }
     }
@@ -182,6 +188,7 @@ fn plan_file(
 
 /// Returns the edit of a `function` that has an error, and the part that the edit removes. `masked`
 /// is `text` without its lexical errors, and `parent` is the item around the function.
+/// `declaration` has the function's bytes if the function has no body of its own.
 ///
 /// The body is replaced first, wherever the error is, since an empty body is reported in the
 /// signature. If the body was not at fault, the error remains, and the function is removed.
@@ -189,6 +196,7 @@ fn plan_function(
     text: &str,
     masked: &str,
     function: &Item,
+    declaration: Option<Range<usize>>,
     parent: Option<&Item>,
     exercise: &Exercise,
 ) -> Option<(Patch, RemovedPart)> {
@@ -198,7 +206,6 @@ fn plan_function(
         !exercise.may_use(Module::Unsafe) && has_any_word(&masked[bytes.clone()], &["unsafe"])
     };
 
-    let declaration = locate_declaration(masked, function);
     let has_own_body = declaration.is_none();
     if has_own_body {
         let patch = replace_body(masked, function)?;

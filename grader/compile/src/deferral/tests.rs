@@ -41,6 +41,7 @@ fn an_error_removes_the_least_code() {
         ("impl A { fn f() {\n^x\n} }", "impl A { fn f() { todo!() \n\n} }", Other, body("A::f")),
         ("trait T { fn f() { ^x } }", "trait T { fn f() { todo!() } }", Other, body("T::f")),
         ("fn f() -> impl Future { ^x }", "fn f() -> impl Future { async { todo!() } }", Other, body("f")),
+        ("fn f(_:\nimpl Fn()) { ^x }", "fn f(_:\nimpl Fn()) { todo!() }", Other, body("f")),
         // A function goes if its error remains, or if it has no body.
         ("fn f(_: ^X) { todo!() } fn g() {}", " fn g() {}", Signature, function("f")),
         ("fn f() -> impl Fn() { ^todo!() }", "", Other, function("f")),
