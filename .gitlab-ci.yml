@@ -1,24 +1,32 @@
 default:
   image: rust:1.95.0
 
-# The shards share one build, so a shard without changed exercises ends at once.
-build:
+# Checks the rubrics, and finds out whether an exercise needs verification.
+plan:
   stage: build
+  # GitLab cannot compute a key in a script, so `.ci/gate` compares the key itself.
+  cache:
+    key: program-$CI_COMMIT_REF_SLUG
+    fallback_keys: [program-$CI_DEFAULT_BRANCH]
+    paths: [target/program]
+    when: always
   script:
-    - cargo build --locked --package moulinette --no-default-features
-    - strip target/debug/moulinette
+    - plan=$(bash .ci/gate plan)
+    - cp ".ci/gitlab-$plan.yml" target/next.yml
   artifacts:
-    paths: [target/debug/moulinette]
+    paths: [target/program, target/next.yml]
     expire_in: 1 day
 
-# Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
-# A change of the judge makes every record stale, and one job would then run for hours.
 verify:
-  parallel: 6
-  timeout: 3 hours
-  script:
-    - export MOULINETTE_PROGRAM=target/debug/moulinette
-    - bash .ci/verify-course --allow-host-loopback --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+  needs: [plan]
+  variables:
+    PARENT_PIPELINE_ID: $CI_PIPELINE_ID
+    PARENT_PIPELINE_SOURCE: $CI_PIPELINE_SOURCE
+  trigger:
+    include:
+      - artifact: target/next.yml
+        job: plan
+    strategy: depend
 
 # The other jobs run when the grader changes.
 .grader:
@@ -53,6 +61,14 @@ variations:
   script:
     - rustup component add clippy rustfmt
     - bash .ci/run variations other_courses
+
+# The records of the exercises do not cover the engine.
+references:
+  extends: .grader
+  timeout: 90 minutes
+  script:
+    - rustup component add clippy rustfmt
+    - bash .ci/run references
 
 audit:
   extends: .grader

@@ -10,29 +10,57 @@ env:
   RUST_RELEASE: "1.95.0"
 
 jobs:
-  # The shards share one build, so a shard without changed exercises ends at once.
-  build:
+  # Checks the rubrics, and finds out whether an exercise needs verification.
+  plan:
     runs-on: ubuntu-24.04
+    outputs:
+      plan: ${{ steps.plan.outputs.plan }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
 
-      - name: Build
+      - name: Compute the program's key
+        id: key
         run: |
-          rustup toolchain install "$RUST_RELEASE" --profile minimal --no-self-update
-          cargo "+$RUST_RELEASE" build --locked --package moulinette --no-default-features
+          key=$(bash .ci/gate key)
+          echo "key=$key" >>"$GITHUB_OUTPUT"
+
+      - uses: actions/cache/restore@v5
+        id: cache
+        continue-on-error: true
+        with:
+          path: target/program
+          key: program-${{ steps.key.outputs.key }}
+
+      - name: Build the program, unless it is cached
+        run: bash .ci/gate program
+
+      - uses: actions/cache/save@v5
+        if: steps.cache.outputs.cache-hit != 'true'
+        continue-on-error: true
+        with:
+          path: target/program
+          key: program-${{ steps.key.outputs.key }}
+
+      - name: Check the rubrics and the records
+        id: plan
+        run: |
+          plan=$(bash .ci/gate plan)
+          echo "plan=$plan" >>"$GITHUB_OUTPUT"
 
       - uses: actions/upload-artifact@v6
+        if: steps.plan.outputs.plan == 'shards'
         with:
           name: program
-          path: target/debug/moulinette
+          path: target/program
           if-no-files-found: error
           retention-days: 1
 
   # A change of the judge makes every record stale, and one job would then run for hours.
   shard:
-    needs: build
+    needs: plan
+    if: needs.plan.outputs.plan == 'shards'
     runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
@@ -46,7 +74,7 @@ jobs:
       - uses: actions/download-artifact@v6
         with:
           name: program
-          path: target/debug
+          path: target/program
 
       - name: Enable namespaces for the sandbox
         if: runner.environment == 'github-hosted'
@@ -56,13 +84,13 @@ jobs:
 
       - name: Verify
         run: |
-          MOULINETTE_PROGRAM=target/debug/moulinette bash .ci/verify-course \
+          MOULINETTE_PROGRAM=target/program/moulinette bash .ci/verify-course \
             --allow-host-loopback --shard "${{ matrix.shard }}/${{ strategy.job-total }}"
 
   # The status check to require. A skipped job counts as passed, so this job always runs.
   verify:
-    needs: shard
+    needs: [plan, shard]
     if: always()
     runs-on: ubuntu-24.04
     steps:
-      - run: test "${{ needs.shard.result }}" = success
+      - run: test "${{ needs.plan.outputs.plan }}" = done || test "${{ needs.shard.result }}" = success

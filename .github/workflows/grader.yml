@@ -1,4 +1,5 @@
-# Runs the grader's lints and tests, and audits the locked crates, when the grader changes.
+# Runs the grader's lints and tests, grades the references, and audits the locked crates, when the
+# grader changes.
 name: grader
 
 on:
@@ -30,6 +31,8 @@ jobs:
           - bash .ci/run lint
           - cargo test --locked
           - bash .ci/run variations other_courses
+          # The records of the exercises do not cover the engine.
+          - bash .ci/run references
     env:
       RUSTUP_TOOLCHAIN: "1.95.0"
     steps:

@@ -11,7 +11,7 @@ use moulinette_authoring::verify::{self, Problem, Review, Selection, Verificatio
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
-use moulinette_engine::grade::Grader;
+use moulinette_engine::grade::{Grader, listing};
 use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use sandbox::SandboxMode;
@@ -32,6 +32,9 @@ pub struct VerifyArgs {
     /// Skip the exercises that are unchanged since they were last found valid
     #[arg(long, conflicts_with_all = ["mutants", "seeds", "patterns", "no_cache"])]
     changed: bool,
+    /// Run no code: only name the exercises that would be verified
+    #[arg(long, conflicts_with_all = ["accept", "mutants", "seeds", "patterns"])]
+    dry_run: bool,
     /// Show the samples' verdicts for the new check ID, and add them to each expected.toml. Can
     /// be repeated
     #[arg(long, value_name = "ID", conflicts_with = "seeds")]
@@ -66,9 +69,13 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     }
     announce("reading the course", common);
 
-    // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let stored_course = super::sample::course_with_samples(common)?;
     let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
+    if args.dry_run && print_unlisted(&stored_course, &selected)? {
+        return Ok(Exit::Done);
+    }
+
+    // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let listed = selection::with_listings(&stored_course, &selected, common);
     if listed.is_err() {
         print_remaining_problems(&stored_course, &selected)?;
@@ -146,6 +153,21 @@ fn print_details(lines: impl IntoIterator<Item = impl Display>) -> Result<(), Cl
     Ok(())
 }
 
+/// Prints the line of `--dry-run` for an exercise that needs verification. `.ci/gate` reads it.
+fn print_pending(id: &ExerciseId) -> Result<(), CliError> {
+    output::print(&format!("{id} would be verified"))
+}
+
+/// Names the `selected` exercises whose `tests.lock` is out of date, and returns whether there are
+/// any. The course cannot then be read without compiling those exercises.
+fn print_unlisted(course: &Course, selected: &[ExerciseId]) -> Result<bool, CliError> {
+    let unlisted = listing::stale(course, selected);
+    for package in &unlisted {
+        print_pending(&package.exercise.id)?;
+    }
+    Ok(!unlisted.is_empty())
+}
+
 /// Prints the other problems of the `selected` exercises, whose tests could not be listed.
 fn print_remaining_problems(course: &Course, selected: &[ExerciseId]) -> Result<(), CliError> {
     for problem in verify::files::problems_without_rubrics(course, selected) {
@@ -203,6 +225,12 @@ fn verify_exercises(
             let review = Review::new(&grader.env.course, package, &catalog.rules);
             print_skipped(package, &review)?;
             are_all_valid &= review.problems.is_empty();
+            continue;
+        }
+
+        if args.dry_run {
+            print_pending(id)?;
+            print_details(records.as_ref().and_then(Records::describe_changes))?;
             continue;
         }
 

@@ -16,9 +16,13 @@ fn new_writes_a_course_that_verify_accepts_until_its_reference_breaks() {
     site.write(path, site.read(path).replace("= 100", "= 40"));
     let gate = "verify --changed --course course";
     assert_contains(&site.run(gate).expect(0).stdout, "example skipped");
+    let dry_run = || site.run(&format!("{gate} --dry-run")).expect(0).stdout;
+    assert!(!dry_run().contains("would be verified"));
 
     let path = "course/reference/example/src/lib.rs";
     site.write(path, site.read(path).replace("seen.insert", "!seen.insert"));
+
+    assert_contains(&dry_run(), "example would be verified");
 
     // Neither a partial run nor a failed run is recorded.
     site.run("verify --case template --course course").expect(0);

@@ -4,5 +4,6 @@
 mod support;
 
 mod course;
+mod gate;
 mod teaching;
 mod tidy;

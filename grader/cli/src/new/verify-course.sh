@@ -18,12 +18,6 @@ install_rust() {
   fi
 }
 
-# Optimising the program would take longer than it saves. Judges and budgets are still optimised.
-build_program() {
-  program=$work/debug/moulinette
-  cargo build --locked --package moulinette --no-default-features --target-dir "$work"
-}
-
 download_program() {
   program=$PWD/target/moulinette
   curl --fail --silent --show-error --location --retry 3 --url "$MOULINETTE_URL" |
@@ -36,8 +30,9 @@ if [[ -n ${MOULINETTE_PROGRAM-} ]]; then
   # The artifact of an earlier job may have lost its permissions.
   program=$MOULINETTE_PROGRAM
   chmod +x "$program"
-elif [[ -f grader/cli/Cargo.toml ]]; then
-  build_program
+elif [[ -f .ci/gate ]]; then
+  # The repository of the built-in course has the program's sources.
+  program=$(bash .ci/gate program)
 elif [[ -n ${MOULINETTE_URL-} ]]; then
   download_program
 elif [[ -f .ci/moulinette ]]; then
