@@ -99,10 +99,25 @@ class Pages(unittest.TestCase):
         marks = [float(row["mark"]) for row in self.grades.values() if row["mark"]]
         figures = dict(zip(self.texts("dt"), map(float, self.texts("dd"))))
         self.assertEqual((figures["Students"], figures["No mark"]), (300, 1))
-        self.assertAlmostEqual(figures["Mean"], statistics.mean(marks), delta=0.06)
-        self.assertAlmostEqual(figures["Median"], statistics.median(marks), delta=0.06)
-        bars = self.page.eval_on_selector_all("svg rect", "bars => bars.map(bar => bar.x.baseVal.value)")
-        self.assertEqual(len(set(bars)), len({min(mark // 5, 19) for mark in marks}))
+        self.assertAlmostEqual(figures["Mean"], statistics.mean(marks), delta=0.0051)
+        self.assertAlmostEqual(figures["Median"], statistics.median(marks), delta=0.0051)
+        bins = [min(mark // 5, 19) for mark in marks]
+        self.assertEqual(self.texts(".histogram > div"), [str(bins.count(at) or "") for at in range(20)])
+
+    def test_marks_are_rounded_as_in_the_grades(self):
+        for student in ["s000", "s001", "s020", "s210"]:
+            mark, _, ex00, _ = self.texts(f"[data-id={student}] td")
+            self.assertEqual([mark, ex00], [self.grades[student][column] for column in ["mark", "ex00"]])
+
+    def test_a_french_class_has_a_french_page_and_a_spreadsheet(self):
+        french = shutil.copytree(self.out, self.root / "french")
+        moulinette("rescore", french, "--apply", "--lang", "fr")
+        self.page.goto((french / "index.html").as_uri())
+        self.assertEqual(self.texts("h1"), ["Résultats de la classe : ex00, ex26"])
+        self.assertEqual(self.texts("[data-id=s020] td")[0], "45,00")
+        self.assertIn("aucun dépôt", self.texts("#attention td"))
+        self.assertEqual((french / "grades.csv").read_bytes(), (self.out / "grades.csv").read_bytes())
+        self.assertEqual([(it / "grades.ods").exists() for it in [self.out, french]], [False, True])
 
     def test_columns_sort_by_number_with_gaps_last(self):
         for heading in ["Mark", "ex00"]:
@@ -127,22 +142,31 @@ class Pages(unittest.TestCase):
         self.follow("[data-id=s001] td:last-child a")
         self.assertIn("lamport_times_respect_happened_before", self.page.inner_text(":target"))
 
-    def test_attention_comes_first_and_links_to_the_student(self):
-        self.assertEqual(self.texts("h2")[0], "Needs attention")
+    def test_marks_come_first_and_attention_links_to_the_student(self):
+        self.assertEqual(self.texts("h2")[0], "Marks")
+        self.page.click("nav a:has-text('Needs attention')")
         self.page.click("#attention tr:has-text('absent') a")
         self.assertIn(MARKUP_NAME, self.page.inner_text(":target"))
 
-    def test_uploads_show_teams_lateness_and_adjustments(self):
+    def test_tables_show_teams_lateness_and_adjustments(self):
         self.assertEqual(self.texts("#student-s030 td")[1], "red")
-        self.assertEqual(self.texts("#student-s020 td")[3:], ["2", "40 → 45 <i>Oral</i>"])
+        self.assertEqual(self.texts("[data-id=s020] td")[1], "2")
+        self.assertEqual(self.texts("#student-s020 td")[3], "40.00 → 45.00 <i>Oral</i>")
 
     def test_the_same_mistake_forms_a_group(self):
-        group = self.page.locator("details.check", has_text="40 students")
+        group = self.page.locator("details.card", has_text="40 students")
         group.locator("summary").click()
         self.assertIn(".merge(", group.locator("pre").inner_text())
         members = group.locator(".members a").all_text_contents()
         self.assertEqual(members, [f"Example s{number}" for number in range(210, 250)])
         self.screenshot("class")
+
+    def test_the_first_screen_has_the_marks(self):
+        self.page.set_viewport_size({"width": 1100, "height": 760})
+        self.assertLess(self.page.locator("#heat-map tbody tr").first.bounding_box()["y"], 600)
+        if "SCREENSHOTS" in os.environ:
+            self.page.screenshot(path=Path(os.environ["SCREENSHOTS"], "class-page.png"))
+            self.page.locator("#suspects").screenshot(path=Path(os.environ["SCREENSHOTS"], "class-review.png"))
 
     def test_only_checks_that_strong_students_fail_are_listed(self):
         # `searches-a-list` is correct but slow. The other mistakes belong to weaker students.
@@ -166,8 +190,9 @@ class Pages(unittest.TestCase):
 
         before = results()
         moulinette("similarity", self.out, "-e", "ex26")
+        self.assertFalse((self.out / "similarity/kept").exists())
         self.assertTrue(results() == before)
-        self.follow("#similarity a")
+        self.follow("#similarity")
         self.screenshot("similarity")
         # The ten untouched starters are identical too.
         self.assertEqual(self.texts("#identical td:last-child"), ["Example s001 (s001) · Example twin (twin)"])

@@ -113,6 +113,18 @@ class Report(unittest.TestCase):
         self.assertTrue(page.is_visible(":target > summary"))
         self.assertGreater(page.locator("#ex26 .arrow").count(), 0)
 
+    def test_an_exercise_starts_with_its_criteria_which_link_to_their_failures(self):
+        page = self.open()
+        exercise = next(it for it in self.card["exercises"] if it["id"] == "ex02")
+        table = page.locator("#ex02 > summary + .breakdown")
+        self.assertEqual(table.locator("tbody .meter").count(), len(exercise["criteria"]))
+        self.assertEqual(table.locator("tfoot .number").inner_text(), f"{exercise['mark']:.2f}")
+
+        link = table.locator("tr:has(.meter) a").last
+        link.click()
+        failure = page.locator("#ex02 > .failure").nth(int(link.inner_text()) - 1)
+        self.assertTrue(failure.evaluate("it => it.open && it.matches(':target')"))
+
     def test_the_keyboard_steps_through_a_raft_failure(self):
         page = self.open(viewport={"width": 1200, "height": 750})
         failure = self.expand(page, RAFT)

@@ -244,6 +244,11 @@ fn read_new_roster(
 ) -> Result<Option<Roster>, CliError> {
     let earlier_roster = class.state.latest_roster();
     if let Some(roster) = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)? {
+        let zone = roster.time_zone();
+        let zone = zone.as_ref().unwrap_or(&catalog.rules.time_zone);
+        if let Some(description) = files.describe_dates(zone) {
+            output::print(&description)?;
+        }
         return Ok(Some(roster));
     }
 

@@ -213,8 +213,9 @@ pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliErro
 
 fn summary(class: &Class, rows: &[Row<'_>]) -> String {
     format!(
-        "{}\nWrote grades.csv, index.html, reports/ and scorecards/ in `{}` (state {}).",
+        "{}\nWrote {}, index.html, reports/ and scorecards/ in `{}` (state {}).",
         count_grades(rows),
+        class.grade_files().join(", "),
         class.dir.display(),
         class.state.revision.number
     )

@@ -12,14 +12,17 @@ use crate::scoring::entry::{Entry, Scorer, stream};
 use crate::scoring::review;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::command_line;
+use moulinette_model::language::Language;
 use moulinette_report::class::ClassPage;
 
 pub(crate) mod grades;
 mod heading;
 pub(crate) mod page;
+mod spreadsheet;
 pub(crate) mod sync_reports;
 
 const GRADES: &str = "grades.csv";
+const SPREADSHEET: &str = "grades.ods";
 pub(super) const PAGE: &str = "index.html";
 
 /// A class whose outputs are up to date.
@@ -88,7 +91,8 @@ pub(super) fn publish<'a>(
 
     // Write the files that describe the whole class.
     let zone = &catalog.rules.time_zone;
-    writer.write(GRADES, &grades::render(&rows, &class.exercises(), zone)?)?;
+    let grades = grades::render(&rows, &class.exercises(), zone)?;
+    write_grades(class, &writer, &grades)?;
     writer.write(
         PAGE,
         page::render(class, class_page, &attention)?.as_bytes(),
@@ -121,13 +125,17 @@ pub(super) fn publish_students(
     page_lacks: usize,
 ) -> Result<bool, CohortError> {
     let old_grades = storage::read(&class.dir.join(GRADES))?.unwrap_or_default();
-    if !Ledger::read(&class.dir).is_unedited(GRADES, &storage::digest(&old_grades)) {
-        return Ok(false);
+    let ledger = Ledger::read(&class.dir);
+    for file in class.grade_files() {
+        let bytes = storage::read(&class.dir.join(file))?.unwrap_or_default();
+        if !ledger.is_unedited(file, &storage::digest(&bytes)) {
+            return Ok(false);
+        }
     }
 
     let mut students = Vec::from_iter(&class.state.students);
     students.retain(|student| ids.contains(&student.id));
-    let mut planned = BTreeSet::from([GRADES.to_owned()]);
+    let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
     for student in &students {
         planned.insert(student.scorecard_path());
         planned.insert(student.report_path());
@@ -147,11 +155,33 @@ pub(super) fn publish_students(
     let Some(new_grades) = grades::replace_lines(&old_grades, &new_lines) else {
         return Ok(false);
     };
-    writer.write(GRADES, &new_grades)?;
+    write_grades(class, &writer, &new_grades)?;
 
     writer.set_state(class.state.revision.number, page_lacks);
     writer.finish()?;
     Ok(true)
+}
+
+impl Class {
+    /// Returns the files of the class that have everybody's marks. The numbers of `grades.csv` are
+    /// English, so a class in another language also gets a spreadsheet.
+    pub fn grade_files(&self) -> Vec<&'static str> {
+        match self.state.language {
+            Language::English => vec![GRADES],
+            Language::French => vec![GRADES, SPREADSHEET],
+        }
+    }
+}
+
+/// Writes `grades`, the contents of `grades.csv`, into each of the [`Class::grade_files`].
+fn write_grades(class: &Class, writer: &Writer, grades: &[u8]) -> io::Result<()> {
+    writer.write(GRADES, grades)?;
+
+    if class.grade_files().contains(&SPREADSHEET) {
+        let copy = spreadsheet::convert(grades, class.exercises().len())?;
+        writer.write(SPREADSHEET, &copy)?;
+    }
+    Ok(())
 }
 
 /// Adds a remark to each of `rows` whose mark conflicts with a grade or an attempt in the LMS. The
@@ -182,7 +212,8 @@ fn add_conflicts_with_lms(
 fn begin_writing(class: &Class, untouched: &[String]) -> io::Result<Writer> {
     let state = &class.state;
 
-    let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
+    let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
+    planned.insert(PAGE.to_owned());
     for student in &state.students {
         if let Some(outcome) = state.marks.get(&student.id)
             && (outcome.status.has_mark() || outcome.status == Status::Awaiting)

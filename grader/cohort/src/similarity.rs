@@ -7,10 +7,12 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::disk::ledger::Writer;
+use crate::outputs::page::SIMILARITY_PAGE;
 use crate::{Class, SIMILARITY_FOLDER};
 use moulinette_course::Course;
 use moulinette_course::starters::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale;
 
 mod copydetect;
 mod corpus;
@@ -111,17 +113,21 @@ pub fn write_report(
     let (corpora, uploads_without_sources) = corpus::collect(class, course, exercises, &sources)?;
 
     // The pages are written last, so that a failed comparison leaves the earlier report intact.
+    let language = class.state.language;
     let mut report = Pages::new();
     let mut results = Vec::new();
     for corpus in corpora {
         let comparison = copydetect.compare(&corpus)?;
         let compared = Compared { corpus, comparison };
-        compared.add_pairs(&mut report)?;
+        locale::with(language, || compared.add_pairs(&mut report))?;
         progress(&compared.summarize());
         results.push(compared);
     }
-    let index = pages::index(&results, &uploads_without_sources, &class.state.time_zone());
-    report.insert("index.html".to_owned(), index);
+    let zone = class.state.time_zone();
+    let index = locale::with(language, || {
+        pages::index(&results, &uploads_without_sources, &zone)
+    });
+    report.insert(SIMILARITY_PAGE.to_owned(), index);
 
     let copies = replace_pages(&class.dir.join(SIMILARITY_FOLDER), &report)?;
     if copies > 0 {
@@ -154,6 +160,17 @@ mod tests {
     use std::fs;
 
     use super::*;
+
+    #[test]
+    fn the_first_report_keeps_no_copy_of_the_placeholder() {
+        let class = tempfile::tempdir().unwrap();
+        let folder = class.path().join(SIMILARITY_FOLDER);
+        crate::outputs::page::write_similarity_placeholder(&folder).unwrap();
+
+        let report = Pages::from([(SIMILARITY_PAGE.into(), "report".into())]);
+
+        assert_eq!(replace_pages(&folder, &report).unwrap(), 0);
+    }
 
     #[test]
     fn a_new_report_removes_only_unedited_pages() {

@@ -12,7 +12,7 @@ use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 pub use crate::language::Language;
 pub use failure::{TextKind, TextVisitor};
-pub use phrases::{Phrases, Translator, translate_phrase};
+pub use phrases::{Phrases, Translator, translate_phrase, translate_remark};
 pub use stored::create_message;
 pub use stored::translate_stored;
 

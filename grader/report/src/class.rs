@@ -1,11 +1,13 @@
 //! The class page: one static, self-contained HTML file for the course staff.
 //!
 //! Scorecards are added one at a time and reduced to counts, so a class is never held in memory.
+//! The page is in the current language, which must be the same while it is filled and rendered.
 
 use std::collections::BTreeMap;
 
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{Scorecard, State};
@@ -158,6 +160,7 @@ impl ClassPage {
         };
 
         if let Some(card) = card {
+            let card = &*card.in_language(locale::current());
             self.scale = card.scale;
             self.pass_mark = card.pass_mark;
             row.record_mark(card);
@@ -202,9 +205,18 @@ impl ClassPage {
         }
     }
 
+    /// Returns the number of students whose row `matches`.
+    fn count(&self, matches: impl Fn(&Row) -> bool) -> usize {
+        self.rows.iter().filter(|row| matches(row)).count()
+    }
+
     /// Renders the page. `similarity` is the relative URL of the similarity report.
     pub fn render(&self, similarity: &str) -> String {
-        let title = format!("Class results: {}", self.assignment);
+        let title = tr!(
+            "labelled",
+            label = tr!("class-title"),
+            text = self.assignment
+        );
         layout::document(&title, &sections::body(self, similarity))
     }
 }

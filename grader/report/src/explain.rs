@@ -10,7 +10,9 @@ use super::failures::{self, Failure, Section};
 use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
-use super::{Options, completion, gates, hand_marks, overall, replay_advice, stages, view};
+use super::{
+    Options, breakdown, completion, gates, hand_marks, overall, replay_advice, stages, view,
+};
 
 /// The most rows of calls in each failure of an exercise but the first.
 const MAX_CALL_ROWS: usize = 8;
@@ -148,10 +150,11 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
     }
 }
 
-/// Writes an exercise's mark, compiler errors, failures by requirement, lost points and findings to
+/// Writes an exercise's mark with its table, compiler errors, failures by requirement and findings to
 /// the terminal report `page`. The first argument of `page.text` is the indentation.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
     page.text(0, BOLD, &view::exercise_headline(card, exercise));
+    breakdown::write(page, card, exercise);
     if let Some(missing) = &exercise.missing_completion {
         page.text(2, WARNING, &tr!("completion-missing"));
         completion::write(page, missing);
@@ -190,10 +193,6 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         write_unfinished(page, exercise, &functions);
     }
 
-    page.blank();
-    for line in view::lost_points(exercise) {
-        page.text(2, PLAIN, &format!("- {line}"));
-    }
     write_findings(page, exercise);
 
     // End with the command that shows one check in full, using the first failed check as the

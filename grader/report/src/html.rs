@@ -7,7 +7,8 @@ use sha2::{Digest, Sha256};
 use moulinette_model::diagram::Diagram;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale::{self, tr};
-use moulinette_score::scorecard::{ExerciseScore, Scorecard};
+use moulinette_model::points::Points;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::markup::prose;
@@ -17,6 +18,7 @@ use super::{Heading, Options, completion, escape, gates, overall, view};
 pub(crate) mod failure;
 mod lanes;
 mod listing;
+mod mark_table;
 mod marked;
 mod plot;
 mod rows;
@@ -49,6 +51,10 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     // per event. To bound the size of the page, each diagram shows at most this many rows.
     let max_rows = max_rows(&sections);
 
+    let footnotes = overall::footnotes(card);
+    let mut notices = overall::general_notices(card);
+    notices.retain(|notice| !footnotes.contains(notice));
+
     // Browsers run no script but ours, even if some text were not escaped.
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
     let policy =
@@ -68,9 +74,10 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
                 h1 { (headline) }
                 @if let Some(heading) = &options.heading { (subject(heading)) }
                 @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
-                @for notice in overall::general_notices(card) { p.warning { (prose(&notice)) } }
+                @for notice in notices { p.warning { (prose(&notice)) } }
                 @for exercise in &card.exercises { (completion::html(exercise)) }
                 (overview(card, &sections))
+                @for note in footnotes { p.footnote { (note) } }
                 (marked::render(card, options))
                 @for section in &sections { (details(card, section, max_rows, options)) }
                 (listing::render(card, options))
@@ -151,15 +158,15 @@ fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
     }
 }
 
-/// Renders the table of exercises, each with its mark and the first thing to fix. `sections` has
-/// each submitted exercise with its failures, in the order in which to fix them.
+/// Renders the table of exercises, each with its mark, its deductions and the first thing to fix.
+/// `sections` has each submitted exercise with its failures, in the order in which to fix them.
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {
             tr {
                 th { (tr!("column-exercise")) }
                 th.number { (tr!("column-mark")) }
-                th { (tr!("column-checks")) }
+                th { (tr!("html-result")) }
                 th { (tr!("html-fix-first")) }
             }
             @for (exercise, failures) in sections {
@@ -167,18 +174,23 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                     td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
                     td.number.(mark_class(card, exercise)) {
                         (view::mark(card, exercise))
-                        // The points are limited (capped) if a critical check did not pass. That is
-                        // not stated while it is undecided because the check was inconclusive.
-                        @if exercise.cap.is_some() && !exercise.is_cap_undecided() { " " (tr!("is-capped")) }
                         @if exercise.provisional { " " (tr!("provisional")) }
                         div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}
                     }
-                    td { (prose(&view::state(exercise))) }
+                    td { (prose(&outcome(exercise))) (mark_table::summarize(card, exercise)) }
                     td { (first_fix(exercise, failures)) }
                 }
             }
         }
         @for line in overall::missing(card).iter().chain(&overall::submitted_mean(card)).chain(&overall::forgeable_points_line(card)) { p.faint { (line) } }
+    }
+}
+
+/// Returns the number of passed checks of `exercise`, or the reason why no check ran.
+fn outcome(exercise: &ExerciseScore) -> String {
+    match exercise.state {
+        State::Graded => view::summary(exercise),
+        _ => view::state(exercise),
     }
 }
 
@@ -213,10 +225,12 @@ fn details(
         .map(view::finding)
         .collect();
     let starts_with_failure = next_step::find_shown_check(exercise).is_some();
+    let is_open = view::has_details(exercise) || exercise.percentage < Points::FULL;
 
     html! {
-        details.exercise id=(exercise.id) open[view::has_details(exercise)] {
+        details.exercise id=(exercise.id) open[is_open] {
             summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }
+            (mark_table::render(card, exercise, failures))
             @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
             @if let Some(note) = view::compiler_note(card, exercise) { p.faint { (prose(&note)) } }
             @for line in view::stage_lines(exercise) { p { (prose(&line)) } }
@@ -225,7 +239,6 @@ fn details(
                     (failure::render(card, exercise, failure, max_rows, options))
                 }
             }
-            (list(&view::lost_points(exercise)))
             (list(&findings))
         }
     }

@@ -22,6 +22,7 @@ use moulinette_model::locale;
 use moulinette_model::points::Points;
 use moulinette_score::scorecard::{Audience, Scorecard};
 
+mod breakdown;
 pub mod class;
 pub mod classroom50;
 mod completion;

@@ -161,6 +161,12 @@ fn describe_rounding(card: &Scorecard) -> Option<String> {
     Some(tr!(message, step = rounding.step))
 }
 
+/// Returns the notices that only say how the overall mark is computed from the exercises.
+pub(crate) fn footnotes(card: &Scorecard) -> Vec<String> {
+    let notes = [describe_weights(card), describe_rounding(card)];
+    notes.into_iter().flatten().collect()
+}
+
 /// Names the exercises that could not be graded, with one line per reason.
 pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();

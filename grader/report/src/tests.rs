@@ -1,5 +1,6 @@
 //! Tests of all formats on one sample scorecard.
 
+mod breakdown;
 mod class;
 mod comments;
 mod gates;

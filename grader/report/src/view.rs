@@ -22,8 +22,8 @@ pub use check::{
 };
 pub(crate) use check::{measurement, rows, rule, stage_requirements};
 pub use deductions::{
-    cap, compile_error, compiler_note, costs_points, deductions, finding, findings, lateness,
-    lost_points, penalty_cause,
+    cap, compile_error, compiler_note, costs_points, deductions, describe_due_date, finding,
+    findings, lateness, lost_points, penalty_cause,
 };
 
 /// Maximum number of checks that are named in a sentence.

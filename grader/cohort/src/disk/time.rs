@@ -1,7 +1,7 @@
 //! Parses the times found in rosters and LMS exports.
 
 use jiff::Timestamp;
-use jiff::civil::{Date, DateTime};
+use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 
 const FRENCH_MONTHS: [&str; 12] = [
@@ -28,6 +28,9 @@ const MOODLE_FORMATS: [&str; 4] = [
     "%d %m %Y %H:%M",
 ];
 
+/// The formats of the time of day after a French date.
+const FRENCH_TIME_FORMATS: [&str; 4] = ["%H:%M:%S", "%H:%M", "%Hh%M", "%Hh"];
+
 /// Parses RFC 3339, allowing a space before the offset, as in `2027-01-05 12:00:00 -08:00`.
 pub(crate) fn parse_instant(text: &str) -> Option<Timestamp> {
     if let Ok(instant) = text.parse() {
@@ -52,6 +55,29 @@ pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
         date.at(23, 59, 59, 0)
     };
     zone.to_timestamp(local_time).ok()
+}
+
+/// Parses a French date such as `02/01/2027 18:00` in `zone`. A date alone means the end of that
+/// day. The year may have two digits, which is how a French LibreOffice (7.4) saves a time.
+pub(crate) fn parse_day_first(text: &str, zone: &TimeZone) -> Option<Timestamp> {
+    let words = Vec::from_iter(text.split_whitespace());
+    let (date, time) = match words[..] {
+        [date] => (date, "23:59:59"),
+        [date, time] | [date, "à", time] => (date, time),
+        _ => return None,
+    };
+
+    let (_, year) = date.rsplit_once('/')?;
+    let date_format = match year.len() {
+        2 => "%d/%m/%y",
+        4 => "%d/%m/%Y",
+        _ => return None,
+    };
+    let date = Date::strptime(date_format, date).ok()?;
+    let time = FRENCH_TIME_FORMATS
+        .iter()
+        .find_map(|format| Time::strptime(format, time).ok())?;
+    zone.to_timestamp(date.to_datetime(time)).ok()
 }
 
 /// Parses Moodle's long forms: `Saturday, 5 December 2026, 9:00 PM` and
@@ -93,5 +119,24 @@ mod tests {
             );
         }
         assert_eq!(parse("05/12/2026 21:00", &zone), None);
+    }
+
+    #[test]
+    fn a_french_date_starts_with_the_day() {
+        for (text, expected) in [
+            ("02/01/2027 18:00", Some("2027-01-02T18:00Z")),
+            ("02/01/27 18:00", Some("2027-01-02T18:00Z")),
+            ("2/1/2027 9:05:30", Some("2027-01-02T09:05:30Z")),
+            ("02/01/2027 à 18h30", Some("2027-01-02T18:30Z")),
+            ("02/01/2027 18h", Some("2027-01-02T18:00Z")),
+            ("02/01/2027", Some("2027-01-02T23:59:59Z")),
+            ("01/13/2027 18:00", None),
+            ("02/01/2027 6:00 PM", None),
+            ("02/01/027", None),
+            ("2027/01/02", None),
+        ] {
+            let expected = expected.map(|it| it.parse().unwrap());
+            assert_eq!(parse_day_first(text, &TimeZone::UTC), expected, "{text}");
+        }
     }
 }

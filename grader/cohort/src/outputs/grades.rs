@@ -31,6 +31,32 @@ const COLUMNS_AFTER_EXERCISES: [&str; 7] = [
     "notes",
 ];
 
+/// The type of the cells in a column.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CellType {
+    Text,
+    Mark,
+    Count,
+}
+
+/// Returns the type of each column of `header`, which has columns for this number of `exercises`.
+pub(super) fn list_cell_types(header: &csv::StringRecord, exercises: usize) -> Vec<CellType> {
+    // An exercise may be named like another column.
+    let first_exercise = COLUMNS_BEFORE_EXERCISES.len();
+    let exercise_columns = first_exercise..first_exercise + exercises;
+
+    let mut types = Vec::new();
+    for (column, title) in header.iter().enumerate() {
+        types.push(match title {
+            _ if exercise_columns.contains(&column) => CellType::Mark,
+            "mark" | "mark_at_most" | "automatic_part" => CellType::Mark,
+            "days_late" | "attempt" | "attempts" => CellType::Count,
+            _ => CellType::Text,
+        });
+    }
+    types
+}
+
 /// Returns a writer for a CSV file. The file starts with a byte order mark, which Excel needs to
 /// read UTF-8.
 pub(crate) fn writer() -> csv::Writer<Vec<u8>> {

@@ -1,27 +1,35 @@
 //! Fills in the class page, `index.html` in the class directory.
 
+use std::collections::BTreeSet;
 use std::io;
+use std::path::Path;
 
 use maud::html;
 
+use crate::disk::ledger::Writer;
 use crate::scoring::entry::{Entry, Scorer};
-use crate::{Attempt, AttentionList, Class, ClassState};
+use crate::{Attempt, AttentionList, Class, ClassState, Concern};
+use moulinette_model::locale::{self, Language, tr, translate_remark};
 use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, layout};
+use moulinette_report::markup::prose;
 
 /// The folder of the similarity report, relative to the class directory.
 pub const SIMILARITY_FOLDER: &str = "similarity";
+/// The front page of the similarity report, relative to its folder.
+pub(crate) const SIMILARITY_PAGE: &str = "index.html";
 
 /// Adds one student to the class's HTML page. `entry` has the student's row of grades and
 /// scorecard.
 pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) {
+    let language = scorer.class.state.language;
     let row = &entry.row;
     let student = row.student;
     let listed = class::Student {
         id: student.id.to_string(),
         name: student.name_or_id().to_owned(),
         report: student.report_path(),
-        note: row.reason.clone(),
+        note: translate_remark(&row.reason, language),
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
@@ -32,7 +40,7 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
             .collect(),
         counted: row.attempt,
     };
-    page.add(listed, entry.card.as_ref());
+    locale::with(language, || page.add(listed, entry.card.as_ref()));
 }
 
 /// Returns `attempt` as the page shows it, with its time in the course's zone.
@@ -55,24 +63,34 @@ pub(crate) fn render(
     mut page: ClassPage,
     attention: &AttentionList<'_>,
 ) -> io::Result<String> {
-    // The link always has a target, so that comparing need not score the class again.
-    let similarity = format!("{SIMILARITY_FOLDER}/index.html");
-    if !class.dir.join(&similarity).exists() {
-        class.write(&similarity, similarity_placeholder().as_bytes())?;
-    }
+    locale::with(class.state.language, || {
+        // The link always has a target, so that comparing need not score the class again.
+        let similarity = format!("{SIMILARITY_FOLDER}/{SIMILARITY_PAGE}");
+        if !class.dir.join(&similarity).exists() {
+            write_similarity_placeholder(&class.dir.join(SIMILARITY_FOLDER))?;
+        }
 
-    page.attention = list_attention(attention);
-    page.assignment = name_assignment(&class.state);
-    Ok(page.render(&similarity))
+        page.attention = list_attention(attention, class.state.language);
+        page.assignment = name_assignment(&class.state);
+        Ok(page.render(&similarity))
+    })
 }
 
-fn similarity_placeholder() -> String {
+/// Writes a page into `folder` that says how to compare the submissions. The folder's ledger
+/// records the page, so that the first comparison does not take it for a file of the instructor's.
+pub(crate) fn write_similarity_placeholder(folder: &Path) -> io::Result<()> {
     let command = command_line::for_other_machine(|| advise!("similarity .").to_string());
     let hint = html! {
-        nav { a href="../index.html" { "Class results" } }
-        p { "The submissions have not been compared. Run " code { (command) } " in the class directory." }
+        nav { a href="../index.html" { (tr!("class-title")) } }
+        p { (prose(&tr!("similarity-placeholder", command = command))) }
     };
-    layout::document("Similarity", &hint)
+    let page = layout::document(&tr!("similarity-title"), &hint);
+
+    let planned = BTreeSet::from([SIMILARITY_PAGE.to_owned()]);
+    let is_untouched = |file: &str| file != SIMILARITY_PAGE;
+    let writer = Writer::begin_except(folder, planned, |_, _| false, is_untouched)?;
+    writer.write(SIMILARITY_PAGE, page.as_bytes())?;
+    writer.finish()
 }
 
 /// Returns the name of the class's assignment, or else the list of its exercises.
@@ -90,12 +108,12 @@ fn name_assignment(state: &ClassState) -> String {
 }
 
 /// Returns the list of what needs attention, as a page shows it.
-fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
+fn list_attention(attention: &AttentionList<'_>, language: Language) -> Vec<class::Attention> {
     let mut items = Vec::new();
     for (item, students) in attention {
         items.push(class::Attention {
-            kind: item.concern.to_string(),
-            text: item.text.clone(),
+            kind: name_concern(item.concern),
+            text: translate_remark(&item.text, language),
             students: students
                 .iter()
                 .map(|student| student.id.to_string())
@@ -103,4 +121,9 @@ fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
         });
     }
     items
+}
+
+/// Returns the name of `concern` in the current language.
+fn name_concern(concern: Concern) -> String {
+    tr!("class-concern", kind = concern)
 }

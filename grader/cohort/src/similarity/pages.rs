@@ -9,7 +9,8 @@ use super::Compared;
 use super::copydetect::{MAX_PAIRS, Side};
 use super::corpus::{Author, Corpus};
 use moulinette_model::dates;
-use moulinette_report::class::layout::{document, share, sortable_heading, text};
+use moulinette_model::locale::tr;
+use moulinette_report::class::layout::{document, filter, share, sortable_heading, text};
 
 /// The most authors that are named for each of two similar solutions.
 const MAX_NAMES: usize = 3;
@@ -24,41 +25,33 @@ pub(super) fn index(results: &[Compared], unread: &[Author], zone: &TimeZone) ->
         .iter()
         .map(|result| result.corpus.exercise.as_str())
         .collect();
+    let now = dates::show(jiff::Timestamp::now(), zone);
     let body = html! {
-        nav { a href="../index.html" { "Class results" } }
-        p {
-            "Similar code is a reason to read both submissions, not proof of copying, and changes no mark. "
-            "Starter code, public tests, comments, layout and names are ignored."
-        }
-        p.faint {
-            "Compared " (exercises.join(", ")) " on " (dates::show(jiff::Timestamp::now(), zone))
-            ". Later uploads are not included. For the course staff only: these pages show solutions."
-        }
+        nav { a href="../index.html" { (tr!("class-title")) } }
+        p { (tr!("similarity-help")) }
+        p.faint { (tr!("similarity-compared", exercises = exercises.join(", "), time = now)) }
         (omissions(results, unread))
 
-        h2 { "Identical sources" }
+        h2 { (tr!("similarity-identical")) }
         (identical(results))
 
-        h2 { "Most similar pairs" }
-        p.faint {
-            "Up to " (MAX_PAIRS) " per exercise, however low they score. Look for pairs that stand out. "
-            "If an exercise's last pair still stands out, further similar pairs may be missing here."
-        }
+        h2 { (tr!("similarity-pairs")) }
+        p.faint { (tr!("similarity-pairs-help", count = MAX_PAIRS)) }
         (ranking(results))
     };
-    document("Similarity", &body)
+    document(&tr!("similarity-title"), &body)
 }
 
 /// Renders a warning for each piece of work that was not compared.
 fn omissions(results: &[Compared], unread: &[Author]) -> Markup {
     html! {
         @if !unread.is_empty() {
-            p.warning { "Not compared, because they have not been graded: " (names(unread, ALL)) }
+            p.warning { (tr!("similarity-not-graded")) " " (names(unread, ALL)) }
         }
         @for Compared { corpus, comparison } in results {
             @for &number in &comparison.skipped {
                 p.warning {
-                    "Too expensive to compare, read by hand: " (corpus.exercise) " of "
+                    (tr!("similarity-too-expensive", exercise = corpus.exercise)) " "
                     (names(&corpus.authors[number], ALL))
                 }
             }
@@ -70,16 +63,16 @@ fn omissions(results: &[Compared], unread: &[Author]) -> Markup {
 /// exercise.
 fn identical(results: &[Compared]) -> Markup {
     if results.iter().all(|result| result.identical().is_empty()) {
-        return html! { p { "None, apart from starter code." } };
+        return html! { p { (tr!("similarity-no-identical")) } };
     }
 
     html! {
         div.scroll.short {
             table id="identical" {
                 thead { tr {
-                    (sortable_heading("Exercise"))
-                    (sortable_heading("Copies"))
-                    (sortable_heading("Authors"))
+                    (sortable_heading(&tr!("column-exercise")))
+                    (sortable_heading(&tr!("similarity-copies")))
+                    (sortable_heading(&tr!("similarity-authors")))
                 } }
                 tbody {
                     @for result in results {
@@ -126,27 +119,27 @@ fn ranking(results: &[Compared]) -> Markup {
     pairs.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
 
     html! {
-        input type="search" data-filter="pairs" placeholder="Filter pairs" aria-label="Filter pairs";
+        (filter("pairs", pairs.len()))
         div.scroll {
             table id="pairs" {
                 thead {
                     tr {
-                        (sortable_heading("Similarity"))
-                        (sortable_heading("Exercise"))
-                        (sortable_heading("First"))
-                        (sortable_heading("Second"))
-                        th { "Code" }
+                        (sortable_heading(&tr!("similarity-title")))
+                        (sortable_heading(&tr!("column-exercise")))
+                        (sortable_heading(&tr!("similarity-first")))
+                        (sortable_heading(&tr!("similarity-second")))
+                        th { (tr!("class-code")) }
                     }
                 }
                 tbody {
                     @for pair in pairs {
                         tr {
-                            (share(pair.similarity, ""))
+                            (share("", pair.similarity, ""))
                             td { (pair.corpus.exercise) }
                             @for side in pair.sides {
                                 td { (names(&pair.corpus.authors[side.document], MAX_NAMES)) }
                             }
-                            td { a href=(pair.file) { "Passages" } }
+                            td { a href=(pair.file) { (tr!("similarity-passages")) } }
                         }
                     }
                 }
@@ -164,10 +157,10 @@ pub(super) fn pair_file(corpus: &Corpus, rank: usize) -> String {
 /// Renders the page that shows a pair of similar solutions side by side.
 pub(super) fn pair(corpus: &Corpus, pair: &[Side; 2]) -> io::Result<String> {
     let body = html! {
-        nav { a href="index.html" { "All pairs" } }
+        nav { a href="index.html" { (tr!("similarity-all-pairs")) } }
         div.sides { @for side in pair { (listing(corpus, side)?) } }
     };
-    let title = format!("Matching passages in {}", corpus.exercise);
+    let title = tr!("similarity-pair-title", exercise = corpus.exercise);
     Ok(document(&title, &body))
 }
 
@@ -183,7 +176,7 @@ fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
     Ok(html! {
         section {
             h2 { (names(&corpus.authors[side.document], MAX_NAMES)) }
-            p { (format!("{:.0}%", side.share * 100.0)) " of this code " mark { "also appears on the other side" } "." }
+            p { mark { (tr!("similarity-shared", percent = format!("{:.0}", side.share * 100.0))) } }
             div.scroll { @for file in files { (file) } }
         }
     })
@@ -215,10 +208,10 @@ fn names(authors: &[Author], limit: usize) -> Markup {
         @for (index, author) in authors.iter().take(limit).enumerate() {
             @if index > 0 { " · " }
             @match author {
-                Author::Reference => strong { "Reference solution" },
+                Author::Reference => strong { (tr!("similarity-reference")) },
                 Author::Upload(names) => (text(names)),
             }
         }
-        @if authors.len() > limit { " and " (authors.len() - limit) " more" }
+        @if authors.len() > limit { (tr!("and-more", names = "", count = authors.len() - limit)) }
     }
 }

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use super::worksheet_wording::{GROUP, Stage, Status};
+use super::worksheet_wording::{Stage, Status};
 use crate::Student;
 use crate::disk::sheet::{Sheet, SheetError};
 use moulinette_model::dates;
@@ -22,7 +22,7 @@ pub(crate) use columns::canvas_assignment;
 use columns::{Column, Columns};
 use deadlines::TOLERANCE;
 use parsing::LineError;
-pub(crate) use parsing::parse_lines;
+pub(crate) use parsing::{list_day_first_dates, parse_lines};
 
 /// The reason why a file is no roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -33,6 +33,8 @@ pub enum RosterError {
     NoStudents,
     #[error("two columns are headed `{heading}`; remove one")]
     RepeatedColumn { heading: String },
+    #[error("the columns `{first}` and `{second}` mean the same; remove one")]
+    SameMeaning { first: String, second: String },
     #[error("line {number}: {problem}")]
     Line { number: u64, problem: LineError },
 }
@@ -173,7 +175,8 @@ impl Roster {
             time_zone: None,
             course_zone: None,
             course_due: None,
-            has_moodle_groups: sheet.column(&["team"]).is_none() && sheet.column(GROUP).is_some(),
+            has_moodle_groups: !columns.has_own(Column::Team)
+                && columns.position(Column::Team).is_some(),
             is_from_download: false,
             is_synced: false,
         })

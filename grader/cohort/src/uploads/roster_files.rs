@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 
-use super::roster::{Roster, RosterError, name_zone};
+use super::roster::{Roster, RosterError, list_day_first_dates, name_zone};
+use crate::disk::sheet::Sheet;
 use crate::{CohortError, StudentId};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -96,6 +97,39 @@ impl RosterFiles<'_> {
         // Warn where Moodle's due dates or delays contradict the course.
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
+    }
+
+    /// Says how the dates that start with the day were read in `zone`, so that the instructor can
+    /// notice a wrong order. Each day has one line. Returns `None` if the files have no such date.
+    pub fn describe_dates(self, zone: &TimeZone) -> Option<String> {
+        // `read` has reported any file that is invalid.
+        let mut sheets = Vec::new();
+        for path in [self.roster, self.worksheet].into_iter().flatten() {
+            sheets.push(Sheet::parse(&fs_err::read(path).ok()?).ok()?);
+        }
+
+        let mut dates = Vec::new();
+        for sheet in &sheets {
+            for (time, text) in list_day_first_dates(sheet, zone).ok()? {
+                dates.push((time.to_zoned(zone.clone()), text));
+            }
+        }
+        if dates.is_empty() {
+            return None;
+        }
+        dates.sort();
+
+        let mut description =
+            "The roster has French headings, so its dates start with the day:".to_owned();
+        for day in dates.chunk_by(|(first, _), (second, _)| first.date() == second.date()) {
+            let (time, text) = &day[0];
+            let reading = time.strftime("%A %-d %B %Y, %R %Z");
+            description += &format!("\n  `{text}` is {reading}");
+            if day.len() > 1 {
+                description += &format!(" (and {} more on that day)", day.len() - 1);
+            }
+        }
+        Some(description)
     }
 
     /// Returns the first file and student that have a time without a UTC offset.

@@ -172,6 +172,21 @@ days-of-24-hours = 24-hour days
 calendar-days = calendar days in { $zone }
 lateness = submitted { $days } late: { $points } lost, { $kept } % of the mark kept ({ $kind }, rounded up; due { $due })
 lateness-without-penalty = submitted { $days } late ({ $kind }, rounded up; due { $due })
+breakdown-awaited = not marked yet
+breakdown-by-hand = marked by hand
+breakdown-lower-bound = at least these points, since a check is inconclusive
+breakdown-rescaled = Rescaled to the maximum while hand marks are awaited
+breakdown-largest-penalty = the maximum for this penalty
+breakdown-late = submitted { $days } late
+breakdown-kept = { $kept } % of the mark kept
+breakdown-due = due { $due } ({ $kind }, rounded up)
+breakdown-adjusted = adjusted by the instructor
+breakdown-provisional-mark = Provisional mark
+breakdown-failures =
+    { $count ->
+        [one] Failure
+       *[other] Failures
+    }
 
 ## One check
 
@@ -491,6 +506,7 @@ note-panic = { $count ->
     }: { $text }
 html-code = Your code
 html-more-lines = Lines that are not shown: { $count }
+html-result = Result
 html-fix-first = Fix first
 html-calls = Calls and results
 diagram-title = Space-time diagram
@@ -520,6 +536,165 @@ plot-size = Input size
 plot-time = CPU time
 plot-one-size = Cost of one operation ({ $unit }) at input size { $size }.
 plot-growth = CPU time of one operation, on logarithmic axes. Only the slope counts: the dashed line is the steepest growth allowed.
+
+## Class page
+
+class-title = Class results
+class-private = For the course staff only: this page shows every student's results.
+class-marks = Marks
+class-attention = Needs attention ({ $count })
+class-suspects = Checks to review
+class-failures = Common failures
+class-uncounted = Checks that do not count
+class-concepts = Concept mastery
+class-uploads = Uploads
+class-mean = Mean
+class-median = Median
+class-of-automatic-part = { $label } (automatic part)
+class-students = Students
+class-passed = Passed
+class-not-passed = Not passed
+class-undecided = Undecided
+class-awaiting = Awaiting hand marks
+class-no-mark = No mark
+class-histogram = Students by mark. The dashed line is the pass mark, { $mark }.
+class-awaiting-note = Students who await hand marks count with their automatic part, rescaled to the maximum, here and in each exercise.
+class-student = Student
+class-days-late = Days late
+class-submitted-mean = Mean of submitted work
+class-cell-awaiting = awaiting hand marks
+class-cell-no-mark = none
+class-table-help = Select a heading to sort, or a cell to open the report.
+class-key = Key: { $entries }.
+class-filter = Filter
+class-percent = { $value }%
+class-kind = Kind
+class-details = Details
+class-everybody = The class
+class-student-count = { $count } students
+class-group =
+    { $count ->
+        [one] { $count } student:
+       *[other] { $count } students:
+    }
+class-suspects-help = Students who pass most other checks fail these unusually often. Such a check may be hard, or it may demand something that the statement does not say.
+class-check = Check
+class-strong-failing = Strong students failing
+class-others-failing = Others failing
+class-examples = Examples
+class-concepts-help = A student has mastered a concept if all its checks pass in the exercises that they submitted.
+class-code = Code
+class-mastered-by = Mastered by
+class-failures-help = Students are grouped when they fail exactly the same checks, which often means the same mistake.
+class-with-failures = ({ $count } with failures)
+class-failed-checks = Not passed:
+class-no-group = In no group:
+class-all-checks = all { $count } checks
+class-example = Example from
+class-uncounted-help = These checks ran, but affect no mark. Compare the failures with the statement before you let a check count.
+class-reason = Reason: { $text }
+class-failed-by =
+    { $count ->
+        [one] failed by { $failed } of { $count } student
+       *[other] failed by { $failed } of { $count } students
+    }
+class-no-verdict = no verdict for { $count } more
+class-other-failures = With other failures:
+class-uploads-help = Of several attempts, the attempt that counts is in bold.
+class-id = ID
+class-team = Team
+class-attempts = Attempts
+class-adjustments = Adjustments
+similarity-title = Similarity
+similarity-placeholder = The submissions have not been compared. Run `{ $command }` in the class directory.
+similarity-help = Similar code is a reason to read both submissions, not proof of copying, and changes no mark. Starter code, public tests, comments, layout and names are ignored.
+similarity-compared = Compared { $exercises } on { $time }. Later uploads are not included. For the course staff only: these pages show solutions.
+similarity-not-graded = Not compared, because they have not been graded:
+similarity-too-expensive = Too expensive to compare, read by hand: { $exercise } of
+similarity-identical = Identical sources
+similarity-no-identical = None, apart from starter code.
+similarity-copies = Copies
+similarity-authors = Authors
+similarity-pairs = Most similar pairs
+similarity-pairs-help = Up to { $count } per exercise, however low they score. Look for pairs that stand out. If an exercise's last pair still stands out, further similar pairs may be missing here.
+similarity-first = First
+similarity-second = Second
+similarity-passages = Passages
+similarity-all-pairs = All pairs
+similarity-pair-title = Matching passages in { $exercise }
+similarity-shared = { $percent }% of this code also appears on the other side.
+similarity-reference = Reference solution
+# The kind of a remark. English uses the words of `grades.csv`.
+class-concern = { $kind }
+
+# The remarks that a class stores as English text. The rules of `runtime-phrases` apply.
+class-phrases =
+    .absent = no upload
+    .not-accepted = no accepted upload
+    .pending = not graded yet
+    .excused = excused: { $text }
+    .given-mark = no upload, so the mark is the one that you gave
+    .unused-comments = there is no upload and no mark, so the markers' comments are in no report
+    .empty = the upload has none of the exercises; check that it is for this assignment
+    .added-exercise = the upload was stored before { $id } was added to the class; grade a download that has it
+    .uncompiled = { $id } does not compile: { $text }
+    .partly-graded = { $id } was graded without the code that does not compile: { $text }
+    .partly-compiled = { $id } compiles in part: { $text }
+    .no-test = { $id } compiles with no test: { $text }
+    .refused = { $id } was not compiled: { $text }
+    .signature = { $id }: read the code before you accept the mark; the report says: { $text }
+    .capped = fails only because of the cap in { $place }; read the failed critical checks, and add an adjustment if the work should pass
+    .unsteady = { $check } both failed and passed without a fault of the host, so the mark is a range; look for code that depends on timing or chance before you grade again
+    .inconclusive = a check was inconclusive, so the mark is a range; the next grading tries it again
+    .completion = { $id } lacks the declarations of its completion, so the mark is a range; ask for a new upload, or give `rescore` the option `--require-completions` to make the lower bound final
+    .other-attempt = another attempt may be the best: { $cause }
+    .crate = { $id } needs a crate that the course lacks; { $phrase }
+    .folder = { $id } needs a folder that the upload lacks; { $phrase }
+    .source = { $id } needs something that is not from crates.io; { $phrase }
+    .allow-crate = give `cohort` the option `--allow-crate { $name }` or { $option }
+    .refuse-crate = wait for another upload, or give `cohort` the option { $option }
+    .awaiting = awaiting hand marks: { $phrase }, then run `{ $command }`
+    .fill-in = fill in { $names } with `{ $command }`
+    .waiting-points = check the points that wait for { $names }
+    .disputed = awaiting hand marks: some points disagree, have a mistake, or must be given again
+    .withheld = the report leaves out hidden checks; run `{ $command }` after { $time }
+    .no-owner = `{ $name }` fits nobody on the roster; to assign it, name it in the roster's `upload` column
+    .possible-owner = `{ $name }` may be the work of { $ids }, but { $phrase }; to confirm, name it in the roster's `upload` column
+    .other-uploads = the roster names other uploads
+    .no-fit = no identifier or name fits
+    .inexact = the fit is not exact, or a number, name or email address differs
+    .several-fit = several students or teams fit
+    .team-and-student = the name is that of a team and of a student
+    .no-team = that team name stands for having no team
+    .namesakes = the same name appears with different numbers or addresses
+    .suggested = to confirm the suggested owners, check `{ $path }` and give it as `--roster`
+    .more-work = `{ $name }` may be more work of { $id }; if so, name both uploads in a roster's `upload` column
+    .unknown-upload = there is no upload `{ $name }`; correct the roster's `upload` column
+    .unknown-columns = ignoring unknown roster columns: { $text }; the known ones are { $names }
+    .unlisted = missing from the latest roster, and kept; `--remove ID` takes a student out of the class
+    .former-member = { $id } is missing from the latest roster, but still counts as a member of team { $text }
+    .removed = { $id } was removed, but is in the latest download or roster; `--reinstate { $name }` undoes that
+    .not-uploads = these entries are not uploads: { $text }; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs
+    .forgotten-assignment = no upload has an exercise outside `{ $name }`, but others such as { $id } count as 0; to grade only that assignment, add `--assignment { $text } --confirm`
+    .new-exercises = the course now also has { $ids }, which this class leaves out; when you next grade it, name the exercises that count with `--exercise`
+    .kept = `{ $file }` had contents of yours, which are now in `{ $copy }`
+    .no-due-date = extensions have no effect, because course.toml sets no due date
+    .no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
+    .late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`
+    .same-time = the attempt that counts has the time of an earlier one; give a roster with its own time
+    .unused-time = the roster gives the time { $time }, but the class has no upload from then; grade a download that has it, or give the roster without a download to correct the last upload's time
+    .early-files = the submission was saved after the due date, but its files are older; if the work was on time, grant an extension in Moodle
+    .moodle-late = Moodle shows late work, but nothing is deducted: `rubrics/course.toml` sets no due date
+    .later-attempt = attempt { $count } counts by your choice, although attempt { $number } arrived later
+    .no-attempt = `{ $name }` is not an attempt, and the mark is for other work: { $text }
+    .several-attempts = the upload has several attempts, oldest first: { $text }
+    .several-versions = the upload has several versions of the work, and nothing says which is the latest: { $text }
+    .other-sources = the upload has other sources in { $text }, which were not graded; check that they are not the work
+    .draft = uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`
+    .later-draft = the latest attempt is a draft; the mark of the last submitted upload is sent only with `--export-anyway unsubmitted`
+    .reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
+    .lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
+    .unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
 
 ## Platform reports
 

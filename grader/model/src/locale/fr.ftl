@@ -32,7 +32,7 @@ no-mark = Pas de note : la correction est incomplète
 no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `{ $command }`
 mark = Note { $mark } / { $scale }
 mark-automatic = Partie automatique { $mark } / { $scale } (ramenée au maximum ; en attente de la correction manuelle)
-mark-letter = mention { $letter }
+mark-letter = lettre { $letter }
 mark-passed = validé (seuil { $threshold })
 mark-not-passed = non validé (seuil { $threshold })
 mark-undecided = indécis (seuil { $threshold })
@@ -180,6 +180,21 @@ days-of-24-hours = jours de 24 heures
 calendar-days = jours calendaires, fuseau { $zone }
 lateness = rendu avec { $days } de retard : { $points } en moins, il reste { $kept } % de la note ({ $kind }, tout jour entamé compte ; échéance { $due })
 lateness-without-penalty = rendu avec { $days } de retard ({ $kind }, tout jour entamé compte ; échéance { $due })
+breakdown-awaited = pas encore corrigé
+breakdown-by-hand = corrigé à la main
+breakdown-lower-bound = au moins ces points, car une vérification est indécise
+breakdown-rescaled = Ramené au maximum en attendant la correction manuelle
+breakdown-largest-penalty = le maximum pour cette pénalité
+breakdown-late = rendu avec { $days } de retard
+breakdown-kept = il reste { $kept } % de la note
+breakdown-due = échéance { $due } ({ $kind }, tout jour entamé compte)
+breakdown-adjusted = ajusté par l'enseignant
+breakdown-provisional-mark = Note provisoire
+breakdown-failures =
+    { $count ->
+        [one] Échec
+       *[other] Échecs
+    }
 
 ## One check
 
@@ -495,6 +510,7 @@ note-panic = { $count ->
     } : { $text }
 html-code = Votre code
 html-more-lines = Lignes non affichées : { $count }
+html-result = Résultat
 html-fix-first = À corriger d'abord
 html-calls = Appels et résultats
 diagram-title = Diagramme espace-temps
@@ -524,6 +540,186 @@ plot-size = Taille de l'entrée
 plot-time = temps CPU
 plot-one-size = Coût d'une opération ({ $unit }) pour une entrée de taille { $size }.
 plot-growth = Temps CPU d'une opération, en échelles logarithmiques. Seule la pente compte : la ligne en tirets est la plus forte croissance permise.
+
+## Class page
+
+class-title = Résultats de la classe
+class-private = Réservé à l'équipe enseignante : cette page montre les résultats de tous les étudiants.
+class-marks = Notes
+class-attention = À examiner ({ $count })
+class-suspects = Vérifications à revoir
+class-failures = Échecs fréquents
+class-uncounted = Vérifications qui ne comptent pas
+class-concepts = Maîtrise des notions
+class-uploads = Dépôts
+class-mean = Moyenne
+class-median = Médiane
+class-of-automatic-part = { $label } (partie automatique)
+class-students = Étudiants
+class-passed = Validés
+class-not-passed = Non validés
+class-undecided = Indécis
+class-awaiting = À corriger à la main
+class-no-mark = Sans note
+class-histogram = Étudiants par note. Les tirets marquent le seuil, { $mark }.
+class-awaiting-note = En attendant la correction manuelle, un étudiant compte avec sa partie automatique, ramenée au maximum, ici comme dans chaque exercice.
+class-student = Étudiant
+class-days-late = Jours de retard
+class-submitted-mean = Moyenne des rendus
+class-cell-awaiting = à corriger à la main
+class-cell-no-mark = aucune
+class-table-help = Choisissez un en-tête pour trier, ou une case pour ouvrir le rapport.
+class-key = Légende : { $entries }.
+class-filter = Filtrer
+class-percent = { $value } %
+class-kind = Type
+class-details = Détails
+class-everybody = La classe
+class-student-count = { $count } étudiants
+class-group =
+    { $count ->
+        [one] { $count } étudiant :
+       *[other] { $count } étudiants :
+    }
+class-suspects-help = Les étudiants qui réussissent presque tout le reste y échouent anormalement souvent. Une telle vérification est peut-être difficile, ou exige ce que l'énoncé ne dit pas.
+class-check = Vérification
+class-strong-failing = Échecs des meilleurs
+class-others-failing = Échecs des autres
+class-examples = Exemples
+class-concepts-help = Un étudiant maîtrise une notion si toutes les vérifications de cette notion réussissent dans les exercices qu'il a rendus.
+class-code = Code
+class-mastered-by = Maîtrisée par
+class-failures-help = Les étudiants d'un groupe échouent exactement aux mêmes vérifications, ce qui signale souvent la même erreur.
+class-with-failures = ({ $count } avec des échecs)
+class-failed-checks = Non réussies :
+class-no-group = Hors de tout groupe :
+class-all-checks = les { $count } vérifications
+class-example = Exemple tiré du rendu de
+class-uncounted-help = Ces vérifications ont été lancées, mais ne changent aucune note. Comparez les échecs à l'énoncé avant de faire compter une vérification.
+class-reason = Motif : { $text }
+class-failed-by =
+    { $count ->
+        [one] échec pour { $failed } sur { $count } étudiant
+       *[other] échec pour { $failed } sur { $count } étudiants
+    }
+class-no-verdict = pas de verdict pour { $count } de plus
+class-other-failures = Avec d'autres échecs :
+class-uploads-help = Parmi plusieurs tentatives, celle qui compte est en gras.
+class-id = Identifiant
+class-team = Équipe
+class-attempts = Tentatives
+class-adjustments = Ajustements
+similarity-title = Similarité
+similarity-placeholder = Les rendus n'ont pas été comparés. Lancez `{ $command }` dans le dossier de la classe.
+similarity-help = Un code similaire invite à lire les deux rendus, mais ne prouve pas une copie et ne change aucune note. Le code fourni, les tests publics, les commentaires, la mise en page et les noms sont ignorés.
+similarity-compared = Comparaison de { $exercises }, le { $time }. Les dépôts ultérieurs n'y figurent pas. Réservé à l'équipe enseignante : ces pages montrent des solutions.
+similarity-not-graded = Non comparés, car non corrigés :
+similarity-too-expensive = Trop coûteux à comparer, à lire vous-même : { $exercise } de
+similarity-identical = Sources identiques
+similarity-no-identical = Aucune, hormis le code fourni.
+similarity-copies = Exemplaires
+similarity-authors = Auteurs
+similarity-pairs = Paires les plus similaires
+similarity-pairs-help = Jusqu'à { $count } par exercice, même si leur score est faible. Cherchez les paires qui se détachent. Si la dernière paire d'un exercice se détache encore, d'autres paires similaires manquent peut-être.
+similarity-first = Premier
+similarity-second = Second
+similarity-passages = Passages
+similarity-all-pairs = Toutes les paires
+similarity-pair-title = Passages communs dans { $exercise }
+similarity-shared = { $percent } % de ce code figure aussi de l'autre côté.
+similarity-reference = Solution de référence
+# The kind of a remark. English uses the words of `grades.csv`.
+class-concern =
+    { $kind ->
+        [failed] incident
+        [pending] en attente
+        [conflict] conflit
+        [unmatched] non attribué
+        [draft] brouillon
+        [awaiting] à corriger
+        [provisional] provisoire
+        [uncompiled] compilation
+        [refused] refusé
+        [capped] plafonné
+        [empty] vide
+        [decision] décision
+        [attempts] tentatives
+        [time] date
+        [roster] liste
+        [teacher] enseignant
+        [withheld] masqué
+        [ignored] ignoré
+       *[other] { $kind }
+    }
+
+# The remarks that a class stores as English text. The rules of `runtime-phrases` apply.
+class-phrases =
+    .absent = aucun dépôt
+    .not-accepted = aucun dépôt accepté
+    .pending = pas encore corrigé
+    .excused = dispense : { $text }
+    .given-mark = aucun dépôt ; la note est donc celle que vous avez donnée
+    .unused-comments = sans dépôt ni note, les commentaires des correcteurs ne figurent dans aucun rapport
+    .empty = le dépôt ne contient aucun des exercices ; vérifiez qu'il concerne ce devoir
+    .added-exercise = le dépôt a été enregistré avant l'ajout de { $id } à la classe ; corrigez un téléchargement qui contient cet exercice
+    .uncompiled = { $id } ne compile pas : { $text }
+    .partly-graded = { $id } a été noté sans le code qui ne compile pas : { $text }
+    .partly-compiled = { $id } ne compile qu'en partie : { $text }
+    .no-test = { $id } ne compile avec aucun test : { $text }
+    .refused = { $id } n'a pas été compilé : { $text }
+    .signature = { $id } : lisez le code avant d'accepter la note ; le rapport indique : { $text }
+    .capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vérifications critiques en échec, et ajoutez un ajustement si le travail doit être validé
+    .unsteady = { $check } a tantôt échoué, tantôt réussi, sans incident de la machine ; la note est donc un intervalle ; cherchez du code qui dépend du temps ou du hasard avant de relancer la correction
+    .inconclusive = une vérification est indécise ; la note est donc un intervalle ; la prochaine correction réessaiera
+    .completion = il manque à { $id } les déclarations de son complément ; la note est donc un intervalle ; demandez un nouveau dépôt, ou donnez à `rescore` l'option `--require-completions` pour rendre la borne basse définitive
+    .other-attempt = une autre tentative est peut-être la meilleure : { $cause }
+    .crate = { $id } a besoin d'une crate que le cours ne propose pas ; { $phrase }
+    .folder = { $id } a besoin d'un dossier qui manque au dépôt ; { $phrase }
+    .source = { $id } a une dépendance qui ne vient pas de crates.io ; { $phrase }
+    .allow-crate = donnez à `cohort` l'option `--allow-crate { $name }` ou { $option }
+    .refuse-crate = attendez un autre dépôt, ou donnez à `cohort` l'option { $option }
+    .awaiting = en attente de la correction manuelle : { $phrase }, puis lancez `{ $command }`
+    .fill-in = notez { $names } avec `{ $command }`
+    .waiting-points = vérifiez les points en attente pour { $names }
+    .disputed = en attente de la correction manuelle : des points sont en désaccord, erronés ou à redonner
+    .withheld = le rapport omet les vérifications cachées ; lancez `{ $command }` après { $time }
+    .no-owner = `{ $name }` ne correspond à personne dans la liste ; pour attribuer ce dépôt, nommez-le dans la colonne `upload` de la liste
+    .possible-owner = `{ $name }` est peut-être le travail de { $ids }, mais { $phrase } ; pour confirmer, nommez ce dépôt dans la colonne `upload` de la liste
+    .other-uploads = la liste nomme d'autres dépôts
+    .no-fit = aucun identifiant ni aucun nom ne correspond
+    .inexact = la correspondance n'est pas exacte, ou un numéro, un nom ou une adresse diffère
+    .several-fit = plusieurs étudiants ou équipes correspondent
+    .team-and-student = ce nom est celui d'une équipe et d'un étudiant
+    .no-team = ce nom d'équipe signifie l'absence d'équipe
+    .namesakes = le même nom figure avec des numéros ou des adresses différents
+    .suggested = pour confirmer les attributions proposées, vérifiez `{ $path }` et donnez ce fichier à `--roster`
+    .more-work = `{ $name }` est peut-être aussi un travail de { $id } ; si oui, nommez les deux dépôts dans la colonne `upload` d'une liste
+    .unknown-upload = le dépôt `{ $name }` n'existe pas ; corrigez la colonne `upload` de la liste
+    .unknown-columns = colonnes inconnues de la liste, ignorées : { $text } ; les colonnes connues sont { $names }
+    .unlisted = absent de la dernière liste, et conservé ; `--remove ID` retire un étudiant de la classe
+    .former-member = { $id } est absent de la dernière liste, mais compte encore dans l'équipe { $text }
+    .removed = { $id } a été retiré, mais figure dans le dernier téléchargement ou la dernière liste ; `--reinstate { $name }` annule ce retrait
+    .not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour corriger un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
+    .forgotten-assignment = aucun dépôt n'a d'exercice hors de `{ $name }`, mais d'autres, comme { $id }, comptent pour 0 ; pour ne corriger que ce devoir, ajoutez `--assignment { $text } --confirm`
+    .new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
+    .kept = `{ $file }` contenait vos modifications, qui sont maintenant dans `{ $copy }`
+    .no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
+    .no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez `remis le` dans une liste
+    .late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne `remis le`
+    .same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
+    .unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; corrigez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
+    .early-files = le travail a été enregistré après l'échéance, mais ses fichiers sont plus anciens ; s'il était à l'heure, accordez une prolongation dans Moodle
+    .moodle-late = Moodle signale des retards, mais rien n'est déduit : `rubrics/course.toml` ne fixe aucune échéance
+    .later-attempt = la tentative { $count } compte selon votre choix, bien que la tentative { $number } soit arrivée plus tard
+    .no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
+    .several-attempts = le dépôt contient plusieurs tentatives, de la plus ancienne à la plus récente : { $text }
+    .several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique la plus récente : { $text }
+    .other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été corrigées ; vérifiez qu'il ne s'agit pas du travail
+    .draft = déposé dans Moodle, mais non remis ; la note n'est exportée qu'avec `--export-anyway unsubmitted`
+    .later-draft = la dernière tentative est un brouillon ; la note du dernier dépôt remis n'est envoyée qu'avec `--export-anyway unsubmitted`
+    .reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
+    .lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
+    .unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
 
 ## Platform reports
 

@@ -172,6 +172,36 @@ fn every_runtime_phrase_is_in_the_code() {
     assert_eq!(missing, [""; 0]);
 }
 
+/// A remark that is reworded in the code would otherwise lose its translation unnoticed.
+#[test]
+fn every_class_phrase_is_in_the_code() {
+    let code = String::from_iter(code().split("\\\n").map(str::trim_start));
+    let is_in_code = |part: &str| code.contains(part.trim_matches([' ', ':', ';']));
+
+    let mut missing = attributes("class-phrases", Language::English);
+    missing.retain(|phrase| {
+        let Template { start, variables } = Template::parse(phrase);
+        !is_in_code(&start) || variables.iter().any(|it| !is_in_code(&it.following))
+    });
+    assert_eq!(missing, [""; 0]);
+}
+
+#[test]
+fn a_remark_of_a_class_is_translated_around_its_quotations() {
+    for (english, french) in [
+        ("no upload", "aucun dépôt"),
+        ("excused: no upload", "dispense : no upload"),
+        (
+            "ex00 does not compile: src/lib.rs:3: expected `;`, found `)`",
+            "ex00 ne compile pas : src/lib.rs:3: expected `;`, found `)`",
+        ),
+        ("an unknown remark", "an unknown remark"),
+    ] {
+        assert_eq!(translate_remark(english, Language::French), french);
+        assert_eq!(translate_remark(english, Language::English), english);
+    }
+}
+
 #[test]
 fn a_phrase_is_translated_only_as_a_whole() {
     for (english, french) in [

@@ -2,56 +2,82 @@
 
 use maud::{Markup, html};
 
-use super::layout::sortable_heading;
-use super::{ClassPage, Row};
-use crate::escape;
+use super::layout::{filter, sortable_heading};
+use super::{Cell, ClassPage, Row};
+use crate::{escape, view};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::{decimal, tr};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::State;
 
-/// Renders the table of marks by student and exercise, with a legend, a search box, a row per
-/// student and a last row of means.
+/// The symbol that follows a provisional mark.
+const PROVISIONAL: &str = "*";
+/// The symbols that stand for an exercise without points, each with the message that explains it.
+const SYMBOLS: [(State, &str, &str); 4] = [
+    (State::Missing, "–", "state-missing"),
+    (State::BuildFailed, "×", "state-build-failed"),
+    (State::Refused, "!", "state-refused"),
+    (State::Unfinished, "?", "state-unfinished"),
+];
+
+/// Renders the table of marks by student and exercise, with a last row of means and a key. Marks
+/// are rounded as in `grades.csv`.
 pub(super) fn render(page: &ClassPage) -> Markup {
+    let has_late_work = page.count(|row| row.student.days_late > 0) > 0;
+
     html! {
-        p.faint {
-            "Click a heading to sort, or a cell to open the report. "
-            "Key: – not submitted, × does not compile, ! refused, ? not graded, * provisional."
-            // Hand marks are points that an instructor gives. Checks decide the automatic part.
-            @if page.rows.iter().any(|row| row.is_awaiting) {
-                " While hand marks are awaited, the exercises show their automatic part, rescaled to the maximum."
-            }
-        }
-        input type="search" data-filter="heat-map" placeholder="Filter students" aria-label="Filter students";
+        (filter("heat-map", page.rows.len()))
         div.scroll {
             table id="heat-map" {
                 thead { tr {
-                    (sortable_heading("Student")) (sortable_heading("Mark"))
+                    (sortable_heading(&tr!("class-student")))
+                    (sortable_heading(&tr!("column-mark")))
+                    @if has_late_work { (sortable_heading(&tr!("class-days-late"))) }
                     @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
                 } }
-                tbody { @for row in &page.rows { (student(page, row)) } }
+                tbody { @for row in &page.rows { (student(page, row, has_late_work)) } }
                 tfoot { tr {
-                    th { "Mean of submitted work" } td {}
+                    th { (tr!("class-submitted-mean")) }
+                    td {}
+                    @if has_late_work { td {} }
                     @for id in page.exercises.keys() {
-                        @if let Some(mean) = mean(page, id) {
-                            td class=(shade_class(mean, page.scale)) { (round_for_cell(mean, page.scale)) }
-                        } @else { td {} }
+                        td { @if let Some(mean) = mean(page, id) { (decimal(mean.number())) } }
                     }
                 } }
             }
         }
+        p.footnote { (tr!("class-table-help")) " " (key(page)) }
     }
 }
 
+/// Explains the symbols that the table uses.
+fn key(page: &ClassPage) -> String {
+    let cells = Vec::from_iter(page.rows.iter().flat_map(|row| row.cells.values()));
+
+    let mut entries = Vec::new();
+    for (_, symbol, message) in SYMBOLS {
+        if cells.iter().any(|cell| find_symbol(cell) == Some(symbol)) {
+            entries.push(format!("{symbol} {}", tr!(message)));
+        }
+    }
+    let has_range = page.count(|row| row.student.mark_at_most.is_some()) > 0;
+    if has_range || cells.iter().any(|cell| cell.is_provisional) {
+        entries.push(format!("{PROVISIONAL} {}", tr!("provisional")));
+    }
+
+    if entries.is_empty() {
+        return String::new();
+    }
+    tr!("class-key", entries = entries.join(", "))
+}
+
 /// Renders a student's row in the table of marks: the name, the overall mark or the reason why
-/// there is none, and a cell per exercise.
-fn student(page: &ClassPage, row: &Row) -> Markup {
+/// there is none, the days late if the table has that column, and a cell per exercise.
+fn student(page: &ClassPage, row: &Row, has_days_late: bool) -> Markup {
     let name = escape::line(&row.student.name);
-    let same_name = page
-        .rows
-        .iter()
-        .filter(|other| other.student.name == row.student.name);
-    let has_namesake = same_name.count() > 1;
+    let has_namesake = page.count(|other| other.student.name == row.student.name) > 1;
+    let days_late = row.student.days_late;
 
     html! {
         tr data-id=(row.student.id) {
@@ -63,59 +89,53 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
             @if let Some(mark) = row.mark {
                 // A failing mark is highlighted, unless it is provisional and may still pass.
                 td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
-                    (format!("{:.2}", mark.number()))
-                    // A provisional mark is shown as a range, such as `45.00–55.00*`.
-                    @if let Some(bound) = row.student.mark_at_most { (format!("–{:.2}*", bound.number())) }
+                    (decimal(mark.number()))
+                    @if let Some(bound) = row.student.mark_at_most { "–" (decimal(bound.number())) (PROVISIONAL) }
                 }
             } @else {
                 td.faint data-value="" title=(escape::line(&row.student.note)) {
-                    @if row.is_awaiting { "awaiting hand marks" } @else { "none" }
+                    @if row.is_awaiting { (tr!("class-cell-awaiting")) } @else { (tr!("class-cell-no-mark")) }
                 }
             }
+            @if has_days_late { td.warning data-value=(days_late) { @if days_late > 0 { (days_late) } } }
             @for id in page.exercises.keys() { (cell(row, id, page.scale)) }
         }
     }
 }
 
-/// Renders the table cell with a student's mark in the exercise `id`. If the exercise has no points
-/// because it is missing, refused, not graded or does not compile, the cell shows a symbol for that
-/// reason.
+/// Returns the symbol that says why the exercise of `cell` has no points, if there is such a reason.
+fn find_symbol(cell: &Cell) -> Option<&'static str> {
+    if cell.mark > Points::ZERO && cell.state != State::Unfinished {
+        return None;
+    }
+    let (_, symbol, _) = SYMBOLS.iter().find(|(state, ..)| *state == cell.state)?;
+    Some(symbol)
+}
+
+/// Renders the table cell with a student's mark in the exercise `id`.
 fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
     let Some(cell) = row.cells.get(id) else {
         return html! { td data-value="" {} };
     };
-    let link = |text: &str| html! { a href={ (row.student.report) "#" (id) } { (text) } };
-    let mut text = match cell.state {
-        State::Unfinished => return html! { td data-value="" { (link("?")) } },
-        State::Missing if cell.mark == Points::ZERO => return html! { td data-value="" { "–" } },
-        State::Refused if cell.mark == Points::ZERO => "!".to_owned(),
-        State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
-        _ => round_for_cell(cell.mark, scale).to_string(),
-    };
-    if cell.is_provisional {
-        text.push('*');
-    }
 
-    html! { td class=(shade_class(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
+    let symbol = find_symbol(cell);
+    let link = html! {
+        a href={ (row.student.report) "#" (id) } {
+            @if let Some(symbol) = symbol { (symbol) } @else { (decimal(cell.mark.number())) }
+            @if cell.is_provisional { (PROVISIONAL) }
+        }
+    };
+    match (cell.state, symbol) {
+        (State::Missing, Some(symbol)) => html! { td data-value="" { (symbol) } },
+        (State::Unfinished, _) => html! { td data-value="" { (link) } },
+        _ => html! { td class=(shade_class(cell.mark, scale)) data-value=(cell.mark) { (link) } },
+    }
 }
 
 fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
     let cells = page.rows.iter().filter_map(|row| row.cells.get(id));
     let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
-    let sum: u64 = graded.clone().map(|cell| cell.mark.hundredths()).sum();
-    sum.checked_div(graded.count() as u64)
-        .map(Points::from_hundredths)
-}
-
-/// Rounds `mark` so that it fits into a table cell: to tenths on a scale below 100, and otherwise
-/// to a whole number. Rounds down, so that only full marks look full.
-fn round_for_cell(mark: Points, scale: Scale) -> Points {
-    let step = if scale.maximum() < Points::FULL {
-        10
-    } else {
-        100
-    };
-    Points::from_hundredths(mark.hundredths() / step * step)
+    view::mean(graded.map(|cell| cell.mark))
 }
 
 /// Returns the CSS class of a mark: one for each fifth of the scale, and one for full marks.

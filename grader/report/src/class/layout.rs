@@ -3,16 +3,19 @@
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use crate::escape;
+use moulinette_model::locale::{self, tr};
 
 const STYLE: &str = concat!(include_str!("../page.css"), include_str!("page.css"));
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+/// The number of rows above which a table gets a search box.
+const MAX_UNFILTERED_ROWS: usize = 12;
 
 /// Wraps `body` in a complete HTML page that loads no other file.
 pub fn document(title: &str, body: &Markup) -> String {
     let title = escape::line(title);
     let page = html! {
         (DOCTYPE)
-        html lang="en" {
+        html lang=(locale::current().code()) {
             head {
                 meta charset="utf-8";
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
@@ -30,12 +33,13 @@ pub fn document(title: &str, body: &Markup) -> String {
     page.into_string() + "\n"
 }
 
-/// Returns the body of a page with these sections, each given by its anchor, title and contents.
-pub(crate) fn sections(sections: &[(&str, &str, Markup)]) -> Markup {
+/// Returns a search box for the table with the ID `table`, unless the table has few `rows`.
+pub fn filter(table: &str, rows: usize) -> Markup {
+    let label = tr!("class-filter");
     html! {
-        p.faint { "For the course staff only: this page shows every student's results." }
-        nav { @for (id, title, _) in sections { a href={ "#" (id) } { (title) } } }
-        @for (id, title, content) in sections { section id=(id) { h2 { (title) } (content) } }
+        @if rows > MAX_UNFILTERED_ROWS {
+            input type="search" data-filter=(table) placeholder=(label) aria-label=(label);
+        }
     }
 }
 
@@ -45,13 +49,15 @@ pub fn sortable_heading(title: &str) -> Markup {
     html! { th { button { (title) } } }
 }
 
-/// Returns a cell that shows a share from 0 to 1 as a bar and a percentage, followed by `remark`.
-pub fn share(value: f64, remark: &str) -> Markup {
+/// Returns a cell that shows a share from 0 to 1 as a percentage and a bar, with `remark`. A phone
+/// shows the column's `title` in the cell.
+pub fn share(title: &str, value: f64, remark: &str) -> Markup {
+    let percent = format!("{:.0}", value * 100.0);
     html! {
-        td.share data-value=(format!("{value:.4}")) {
-            span.bar { span style=(format!("width:{:.0}%", value * 100.0)) {} }
-            (format!("{:.0}% ", value * 100.0))
+        td.share data-label=(title) data-value=(format!("{value:.4}")) {
+            (tr!("class-percent", value = percent)) " "
             span.faint { (remark) }
+            div.meter style={ "--mark:" (percent) "%" } {}
         }
     }
 }

@@ -5,46 +5,57 @@ use std::cmp::Reverse;
 use maud::{Markup, html};
 
 use super::checks::{ExerciseStats, FailurePattern, Group};
-use super::layout::{self, share, sortable_heading, text};
+use super::layout::{filter, share, sortable_heading, text};
 use super::{ClassPage, Ratio, distribution, heat_map, uploads};
 use crate::markup::prose;
 use crate::view;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_score::scorecard::State;
 
 /// The number of checks or students named where a list must be short.
 const SHOWN: usize = 3;
 
-/// Renders all sections of the class page. `similarity` is the relative URL of the similarity
-/// report.
+/// Renders the sections of the class page that have something to show, with the marks first.
+/// `similarity` is the relative URL of the similarity report.
 pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
-    let similarity = html! {
-        p { a href=(similarity) { "Ranked pairs with matching passages" } ". Similarity never changes a mark." }
-    };
-    let mut sections = vec![
-        ("attention", "Needs attention", uploads::attention(page)),
-        ("marks", "Marks", distribution::render(page)),
-        ("students", "Students", heat_map::render(page)),
-        ("uploads", "Uploads", uploads::table(page)),
-        ("suspects", "Checks to review", suspects(page)),
-        ("concepts", "Concept mastery", concepts(page)),
-        ("failures", "Common failures", failures(page)),
-    ];
-    if !page.uncounted.is_empty() {
-        sections.push((
+    let attention_title = tr!("class-attention", count = page.attention.len());
+    let candidates = [
+        ("students", tr!("class-marks"), Some(heat_map::render(page))),
+        ("attention", attention_title, uploads::attention(page)),
+        ("suspects", tr!("class-suspects"), suspects(page)),
+        ("failures", tr!("class-failures"), failures(page)),
+        (
             "uncounted",
-            "Checks that do not count",
+            tr!("class-uncounted"),
             page.uncounted.render(page),
-        ));
+        ),
+        ("concepts", tr!("class-concepts"), concepts(page)),
+        ("uploads", tr!("class-uploads"), uploads::table(page)),
+    ];
+
+    let mut sections = Vec::new();
+    for (id, title, content) in candidates {
+        sections.extend(content.map(|content| (id, title, content)));
     }
-    sections.push(("similarity", "Similarity", similarity));
-    layout::sections(&sections)
+
+    html! {
+        p.footnote { (tr!("class-private")) }
+        nav {
+            @for (id, title, _) in &sections {
+                a.warning[*id == "attention"] href={ "#" (id) } { (title) }
+            }
+            a id="similarity" href=(similarity) { (tr!("similarity-title")) }
+        }
+        section id="marks" { (distribution::render(page)) }
+        @for (id, title, content) in &sections { section id=(id) { h2 { (title) } (content) } }
+    }
 }
 
 /// Renders the table of checks that may be unfair, because strong students fail them unusually
 /// often. A student is strong if they pass most other checks. The check with the highest failure
 /// rate comes first.
-fn suspects(page: &ClassPage) -> Markup {
+fn suspects(page: &ClassPage) -> Option<Markup> {
     let mut suspects = Vec::new();
     for (id, stats) in &page.exercises {
         for suspect in stats.suspects(&page.rows) {
@@ -53,63 +64,73 @@ fn suspects(page: &ClassPage) -> Markup {
     }
     suspects.sort_by(|(_, a), (_, b)| b.strong.value().total_cmp(&a.strong.value()));
     if suspects.is_empty() {
-        return html! { p { "Strong students fail no check unusually often." } };
+        return None;
     }
 
-    html! {
-        p.faint {
-            "Students who pass most other checks fail these unusually often. Such a check may be hard, "
-            "or it may demand something that the statement does not say."
-        }
-        div.scroll { table {
+    let strong = tr!("class-strong-failing");
+    let others = tr!("class-others-failing");
+    Some(html! {
+        p.faint { (tr!("class-suspects-help")) }
+        div.scroll { table.stacked {
             thead { tr {
-                (sortable_heading("Check"))
-                (sortable_heading("Strong students failing"))
-                (sortable_heading("Others failing"))
-                th { "Examples" }
+                (sortable_heading(&tr!("class-check")))
+                (sortable_heading(&strong))
+                (sortable_heading(&others))
+                th { (tr!("class-examples")) }
             } }
             tbody { @for (id, suspect) in suspects { tr {
-                td { (id) " " code { (suspect.check.id) } div.faint { (prose(&suspect.check.summary)) } }
-                (ratio_cell(suspect.strong))
-                (ratio_cell(suspect.others))
-                td { (report_links(page, id, suspect.student_rows.iter().take(SHOWN))) }
+                td.wide { (id) " " code { (suspect.check.id) } div.faint { (prose(&suspect.check.summary)) } }
+                (ratio_cell(&strong, suspect.strong))
+                (ratio_cell(&others, suspect.others))
+                td.wide { (report_links(page, id, suspect.student_rows.iter().take(SHOWN))) }
             } } }
         } }
-    }
+    })
 }
 
 /// Renders the table of concepts, each with the share of students who pass all of its checks,
 /// lowest share first.
-fn concepts(page: &ClassPage) -> Markup {
+fn concepts(page: &ClassPage) -> Option<Markup> {
     let mut concepts: Vec<_> = page.concepts.iter().collect();
     concepts.sort_by(|(_, a), (_, b)| a.students.value().total_cmp(&b.students.value()));
     if concepts.is_empty() {
-        return html! { p { "No graded exercise covers a concept." } };
+        return None;
     }
-    html! {
-        p.faint { "A student has mastered a concept if all its checks pass in the exercises that they submitted." }
-        input type="search" data-filter="mastery" placeholder="Filter concepts" aria-label="Filter concepts";
-        div.scroll.short { table id="mastery" {
+
+    let mastered = tr!("class-mastered-by");
+    let passed = tr!("column-checks");
+    Some(html! {
+        p.faint { (tr!("class-concepts-help")) }
+        (filter("mastery", concepts.len()))
+        div.scroll.short { table.stacked id="mastery" {
             thead { tr {
-                (sortable_heading("Code"))
-                (sortable_heading("Concept"))
-                (sortable_heading("Mastered by"))
-                (sortable_heading("Checks passed"))
+                (sortable_heading(&tr!("class-code")))
+                (sortable_heading(&tr!("column-concept")))
+                (sortable_heading(&mastered))
+                (sortable_heading(&passed))
             } }
             tbody { @for (code, concept) in concepts { tr {
-                td { (code) } td { (prose(&concept.title)) }
-                (ratio_cell(concept.students))
-                (share(concept.checks.value(), ""))
+                td.faint { (code) }
+                td.wide { (prose(&concept.title)) }
+                (ratio_cell(&mastered, concept.students))
+                (share(&passed, concept.checks.value(), ""))
             } } }
         } }
-    }
+    })
 }
 
-fn failures(page: &ClassPage) -> Markup {
-    html! {
-        p.faint { "Students are grouped when they fail exactly the same checks, which often means the same mistake." }
-        @for (id, stats) in &page.exercises { (exercise_failures(page, id, stats)) }
+/// Renders the failures of each exercise in which several students fail alike.
+fn failures(page: &ClassPage) -> Option<Markup> {
+    let mut exercises = Vec::from_iter(&page.exercises);
+    exercises.retain(|(_, stats)| stats.groups.values().any(|it| it.student_rows.len() > 1));
+    if exercises.is_empty() {
+        return None;
     }
+
+    Some(html! {
+        p.faint { (tr!("class-failures-help")) }
+        @for (id, stats) in exercises { (exercise_failures(page, id, stats)) }
+    })
 }
 
 /// Renders the failures in the exercise `id`: the groups of students who fail the same checks,
@@ -127,16 +148,16 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
         .sum();
     html! {
         details open[page.exercises.len() <= SHOWN] {
-            summary { (text(&view::id_and_title(id, &stats.title))) " " span.faint { "(" (students) " with failures)" } }
+            summary { (text(&view::id_and_title(id, &stats.title))) " " span.faint { (tr!("class-with-failures", count = students)) } }
             @for (FailurePattern { state, failed }, group) in shared {
-                details.check {
-                    summary { (group.student_rows.len()) " students: " (group_title(stats, *state, failed)) }
+                details.card {
+                    summary { (tr!("class-group", count = group.student_rows.len())) " " (group_title(stats, *state, failed)) }
                     (members(page, id, group))
-                    @if failed.len() > SHOWN { p { "Not passed: " (check_ids(stats, failed)) } }
+                    @if failed.len() > SHOWN { p { (tr!("class-failed-checks")) " " (check_ids(stats, failed)) } }
                 }
             }
             @if !single.is_empty() {
-                p { "In no group: " (report_links(page, id, single.iter().flat_map(|(_, group)| &group.student_rows))) }
+                p { (tr!("class-no-group")) " " (report_links(page, id, single.iter().flat_map(|(_, group)| &group.student_rows))) }
             }
         }
     }
@@ -147,18 +168,18 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
 /// checks in `stats.checks`.
 fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup {
     html! {
-        @if state == State::BuildFailed { "does not compile" }
-        @else if state == State::Refused { "refused" }
+        @if state == State::BuildFailed { (tr!("state-build-failed")) }
+        @else if state == State::Refused { (tr!("state-refused")) }
         @else if failed.len() <= SHOWN { (check_ids(stats, failed)) }
-        @else if failed.len() == stats.checks.len() { "all " (failed.len()) " checks" }
-        @else { (check_ids(stats, &failed[..SHOWN])) " and " (failed.len() - SHOWN) " more" }
+        @else if failed.len() == stats.checks.len() { (tr!("class-all-checks", count = failed.len())) }
+        @else { (check_ids(stats, &failed[..SHOWN])) (tr!("and-more", names = "", count = failed.len() - SHOWN)) }
     }
 }
 
 fn members(page: &ClassPage, id: &ExerciseId, group: &Group) -> Markup {
     html! {
         @if let Some((row, example)) = &group.example {
-            p { "Example from " (report_links(page, id, [row])) ":" }
+            p { (tr!("class-example")) " " (report_links(page, id, [row])) }
             pre { (example) }
         }
         p.members { (report_links(page, id, &group.student_rows)) }
@@ -187,9 +208,11 @@ pub(super) fn report_links<'a>(
     }
 }
 
-fn ratio_cell(ratio: Ratio) -> Markup {
-    match ratio.total {
-        0 => html! { td data-value="" { "–" } },
-        total => share(ratio.value(), &format!("({} of {total})", ratio.count)),
+fn ratio_cell(title: &str, ratio: Ratio) -> Markup {
+    if ratio.total == 0 {
+        return html! { td data-label=(title) data-value="" { "–" } };
     }
+
+    let counts = tr!("part-of", part = ratio.count, total = ratio.total);
+    share(title, ratio.value(), &format!("({counts})"))
 }

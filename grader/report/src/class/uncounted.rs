@@ -10,8 +10,9 @@ use super::ClassPage;
 use super::layout::text;
 use super::sections::report_links;
 use crate::failures::Failure;
-use crate::{count, view};
+use crate::view;
 use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::locale::tr;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
@@ -35,10 +36,6 @@ struct Results {
 }
 
 impl Checks {
-    pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
     /// Adds the results in `exercise` of the student whose row has the index `row`.
     pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
         for voided in &exercise.voided {
@@ -61,18 +58,22 @@ impl Checks {
         }
     }
 
-    /// Renders each check with the students who fail it.
-    pub(super) fn render(&self, page: &ClassPage) -> Markup {
-        html! {
-            p.faint { "These checks ran, but affect no mark. Compare the failures with the statement before you let a check count." }
+    /// Renders each check with the students who fail it, unless there is no such check.
+    pub(super) fn render(&self, page: &ClassPage) -> Option<Markup> {
+        if self.0.is_empty() {
+            return None;
+        }
+
+        Some(html! {
+            p.faint { (tr!("class-uncounted-help")) }
             @for ((exercise, check), results) in &self.0 {
-                details open[!results.failures.is_empty()] {
-                    summary { (exercise) " " code { (text(&check.to_string())) } ": " (results.summarize()) }
-                    p.faint { "Reason: " (text(&results.reason)) }
+                details.card open[!results.failures.is_empty()] {
+                    summary { (exercise) " " code { (text(&check.to_string())) } " · " (results.summarize()) }
+                    p.faint { (text(&tr!("class-reason", text = results.reason))) }
                     (results.render_failures(page, exercise))
                 }
             }
-        }
+        })
     }
 }
 
@@ -80,14 +81,17 @@ impl Results {
     /// Returns a line such as `failed by 3 of 40 students`.
     fn summarize(&self) -> String {
         let failed: usize = self.failures.values().map(Vec::len).sum();
-        let mut line = format!(
-            "failed by {failed} of {}",
-            count(failed + self.passed, "student")
+        let line = tr!(
+            "class-failed-by",
+            failed = failed,
+            count = failed + self.passed
         );
-        if self.undecided > 0 {
-            line += &format!("; no verdict for {} more", self.undecided);
+        if self.undecided == 0 {
+            return line;
         }
-        line
+
+        let undecided = tr!("class-no-verdict", count = self.undecided);
+        tr!("joined", first = line, second = undecided)
     }
 
     /// Renders the groups of students who fail in the same way, largest group first.
@@ -99,11 +103,11 @@ impl Results {
         let others = Vec::from_iter(rare.iter().flat_map(|(_, members)| *members).copied());
         html! {
             @for (lines, members) in shown {
-                p.members { (count(members.len(), "student")) ": " (report_links(page, id, *members)) }
+                p.members { (tr!("class-group", count = members.len())) " " (report_links(page, id, *members)) }
                 pre { @for line in *lines { (line) "\n" } }
             }
             @if !others.is_empty() {
-                p.members { "With other failures: " (report_links(page, id, &others)) }
+                p.members { (tr!("class-other-failures")) " " (report_links(page, id, &others)) }
             }
         }
     }

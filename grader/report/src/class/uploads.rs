@@ -4,17 +4,18 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::layout::{sortable_heading, text};
+use super::layout::{filter, sortable_heading, text};
 use super::{ClassPage, Row};
 use crate::markup::prose;
+use moulinette_model::locale::{decimal, tr};
 
 /// The most students that an item of the attention list names directly. A longer list is folded.
 const MAX_NAMES: usize = 8;
 
 /// Renders the table of things that need attention, with links to the students concerned.
-pub(super) fn attention(page: &ClassPage) -> Markup {
+pub(super) fn attention(page: &ClassPage) -> Option<Markup> {
     if page.attention.is_empty() {
-        return html! { p { "Nothing needs attention." } };
+        return None;
     }
     let rows: BTreeMap<&str, &Row> = page
         .rows
@@ -29,48 +30,66 @@ pub(super) fn attention(page: &ClassPage) -> Markup {
             }
         }
     };
-    html! {
-        div.scroll.whole { table id="attention-list" {
+    Some(html! {
+        div.scroll.whole { table.stacked id="attention-list" {
             thead { tr {
-                (sortable_heading("Kind"))
-                (sortable_heading("Students"))
-                th { "Details" }
+                (sortable_heading(&tr!("class-kind")))
+                (sortable_heading(&tr!("class-students")))
+                th { (tr!("class-details")) }
             } }
             tbody { @for item in &page.attention { tr {
+                @let count = item.students.len();
                 td.warning { (item.kind) }
                 td {
-                    @if item.students.is_empty() { span.faint { "The class" } }
-                    @else if item.students.len() <= MAX_NAMES { (names(&item.students)) }
-                    @else { details { summary { (item.students.len()) " students" } (names(&item.students)) } }
+                    @if count == 0 { span.faint { (tr!("class-everybody")) } }
+                    @else if count <= MAX_NAMES { (names(&item.students)) }
+                    @else { details { summary { (tr!("class-student-count", count = count)) } (names(&item.students)) } }
                 }
-                td { (prose(&item.text)) }
+                td.wide { (prose(&item.text)) }
             } } }
         } }
-    }
+    })
 }
 
-pub(super) fn table(page: &ClassPage) -> Markup {
-    html! {
-        p.faint { "The attempt that counts is in bold." }
-        input type="search" data-filter="upload-list" placeholder="Filter uploads" aria-label="Filter uploads";
-        div.scroll { table id="upload-list" {
+/// The optional columns of the table of uploads, which are shown if a student has a value.
+#[derive(Clone, Copy)]
+struct Columns {
+    team: bool,
+    adjustments: bool,
+}
+
+/// Renders the table of each student's attempts, unless the class has no students.
+pub(super) fn table(page: &ClassPage) -> Option<Markup> {
+    if page.rows.is_empty() {
+        return None;
+    }
+
+    let columns = Columns {
+        team: page.count(|row| !row.student.team.is_empty()) > 0,
+        adjustments: page.count(|row| !row.adjustments.is_empty()) > 0,
+    };
+    let has_resubmission = page.count(|row| row.student.attempts.len() > 1) > 0;
+
+    Some(html! {
+        @if has_resubmission { p.faint { (tr!("class-uploads-help")) } }
+        (filter("upload-list", page.rows.len()))
+        div.scroll { table.stacked id="upload-list" {
             thead { tr {
-                (sortable_heading("Student"))
-                (sortable_heading("ID"))
-                (sortable_heading("Team"))
-                (sortable_heading("Attempts"))
-                (sortable_heading("Days late"))
-                (sortable_heading("Adjustments"))
+                (sortable_heading(&tr!("class-student")))
+                (sortable_heading(&tr!("class-id")))
+                @if columns.team { (sortable_heading(&tr!("class-team"))) }
+                (sortable_heading(&tr!("class-attempts")))
+                @if columns.adjustments { (sortable_heading(&tr!("class-adjustments"))) }
             } }
-            tbody { @for row in &page.rows { (line(row)) } }
+            tbody { @for row in &page.rows { (line(row, columns)) } }
         } }
-    }
+    })
 }
 
-/// Renders a student's row in the table of uploads: the student's team, attempts, days late and
-/// adjustments.
-fn line(row: &Row) -> Markup {
+/// Renders a student's row in the table of uploads: the student's team, attempts and adjustments.
+fn line(row: &Row, columns: Columns) -> Markup {
     let student = &row.student;
+    let has_several_attempts = student.attempts.len() > 1;
 
     html! {
         tr id={ "student-" (student.id) } {
@@ -78,24 +97,28 @@ fn line(row: &Row) -> Markup {
                 @if row.has_report { a href=(student.report) { (text(&student.name)) } } @else { (text(&student.name)) }
             }
             td { (student.id) }
-            td { (text(&student.team)) }
-            td data-value=(student.attempts.len()) {
+            @if columns.team { td { (text(&student.team)) } }
+            td.wide data-value=(student.attempts.len()) {
                 @for (number, attempt) in (1..).zip(&student.attempts) {
-                    // Highlight the upload that counts for the mark.
-                    div.counted[student.counted == Some(number)] {
+                    div.counted[has_several_attempts && student.counted == Some(number)] {
                         (number) ". " (text(&attempt.upload)) " "
                         span.faint { (attempt.time) }
                     }
                 }
             }
-            td.bad data-value=(student.days_late) { @if student.days_late > 0 { (student.days_late) } }
-            td data-value=(row.adjustments.len()) {
-                @for adjustment in &row.adjustments {
-                    div {
-                        @if let Some(id) = &adjustment.exercise { (id) ": " }
-                        (adjustment.before.number()) " → " (adjustment.after.number()) " "
-                        span.faint { (text(&adjustment.reason)) }
-                    }
+            @if columns.adjustments { (adjustments(row)) }
+        }
+    }
+}
+
+fn adjustments(row: &Row) -> Markup {
+    html! {
+        td.wide data-value=(row.adjustments.len()) {
+            @for adjustment in &row.adjustments {
+                div {
+                    @if let Some(id) = &adjustment.exercise { (id) " " }
+                    (decimal(adjustment.before.number())) " → " (decimal(adjustment.after.number())) " "
+                    small { (text(&adjustment.reason)) }
                 }
             }
         }

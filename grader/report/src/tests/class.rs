@@ -2,6 +2,7 @@
 
 use super::sample::card;
 use crate::class::{ClassPage, Student};
+use moulinette_model::locale::{self, Language};
 use moulinette_model::points::Points;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{MissingCompletion, Scorecard, State};
@@ -34,7 +35,8 @@ fn failing(checks: &[usize]) -> Option<Scorecard> {
     Some(with_verdict(Verdict::Failed, checks))
 }
 
-/// Renders one section for a class that has each scorecard the given number of times.
+/// Renders one section for a class that has each scorecard the given number of times. Returns an
+/// empty text if the page lacks the section.
 fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
     let mut page = ClassPage::default();
     for (count, card) in class {
@@ -43,10 +45,35 @@ fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
         }
     }
     let html = page.render("");
-    let (_, rest) = html
-        .split_once(&format!("<section id=\"{id}\">"))
-        .expect("the section");
+    let Some((_, rest)) = html.split_once(&format!("<section id=\"{id}\">")) else {
+        return String::new();
+    };
     rest.split_once("</section>").expect("its end").0.to_owned()
+}
+
+#[test]
+fn sections_without_contents_are_left_out() {
+    let class = [(3, failing(&[]))];
+
+    for id in ["attention", "suspects", "failures", "uncounted"] {
+        assert_eq!(section(id, &class), "", "{id}");
+    }
+    assert!(!section("students", &class).contains("Days late"));
+    assert!(!section("uploads", &class).contains("Team"));
+}
+
+#[test]
+fn marks_have_two_decimals_in_each_language() {
+    let mut card = with_verdict(Verdict::Passed, &[]);
+    card.scale = 20.0.try_into().unwrap();
+    card.exercises[0].provisional = false;
+    card.exercises[0].set_percentage(Points::rounded(37.35).into(), None);
+    let class = [(1, Some(card))];
+
+    for (language, mark) in [(Language::English, ">7.47<"), (Language::French, ">7,47<")] {
+        let html = locale::with(language, || section("students", &class));
+        assert_eq!(html.matches(mark).count(), 2, "{html}");
+    }
 }
 
 #[test]
@@ -57,9 +84,9 @@ fn students_without_a_mark_do_not_lower_the_mean() {
     );
     for figure in [
         "No mark</dt><dd>5<",
-        "Mean</dt><dd>95.0<",
-        "Median</dt><dd>95.0<",
-        "<svg",
+        "Mean</dt><dd>95.00<",
+        "Median</dt><dd>95.00<",
+        "histogram",
     ] {
         assert!(html.contains(figure), "{figure}: {html}");
     }
@@ -81,7 +108,7 @@ fn a_check_that_waits_for_a_completion_is_no_failure() {
 
         let html = section("failures", &[(2, Some(card))]);
 
-        assert_eq!(html.contains("(0 with failures)"), is_provisional, "{html}");
+        assert_eq!(html.is_empty(), is_provisional, "{html}");
     }
 }
 
@@ -121,7 +148,7 @@ fn a_check_that_everyone_fails_is_suspect() {
 fn inconclusive_checks_are_not_failures() {
     let class = [(10, Some(with_verdict(Verdict::Inconclusive, &[0])))];
     assert!(!section("suspects", &class).contains("hidden/c0"));
-    assert!(section("failures", &class).contains("(0 with failures)"));
+    assert!(section("failures", &class).is_empty());
 }
 
 #[test]

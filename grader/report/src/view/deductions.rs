@@ -116,8 +116,8 @@ pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
     lines
 }
 
-/// Describes a late penalty.
-pub fn lateness(late: &Lateness) -> String {
+/// Returns the kind of days that `late` counts, and its due date.
+pub fn describe_due_date(late: &Lateness) -> (String, String) {
     let kind = match &late.time_zone {
         Some(zone) => tr!("calendar-days", zone = zone),
         None => tr!("days-of-24-hours"),
@@ -129,6 +129,12 @@ pub fn lateness(late: &Lateness) -> String {
         Ok(due) => dates::show(due, &zone.unwrap_or(TimeZone::UTC)),
         Err(_) => late.due.clone(),
     };
+    (kind, due)
+}
+
+/// Describes a late penalty.
+pub fn lateness(late: &Lateness) -> String {
+    let (kind, due) = describe_due_date(late);
 
     // An LMS may deduct a penalty of its own, so a report never says that lateness was free.
     let is_free = late.lost == Points::ZERO && late.kept_percent >= 100.0;

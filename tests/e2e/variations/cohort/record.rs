@@ -166,7 +166,8 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
         .stdout;
     let list = stdout.split_once("Needs attention:").unwrap().1;
     let page = site.read("out/index.html");
-    let top = page.split_once("<section id=\"marks\"").unwrap().0;
+    let top = page.split_once("<section id=\"attention\"").unwrap().1;
+    let top = top.split_once("</section>").unwrap().0;
     for line in [
         "unmatched: stranger",
         "refused: bob",

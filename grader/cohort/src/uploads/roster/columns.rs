@@ -17,7 +17,7 @@ pub(super) enum Column {
     SubmittedAt,
     ExtensionDays,
     Due,
-    /// A login or a student number in an LMS's sheet.
+    /// A login or a student number.
     OtherId,
     /// A GitHub username in a list of Classroom 50.
     Username,
@@ -44,6 +44,51 @@ const OWN: [(&str, Column); 9] = [
     ("submitted_at", Column::SubmittedAt),
     ("extension_days", Column::ExtensionDays),
     ("due", Column::Due),
+];
+
+/// The French headings of a roster. `groupe` is not among them: it usually names a tutorial group,
+/// whose members must not share their uploads.
+const FRENCH: [(&[&str], Column); 11] = [
+    (&["identifiant"], Column::Id),
+    (
+        &[
+            "matricule",
+            "numéro étudiant",
+            "numéro d'étudiant",
+            "n° étudiant",
+        ],
+        Column::OtherId,
+    ),
+    (&["nom", "nom de famille"], Column::LastName),
+    (&["prénom"], Column::FirstName),
+    (&["nom complet"], Column::Name),
+    (
+        &[
+            "courriel",
+            "adresse de courriel",
+            "adresse électronique",
+            "mél",
+        ],
+        Column::Email,
+    ),
+    (&["équipe", "binôme"], Column::Team),
+    (&["dépôt"], Column::Upload),
+    (
+        &[
+            "remis le",
+            "rendu le",
+            "déposé le",
+            "date de remise",
+            "date de rendu",
+            "date de dépôt",
+        ],
+        Column::SubmittedAt,
+    ),
+    (
+        &["prolongation", "jours de prolongation"],
+        Column::ExtensionDays,
+    ),
+    (&["échéance", "date limite"], Column::Due),
 ];
 
 const MOODLE: [(&[&str], Column); 15] = [
@@ -82,13 +127,18 @@ pub(super) struct Columns {
     /// The LMS that wrote the roster's file, or [`Platform::Folders`] if no LMS did.
     pub(super) platform: Platform,
     meanings: Vec<Column>,
+    /// The meanings of the columns that no LMS wrote.
+    own: Vec<Column>,
+    /// Whether a heading is French, so that a date such as `02/01/2027` starts with the day.
+    pub(super) is_french: bool,
 }
 
 impl Columns {
     /// Determines the meaning of each column from its heading. If the sheet comes from an LMS, that
-    /// platform's headings take precedence over moulinette's own, which are listed in `OWN`.
+    /// platform's headings take precedence over moulinette's own, which are listed in `OWN` and
+    /// `FRENCH`.
     ///
-    /// Fails if one of moulinette's own headings is repeated, since either column could be meant.
+    /// Fails if two of moulinette's own headings have one meaning, since either could be meant.
     pub(super) fn of(sheet: &Sheet) -> Result<Self, RosterError> {
         let headings: Vec<String> = sheet
             .header
@@ -98,27 +148,35 @@ impl Columns {
         let platform = detect_platform(sheet, &headings);
 
         let mut meanings = Vec::new();
-        let mut own_columns = Vec::new();
+        let mut own_columns: Vec<(&str, Column)> = Vec::new();
         for (index, heading) in headings.iter().enumerate() {
             if let Some(column) = lms_meaning(platform, index, heading) {
                 meanings.push(column);
                 continue;
             }
 
-            let snake_case = heading.replace([' ', '-'], "_");
-            let Some(&(_, column)) = OWN.iter().find(|(name, _)| *name == snake_case) else {
+            let Some(column) = own_meaning(heading) else {
                 meanings.push(Column::Unknown);
                 continue;
             };
-            if own_columns.contains(&column) {
-                return Err(RosterError::RepeatedColumn {
-                    heading: snake_case,
-                });
+            if let Some(&(earlier, _)) = own_columns.iter().find(|(_, it)| *it == column) {
+                return Err(describe_repetition(earlier, heading));
             }
-            own_columns.push(column);
+            own_columns.push((heading, column));
             meanings.push(column);
         }
-        Ok(Self { platform, meanings })
+
+        Ok(Self {
+            platform,
+            meanings,
+            own: own_columns.into_iter().map(|(_, column)| column).collect(),
+            is_french: headings.iter().any(|it| french_meaning(it).is_some()),
+        })
+    }
+
+    /// Returns whether the instructor, and not an LMS, wrote a column with this meaning.
+    pub(super) fn has_own(&self, column: Column) -> bool {
+        self.own.contains(&column)
     }
 
     /// Returns the last column with this meaning.
@@ -166,11 +224,47 @@ impl Columns {
             return None;
         }
 
+        let mut known = Vec::from(OWN.map(|(name, _)| name));
+        if self.is_french {
+            known.extend(FRENCH.map(|(titles, _)| titles[0]));
+        }
         Some(format!(
             "ignoring unknown roster columns: {}; the known ones are {}",
             unknown.join(", "),
-            OWN.map(|(name, _)| name).join(", ")
+            known.join(", ")
         ))
+    }
+}
+
+/// Returns a normalized heading without accents, and with underscores between its words.
+fn simplify(heading: &str) -> String {
+    deunicode::deunicode(heading).replace([' ', '-'], "_")
+}
+
+fn own_meaning(heading: &str) -> Option<Column> {
+    let simplified = simplify(heading);
+    match OWN.iter().find(|(name, _)| *name == simplified) {
+        Some(&(_, column)) => Some(column),
+        None => french_meaning(heading),
+    }
+}
+
+fn french_meaning(heading: &str) -> Option<Column> {
+    let simplified = simplify(heading);
+    let (_, column) = FRENCH
+        .iter()
+        .find(|(titles, _)| titles.iter().any(|title| simplify(title) == simplified))?;
+    Some(*column)
+}
+
+fn describe_repetition(first: &str, second: &str) -> RosterError {
+    if simplify(first) == simplify(second) {
+        let heading = second.to_owned();
+        return RosterError::RepeatedColumn { heading };
+    }
+    RosterError::SameMeaning {
+        first: first.to_owned(),
+        second: second.to_owned(),
     }
 }
 
@@ -187,7 +281,7 @@ fn detect_platform(sheet: &Sheet, headings: &[String]) -> Platform {
 
     if starts_with("student", "id") {
         Platform::Canvas
-    } else if has_column(worksheet_wording::IDENTIFIER) {
+    } else if is_moodle_worksheet(sheet) {
         Platform::Moodle
     } else if starts_with("username", "first_name")
         || (has_column(&["username"]) && has_column(&["github_id"]))
@@ -196,6 +290,19 @@ fn detect_platform(sheet: &Sheet, headings: &[String]) -> Platform {
     } else {
         Platform::Folders
     }
+}
+
+fn is_moodle_worksheet(sheet: &Sheet) -> bool {
+    let Some(column) = sheet.column(worksheet_wording::IDENTIFIER) else {
+        return false;
+    };
+
+    // `Identifiant` also heads the IDs of an instructor's own roster.
+    let is_ambiguous = french_meaning(&normalize(&sheet.header[column])).is_some();
+    let mut identifiers = sheet.lines.iter().map(|line| line[column].trim());
+    !is_ambiguous
+        || identifiers.any(|it| it.starts_with("Participant"))
+        || sheet.column(worksheet_wording::MAXIMUM).is_some()
 }
 
 /// Returns the meaning of the column at `index`, if `platform` writes such a column itself.

@@ -14,6 +14,12 @@ use crate::{Platform, Student, StudentId};
 
 /// The values of Classroom 50's `role` column for people who are not graded.
 const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
+const TIME_COLUMNS: [Column; 4] = [
+    Column::SubmittedAt,
+    Column::Due,
+    Column::MoodleSubmittedAt,
+    Column::MoodleDue,
+];
 
 /// A mistake in one line of a roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -26,6 +32,11 @@ pub enum LineError {
     RepeatedId(StudentId),
     #[error("invalid {title} `{text}`; write it like `2027-01-31 23:59`")]
     Time { title: &'static str, text: String },
+    #[error(
+        "the {title} `{text}` may start with the day or the month; write it like `2027-01-31 23:59`, \
+         or use French headings such as `nom`, under which the day comes first"
+    )]
+    AmbiguousDate { title: &'static str, text: String },
     #[error("invalid extension_days `{text}`; write it like `3`")]
     ExtensionDays { text: String },
     #[error(transparent)]
@@ -75,6 +86,24 @@ pub(crate) fn parse_lines(
         }
     }
     Ok(lines)
+}
+
+/// Returns the cells of `sheet` that are read as a time with the day first, each with that time.
+/// Times are in `zone`.
+pub(crate) fn list_day_first_dates<'s>(
+    sheet: &'s Sheet,
+    zone: &TimeZone,
+) -> Result<Vec<(Timestamp, &'s str)>, RosterError> {
+    let columns = Columns::of(sheet)?;
+
+    let mut dates = Vec::new();
+    for line in &sheet.lines {
+        for column in TIME_COLUMNS {
+            let text = columns.cell(line, column);
+            dates.extend(time::parse_day_first(text, zone).map(|time| (time, text)));
+        }
+    }
+    Ok(dates)
 }
 
 /// The cells of one line of a roster, with the meanings of the columns and the time zone.
@@ -147,12 +176,18 @@ impl Cells<'_> {
 
     /// Makes an ID from the first identifying cell that has a value.
     fn id(&self) -> Result<StudentId, LineError> {
+        let student_number = match self.columns.platform {
+            Platform::Folders => self.text(Column::OtherId),
+            _ => "",
+        };
+        let name = self.full_name();
         let by_preference = [
             self.text(Column::Id),
             self.text(Column::Username),
             self.lms_number(),
+            student_number,
             self.text(Column::Email),
-            self.text(Column::Name),
+            &name,
         ];
         match by_preference.into_iter().find(|text| !text.is_empty()) {
             Some(text) => Ok(StudentId::new(text)),
@@ -203,12 +238,16 @@ impl Cells<'_> {
         if text.is_empty() {
             return Ok(None);
         }
-        match time::parse(text, self.zone) {
-            Some(time) => Ok(Some(time)),
-            None => Err(LineError::Time {
-                title,
-                text: text.to_owned(),
-            }),
+        if let Some(time) = time::parse(text, self.zone) {
+            return Ok(Some(time));
+        }
+
+        let day_first = time::parse_day_first(text, self.zone);
+        let text = text.to_owned();
+        match day_first {
+            Some(time) if self.columns.is_french => Ok(Some(time)),
+            Some(_) => Err(LineError::AmbiguousDate { title, text }),
+            None => Err(LineError::Time { title, text }),
         }
     }
 

@@ -276,6 +276,77 @@ fn unknown_columns_are_named_in_every_layout() {
 }
 
 #[test]
+fn french_headings_name_the_columns_and_put_the_day_first() {
+    let text = "Identifiant;NOM;Prenom;Équipe;Date de remise;Échéance;Prolongation\n\
+                zoe;Exemple;Zoé;rouge;05/03/2027 18:00;06/03/27 18:00;2";
+
+    let roster = read(Some(text), None, None, None);
+
+    let student = &roster.lines[0].student;
+    assert_eq!(roster.warnings, [""; 0]);
+    assert!(!roster.has_worksheet());
+    assert_eq!(
+        [student.id.as_str(), &student.name, &student.team],
+        ["zoe", "Zoé Exemple", "rouge"]
+    );
+    assert_eq!(student.submitted_at, time("05T17:00"));
+    assert_eq!((student.due, student.extension_days), (time("06T17:00"), 2));
+}
+
+#[test]
+fn a_student_number_or_a_name_serves_as_the_id() {
+    for (text, id) in [
+        ("N° étudiant;nom\n00123;Exemple", "00123"),
+        ("id;matricule\nzoe;00123", "zoe"),
+        ("nom;prénom\nExemple;Ada", "Ada Exemple"),
+    ] {
+        let roster = read(Some(text), None, None, None);
+        assert_eq!(roster.lines[0].student.id, crate::StudentId::new(id));
+    }
+}
+
+#[test]
+fn doubtful_french_rosters_are_refused() {
+    for (text, expected) in [
+        (
+            "id;submitted_at\nada;02/01/2027 18:00",
+            "the day or the month",
+        ),
+        ("nom;remis le\nada;01/13/2027 18:00", "invalid submitted_at"),
+        ("email;courriel\na@example.org;", "mean the same"),
+    ] {
+        let error = Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap_err();
+        assert!(error.to_string().contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_tutorial_group_is_no_team() {
+    let roster = read(Some("nom;groupe\nada;TD1"), None, None, None);
+
+    assert_eq!(roster.lines[0].student.team, "");
+    assert!(roster.warnings[0].contains("`groupe`"));
+}
+
+#[test]
+fn dates_are_printed_as_they_were_read() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let files = RosterFiles {
+        roster: Some(file.path()),
+        ..RosterFiles::default()
+    };
+    let describe = |text: &str| {
+        fs_err::write(file.path(), text).unwrap();
+        files.describe_dates(&TimeZone::UTC)
+    };
+
+    let text = describe("nom;remis le\na;02/01/2027 19:00\nb;02/01/2027 18:00").unwrap();
+    let line = "`02/01/2027 18:00` is Saturday 2 January 2027, 18:00 UTC (and 1 more on that day)";
+    assert!(text.ends_with(line), "{text}");
+    assert_eq!(describe("nom;remis le\na;2027-01-02 18:00"), None);
+}
+
+#[test]
 fn a_repeated_column_is_refused() {
     let error = Roster::parse(b"id,due,Due\nada,,2027-01-01", &TimeZone::UTC).unwrap_err();
     assert!(error.to_string().contains("two columns are headed `due`"));

@@ -1,0 +1,333 @@
+//! The table that explains an exercise's mark: its criteria, then the cap, the penalties, lateness
+//! and adjustments. The HTML report and `explain` show the same lines.
+
+use textwrap::core::display_width;
+
+use moulinette_model::ids::CheckId;
+use moulinette_model::locale::{decimal, tr};
+use moulinette_model::points::Points;
+use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{
+    CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, Scorecard, State,
+};
+
+use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page};
+use super::view;
+
+/// The columns of a bar in a terminal.
+const BAR_WIDTH: usize = 10;
+/// The width below which a terminal gets no bars.
+const MIN_WIDTH_FOR_BARS: usize = 60;
+/// The most columns of a label in a terminal.
+const MAX_LABEL_WIDTH: usize = 56;
+
+/// One line of the table. Its texts are not escaped.
+#[derive(Default)]
+pub(crate) struct Line<'c> {
+    pub(crate) label: String,
+    /// A remark below the label, or empty.
+    pub(crate) detail: String,
+    /// The points on the course's scale, with a sign unless they are a criterion's. May be empty.
+    pub(crate) value: String,
+    /// The points of the criterion that the line is about.
+    pub(crate) score: Option<Score>,
+    /// A few words that name a cap, a penalty, lateness or an adjustment in a summary.
+    pub(crate) summary: Option<String>,
+    /// Whether the line takes points away.
+    pub(crate) is_loss: bool,
+    /// The checks that did not pass, and cost the points of this line.
+    pub(crate) checks: Vec<&'c CheckId>,
+}
+
+impl Line<'_> {
+    /// Returns the share of its points that a criterion earned, from 0 to 1.
+    pub(crate) fn share(&self) -> Option<f64> {
+        let score = self.score.filter(|it| it.possible > Points::ZERO)?;
+        Some((score.earned.number() / score.possible.number()).min(1.0))
+    }
+
+    /// Returns the text that follows the value of a criterion, such as `/ 20`.
+    pub(crate) fn out_of(&self) -> String {
+        match self.score {
+            Some(score) => format!("/ {}", tr!("number", value = score.possible)),
+            None => String::new(),
+        }
+    }
+}
+
+/// Returns the lines that lead to the mark of `exercise`, in the order of the computation. There
+/// are none if the exercise's state is the whole explanation, as for work that does not compile.
+pub(crate) fn lines<'c>(card: &Scorecard, exercise: &'c ExerciseScore) -> Vec<Line<'c>> {
+    let adjustments = adjustments(card, exercise);
+    let mut criteria = exercise.criteria.iter();
+    let has_points = criteria.any(|it| it.points.earned > Points::ZERO);
+    let is_explained_by_state = match exercise.state {
+        State::Graded => false,
+        State::Unfinished => true,
+        _ => !has_points && adjustments.is_empty(),
+    };
+    if is_explained_by_state {
+        return Vec::new();
+    }
+
+    let mut lines = Vec::from_iter(exercise.criteria.iter().map(|it| criterion(exercise, it)));
+    lines.extend(rescaling(card, exercise));
+    lines.extend(cap(exercise));
+    lines.extend(exercise.penalties.iter().map(penalty));
+    lines.extend(exercise.late.as_ref().map(lateness));
+    lines.extend(adjustments);
+    lines
+}
+
+/// Returns the last line of the table, with the mark of `exercise`.
+pub(crate) fn result(card: &Scorecard, exercise: &ExerciseScore) -> Line<'static> {
+    let (earned, _) = card.marks_of(exercise);
+    let possible = card.scale.maximum();
+    let label = if exercise.provisional {
+        tr!("breakdown-provisional-mark")
+    } else {
+        tr!("column-mark")
+    };
+
+    Line {
+        label,
+        value: view::short_mark(card, exercise),
+        score: Some(Score { earned, possible }),
+        ..Line::default()
+    }
+}
+
+fn criterion<'c>(exercise: &'c ExerciseScore, criterion: &CriterionScore) -> Line<'c> {
+    let mut open = Vec::from_iter(exercise.open());
+    open.retain(|check| check.criterion.as_ref() == Some(&criterion.id));
+
+    let mut details = Vec::new();
+    if criterion.awaiting {
+        details.push(tr!("breakdown-awaited"));
+    } else if criterion.manual {
+        details.push(tr!("breakdown-by-hand"));
+    }
+    if let Some(each) = criterion.per_finding {
+        details.push(tr!("lint-deduction", points = view::points(each)));
+    }
+    if open.iter().any(|it| it.verdict == Verdict::Inconclusive) {
+        details.push(tr!("breakdown-lower-bound"));
+    }
+
+    let bonus = if criterion.bonus { " (bonus)" } else { "" };
+    let value = if criterion.awaiting {
+        "–".to_owned()
+    } else {
+        decimal(criterion.points.earned.number())
+    };
+    Line {
+        label: format!("{}{bonus}", criterion.title),
+        detail: view::join_phrases(details),
+        value,
+        score: Some(criterion.points),
+        checks: open.into_iter().map(|check| &check.id).collect(),
+        ..Line::default()
+    }
+}
+
+/// Returns the points that rescaling adds to the automatic criteria while hand marks are awaited.
+fn rescaling(card: &Scorecard, exercise: &ExerciseScore) -> Option<Line<'static>> {
+    let regular = Vec::from_iter(exercise.criteria.iter().filter(|it| !it.bonus));
+    if !regular.iter().any(|it| it.awaiting) {
+        return None;
+    }
+
+    let automatic = regular.iter().filter(|it| !it.awaiting);
+    let earned: Points = automatic.clone().map(|it| it.points.earned).sum();
+    let possible: Points = automatic.map(|it| it.points.possible).sum();
+    if possible == Points::ZERO {
+        return None;
+    }
+
+    let share = earned.number() / possible.number();
+    let rescaled = Points::rounded(share * card.scale.maximum().number());
+    Some(change(tr!("breakdown-rescaled"), earned, rescaled))
+}
+
+fn cap(exercise: &ExerciseScore) -> Option<Line<'_>> {
+    let cap = exercise.cap.as_ref()?;
+    Some(Line {
+        summary: (!exercise.is_cap_undecided()).then(|| tr!("is-capped")),
+        checks: cap.checks.iter().collect(),
+        ..change(view::cap(exercise)?, cap.uncapped, cap.scaled)
+    })
+}
+
+fn penalty<'c>(penalty: &PenaltyScore) -> Line<'c> {
+    let mut line = deduction(view::penalty_cause(penalty), penalty.lost);
+    if penalty.capped {
+        line.detail = tr!("breakdown-largest-penalty");
+    }
+    line
+}
+
+fn lateness<'c>(late: &Lateness) -> Line<'c> {
+    let cause = tr!("breakdown-late", days = tr!("days", count = late.days));
+
+    let mut details = Vec::new();
+    if late.kept_percent < 100.0 {
+        details.push(tr!("breakdown-kept", kept = late.kept_percent));
+    }
+    let (kind, due) = view::describe_due_date(late);
+    details.push(tr!("breakdown-due", due = due, kind = kind));
+
+    Line {
+        detail: view::join_phrases(details),
+        ..deduction(cause, late.lost)
+    }
+}
+
+fn adjustments(card: &Scorecard, exercise: &ExerciseScore) -> Vec<Line<'static>> {
+    let mut lines = Vec::new();
+    for applied in &card.adjustments {
+        if applied.exercise.as_ref() != Some(&exercise.id) {
+            continue;
+        }
+
+        let cause = tr!("breakdown-adjusted");
+        let line = change(capitalize(&cause), applied.before, applied.after);
+        lines.push(Line {
+            detail: applied.reason.clone(),
+            summary: Some(cause),
+            ..line
+        });
+    }
+    lines
+}
+
+/// Returns a line for a `cause` that costs `lost` points.
+fn deduction(cause: String, lost: Points) -> Line<'static> {
+    let line = change(capitalize(&cause), lost, Points::ZERO);
+    Line {
+        summary: Some(cause),
+        ..line
+    }
+}
+
+/// Returns a line with the difference from `before` to `after`. Without a difference the line has
+/// no value: an LMS may deduct a penalty of its own, so a report never says that lateness was free.
+fn change(label: String, before: Points, after: Points) -> Line<'static> {
+    let lost = before.saturating_sub(after);
+    let gained = after.saturating_sub(before);
+    let value = if lost > Points::ZERO {
+        format!("−{}", decimal(lost.number()))
+    } else if gained > Points::ZERO {
+        format!("+{}", decimal(gained.number()))
+    } else {
+        String::new()
+    };
+
+    Line {
+        label,
+        value,
+        is_loss: lost > Points::ZERO,
+        ..Line::default()
+    }
+}
+
+fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+/// The widths of the columns in a terminal.
+struct Widths {
+    label: usize,
+    /// The bar with the space before it, or 0.
+    bar: usize,
+    value: usize,
+    out_of: usize,
+}
+
+/// Writes the table of `exercise` as a paragraph of a terminal report, if the exercise has a table.
+pub(crate) fn write(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    let lines = lines(card, exercise);
+    if lines.is_empty() {
+        return;
+    }
+
+    let result = result(card, exercise);
+    let widths = measure(&lines, &result, page.width);
+
+    page.blank();
+    for line in &lines {
+        write_line(page, line, &widths, PLAIN);
+    }
+    let table_width = widths.label + widths.bar + widths.value + widths.out_of + 3;
+    page.code(2, DIM, &"─".repeat(table_width));
+    write_line(page, &result, &widths, BOLD);
+    page.blank();
+}
+
+fn measure(lines: &[Line<'_>], result: &Line<'_>, page_width: usize) -> Widths {
+    let widest = |text: fn(&Line<'_>) -> String| {
+        let all = lines.iter().chain([result]);
+        all.map(|it| display_width(&text(it))).max().unwrap_or(0)
+    };
+    let value = widest(|it| it.value.clone());
+    let out_of = widest(|it| it.out_of());
+    let bar = if page_width >= MIN_WIDTH_FOR_BARS {
+        BAR_WIDTH + 2
+    } else {
+        0
+    };
+
+    // The indentation and the gaps around the value take five columns.
+    let available = page_width.saturating_sub(bar + value + out_of + 5);
+    let wanted = widest(|it| it.label.clone()).max(widest(|it| it.detail.clone()));
+    Widths {
+        label: wanted.min(available).clamp(BAR_WIDTH, MAX_LABEL_WIDTH),
+        bar,
+        value,
+        out_of,
+    }
+}
+
+/// Writes `line`, with its value at the end of its wrapped label.
+fn write_line(page: &mut Page, line: &Line<'_>, widths: &Widths, style: anstyle::Style) {
+    let (earned, lost) = match line.share() {
+        Some(share) if widths.bar > 0 => draw_bar(share),
+        _ => Default::default(),
+    };
+
+    // A line without a bar has more room for its label.
+    let bar_width = display_width(&earned) + display_width(&lost);
+    let gap = if bar_width > 0 { 2 } else { 0 };
+    let label_width = widths.label + widths.bar - bar_width - gap;
+    let mut rows = page::wrap(&line.label, label_width, "  ");
+    let last_row = rows.pop().unwrap_or_default();
+    for row in rows {
+        page.code(2, style, &row);
+    }
+
+    let padding = (label_width + gap).saturating_sub(display_width(&last_row));
+    let value = format!("  {:>width$}", line.value, width = widths.value);
+    let value_style = if line.is_loss { FAILED } else { style };
+    page.row(&[
+        (PLAIN, "  "),
+        (style, &last_row),
+        (PLAIN, &" ".repeat(padding)),
+        (PASSED, &earned),
+        (DIM, &lost),
+        (value_style, &value),
+        (DIM, format!(" {}", line.out_of()).trim_end()),
+    ]);
+
+    if !line.detail.is_empty() {
+        for row in page::wrap(&line.detail, widths.label + widths.bar - 2, "") {
+            page.code(4, DIM, &row);
+        }
+    }
+}
+
+/// Returns the filled and the empty part of a bar. Only full points fill the bar.
+fn draw_bar(share: f64) -> (String, String) {
+    let filled = (share * BAR_WIDTH as f64) as usize;
+    ("█".repeat(filled), "░".repeat(BAR_WIDTH - filled))
+}

@@ -1,0 +1,77 @@
+//! The table at the start of an exercise, which explains the mark and links to the failures.
+
+use maud::{Markup, html};
+
+use super::{failure, prose};
+use crate::breakdown::{self, Line};
+use crate::failures::Failure;
+use moulinette_model::locale::tr;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
+
+/// Renders the table of `exercise`, if it has one. `failures` are in the order of the page.
+pub(super) fn render(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failures: &[Failure<'_>],
+) -> Markup {
+    let lines = breakdown::lines(card, exercise);
+    html! {
+        @if !lines.is_empty() {
+            table.breakdown {
+                tbody { @for line in &lines { (row(line, &links(exercise, line, failures))) } }
+                tfoot { (row(&breakdown::result(card, exercise), &[])) }
+            }
+        }
+    }
+}
+
+/// Renders the cap, the penalties, the lateness and the adjustments of `exercise` in few words.
+pub(super) fn summarize(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
+    html! {
+        @for line in breakdown::lines(card, exercise) {
+            @if let Some(summary) = &line.summary {
+                div.deduction { (summary) " " b.bad[line.is_loss] { (line.value) } }
+            }
+        }
+    }
+}
+
+/// Returns the number, from 1, and the URL of each failure that costs points of `line`.
+fn links(
+    exercise: &ExerciseScore,
+    line: &Line<'_>,
+    failures: &[Failure<'_>],
+) -> Vec<(usize, String)> {
+    let mut links = Vec::new();
+    for (number, failure) in (1..).zip(failures) {
+        let mut checks = failure.checks.iter();
+        if checks.any(|check| line.checks.contains(&&check.id)) {
+            links.push((number, format!("#{}", failure::anchor(exercise, failure))));
+        }
+    }
+    links
+}
+
+fn row(line: &Line<'_>, links: &[(usize, String)]) -> Markup {
+    let share = line.share();
+    html! {
+        tr {
+            th scope="row" colspan=[share.is_none().then_some(2)] {
+                (prose(&line.label))
+                @if !line.detail.is_empty() { small { (prose(&line.detail)) } }
+                @if !links.is_empty() {
+                    small.causes {
+                        (tr!("breakdown-failures", count = links.len()))
+                        @for (number, url) in links { " " a href=(url) { (number) } }
+                    }
+                }
+            }
+            @if let Some(share) = share {
+                @let class = if share < 1.0 { "warning" } else { "good" };
+                td.(class) { div.meter style=(format!("--mark:{:.0}%", share * 100.0)) {} }
+            }
+            td.number.bad[line.is_loss] { (line.value) }
+            td.faint { (line.out_of()) }
+        }
+    }
+}
