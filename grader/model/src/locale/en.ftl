@@ -989,7 +989,7 @@ files-large-file = it is larger than { $kib } KiB
 files-large-exercise = the exercise exceeds { $files } files or { $kib } KiB; remove the files that it does not need
 files-encoding = line { $line } is not valid UTF-8; save the file as UTF-8
 files-case = file names are case-sensitive here; rename `{ $path }` to `{ $lower }`
-# The reasons that a build error can quote as plain text.
+# The reasons that a build error or a class can quote as plain text.
 file-phrases =
     .linked-file = { files-linked-file }
     .special-file = { files-special-file }
@@ -997,6 +997,7 @@ file-phrases =
     .large-exercise = { files-large-exercise }
     .encoding = { files-encoding }
     .case = { files-case }
+    .no-exercise = { note-no-exercise }
 files-build-script = build scripts are not run; put the code or values that this one generates in `src/`
 files-unreadable-manifest = cannot read the manifest: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }

@@ -1021,6 +1021,7 @@ file-phrases =
     .large-exercise = { files-large-exercise }
     .encoding = { files-encoding }
     .case = { files-case }
+    .no-exercise = { note-no-exercise }
 files-build-script = les scripts de compilation ne sont pas exécutés ; placez dans `src/` le code ou les valeurs que celui-ci génère
 files-unreadable-manifest = impossible de lire le manifeste : { $reason }
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }

@@ -190,7 +190,7 @@ fn every_class_phrase_is_in_the_code() {
 fn a_remark_of_a_class_is_translated_around_its_quotations() {
     for (english, french) in [
         ("no upload", "aucun dépôt"),
-        ("excused: no upload", "dispense : no upload"),
+        ("excused: was ill", "dispense : was ill"),
         (
             "ex00 does not compile: src/lib.rs:3: expected `;`, found `)`",
             "ex00 ne compile pas : src/lib.rs:3: expected `;`, found `)`",
