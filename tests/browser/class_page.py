@@ -162,9 +162,10 @@ class Pages(unittest.TestCase):
         self.screenshot("class")
 
     def test_the_first_screen_has_the_marks(self):
-        self.page.set_viewport_size({"width": 1100, "height": 760})
+        self.page.set_viewport_size({"width": 1100, "height": 745})
         self.assertLess(self.page.locator("#heat-map tbody tr").first.bounding_box()["y"], 600)
         if "SCREENSHOTS" in os.environ:
+            self.page.dblclick("#heat-map button:text-is('Mark')")
             self.page.screenshot(path=Path(os.environ["SCREENSHOTS"], "class-page.png"))
             self.page.locator("#suspects").screenshot(path=Path(os.environ["SCREENSHOTS"], "class-review.png"))
 

@@ -89,7 +89,7 @@ fn histogram(page: &ClassPage, marks: &[Points]) -> Markup {
     }
 
     let tallest = all.into_iter().max().unwrap_or_default();
-    let percent = |part: u32, whole: u32| part * 100 / whole.max(1);
+    let percent = |part: u32, whole: u32| (part * 100).div_ceil(whole.max(1));
     let pass_percent = page.pass_mark.number() / maximum.number() * 100.0;
 
     html! {

@@ -71,7 +71,7 @@ fn suspects(page: &ClassPage) -> Option<Markup> {
     let others = tr!("class-others-failing");
     Some(html! {
         p.faint { (tr!("class-suspects-help")) }
-        div.scroll { table.stacked {
+        div.scroll.whole { table.stacked {
             thead { tr {
                 (sortable_heading(&tr!("class-check")))
                 (sortable_heading(&strong))
