@@ -5,6 +5,7 @@ mod fixture;
 mod folder;
 mod histories;
 mod holds;
+mod last_minute;
 mod penalty;
 mod release;
 mod safety;

@@ -84,6 +84,10 @@ pub struct ClassState {
     /// The time at which `sync` first sent a final report, by Moodle's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_final_report: Option<Timestamp>,
+    /// Whether lateness goes by the minute of an upload, as in Moodle's worksheet. This holds for
+    /// synced classes, except those of version 5.0, whose marks must not move.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) ignores_seconds: bool,
     /// The texts of the files in `marks/`.
     #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
     pub(crate) marks_files: MarkerFiles,

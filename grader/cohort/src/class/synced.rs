@@ -13,7 +13,7 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::{RoundMode, SignedDuration, Timestamp};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -24,6 +24,7 @@ use crate::uploads::worksheet_wording::{Stage, Status};
 use crate::{Attempt, MoodlePenalty, Roster, Student, StudentId, Upload};
 use crate::{Attention, Author, Class, ClassState, CohortError, Concern, Found, Input, Platform};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_submission::load::Submission;
@@ -151,6 +152,7 @@ impl ClassState {
     /// Makes this new class a synced class, which has no students yet.
     pub fn start_syncing(&mut self) {
         self.platform = Platform::Moodle;
+        self.ignores_seconds = true;
         self.roster = Some(Roster {
             is_synced: true,
             ..Roster::default()
@@ -160,6 +162,14 @@ impl ClassState {
     /// Returns whether `sync` created the class.
     pub fn is_synced(&self) -> bool {
         self.roster.as_ref().is_some_and(|roster| roster.is_synced)
+    }
+
+    /// Returns the time by which an upload that was `submitted_at` is late or on time.
+    pub(crate) fn counted_time(&self, submitted_at: Timestamp) -> Timestamp {
+        if !self.ignores_seconds {
+            return submitted_at;
+        }
+        dates::round_to_minute(submitted_at, RoundMode::Floor)
     }
 
     /// Returns the ID of the student who is the Moodle user with the ID `user`.

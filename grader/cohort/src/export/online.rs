@@ -72,6 +72,19 @@ impl ShownGrade {
         }
     }
 
+    /// Returns whether the gradebook has less than the grade, as after Moodle's late penalty.
+    pub fn is_lower_in_gradebook(&self) -> bool {
+        let both = self.counted().zip(self.gradebook);
+        both.is_some_and(|(grade, in_gradebook)| grade - in_gradebook > 0.005)
+    }
+
+    /// Returns whether the gradebook keeps Moodle's late penalty, although `participant` has since
+    /// got a later due date and is on time. Moodle computes its penalty only when a grade is saved.
+    pub fn has_excused_penalty(&self, participant: &Participant) -> bool {
+        let is_excused = participant.penalty.is_some() && participant.delay.is_none();
+        is_excused && self.is_lower_in_gradebook()
+    }
+
     /// Writes `grade` with the decimals of the grading form, if that form may have rounded it.
     fn format(&self, grade: f64) -> String {
         let rounded = format!("{grade:.*}", self.decimals.unwrap_or(2));
@@ -187,12 +200,18 @@ impl SentGrades {
             };
         }
 
-        // Saving the grade again restores it in the gradebook, but could use up a reopened attempt.
-        let is_sent_again = shown.is_missing_in_gradebook && !is_reopened;
+        // Saving the grade again corrects the gradebook, but could use up a reopened attempt.
+        let has_excused_penalty =
+            shown.has_excused_penalty(participant) && row.wrong_penalty.is_none();
+        let is_sent_again = (shown.is_missing_in_gradebook || has_excused_penalty) && !is_reopened;
         if shown.grade == Some(grade) && is_for_this_work && !is_sent_again {
             return Decision::Keep(grade);
         }
-        if let Some(obstacle) = row.wrong_penalty.or(participant.grading_obstacle) {
+        if let Some(obstacle) = row
+            .wrong_penalty
+            .as_deref()
+            .or(participant.grading_obstacle)
+        {
             return Decision::Refuse(obstacle.to_owned());
         }
         Decision::Send(grade)

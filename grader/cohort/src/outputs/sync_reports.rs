@@ -160,7 +160,7 @@ impl<'a> Reports<'a> {
         };
 
         interim::remove_private_results(&mut grading, self.scorer.catalog, &self.public);
-        grading.session.submitted_at = submitted_at;
+        grading.session.submitted_at = submitted_at.map(|time| class.state.counted_time(time));
 
         // Whether the versions have different marks may depend on secret tests, so always warn.
         if upload.is_unordered_version() {

@@ -66,7 +66,7 @@ pub struct Row<'a> {
     /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
     /// The reason why Moodle's own late penalty would be wrong for this mark, with its remedy.
-    pub(crate) wrong_penalty: Option<&'static str>,
+    pub(crate) wrong_penalty: Option<String>,
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Attention>,
 }

@@ -2,11 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::RoundMode;
+
 use super::entry::{Entry, Scorer};
 use crate::grading::extra_crates::ask_about_crates;
 use crate::{Attention, Class, ClassState, Concern, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
+use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::{
@@ -235,24 +238,26 @@ fn review_early_files(row: &Row<'_>) -> Option<Attention> {
 
 /// Returns the reason why the mark of `row` must not get Moodle's own late penalty, if sending the
 /// mark would bring that penalty.
-fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<&'static str> {
+fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<String> {
     let late_save = row.student.moodle_penalty?.late_save?;
     row.mark?;
 
     let counted = row.attempt.map(|number| row.student.attempt(number));
-    if counted.and_then(|attempt| attempt.submitted_at) < Some(late_save) {
-        return Some(
-            "Moodle's late penalty would go by the date on which the latest attempt was opened or \
-             saved, and not by the work that counts; grant an extension to that date, or enter the \
-             grade in Moodle's gradebook",
-        );
-    }
+    let problem = if counted.and_then(|attempt| attempt.submitted_at) < Some(late_save) {
+        "Moodle's late penalty would go by the date on which the latest attempt was opened or \
+         saved, and not by the work that counts"
+    } else if row.days_late == 0 && has_due_date(catalog) {
+        "the work is on time for the course, but Moodle would deduct its late penalty"
+    } else {
+        return None;
+    };
 
-    let is_on_time = row.days_late == 0 && has_due_date(catalog);
-    is_on_time.then_some(
-        "the work is on time for the course, but Moodle would deduct its late penalty; grant an \
-         extension, or enter the grade in Moodle's gradebook",
-    )
+    // Moodle's form for extensions has no seconds.
+    let next_minute = dates::round_to_minute(late_save, RoundMode::Ceil);
+    let date = dates::show(next_minute, &catalog.rules.time_zone);
+    Some(format!(
+        "{problem}; grant an extension until {date}, or enter the grade in Moodle's gradebook"
+    ))
 }
 
 /// Returns a remark if a wrong penalty keeps the student from getting a first grade.
@@ -260,7 +265,10 @@ fn review_penalty(row: &Row<'_>) -> Option<Attention> {
     if row.student.moodle_penalty?.has_grade {
         return None;
     }
-    Some(Attention::new(Concern::Attempts, row.wrong_penalty?))
+    Some(Attention::new(
+        Concern::Attempts,
+        row.wrong_penalty.as_deref()?,
+    ))
 }
 
 /// Returns a remark with the reason for the student's status, unless the status is `graded` or

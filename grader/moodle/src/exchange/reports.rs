@@ -167,14 +167,18 @@ impl Exchange<'_> {
         let is_released =
             graded_work.is_some_and(|it| *it == batch.reports.name_marked_work(recipient.student));
 
-        let mut target = Target {
-            is_final: false,
-            attempt: recipient.attempt,
+        let target = if is_released && let Some(shown) = self.read_agreeing_grade(batch, recipient)
+        {
+            Target {
+                is_final: true,
+                attempt: self.choose_final_attempt(recipient, &shown),
+            }
+        } else {
+            Target {
+                is_final: false,
+                attempt: self.choose_interim_attempt(recipient)?,
+            }
         };
-        if is_released && let Some(shown) = self.read_agreeing_grade(batch, recipient) {
-            target.is_final = true;
-            target.attempt = self.choose_final_attempt(recipient, &shown);
-        }
 
         if let Some(sent) = batch.memory.reports.get(&recipient.user) {
             let upload = recipient.stamp.as_ref().map(|stamp| &stamp.digest);
@@ -212,6 +216,22 @@ impl Exchange<'_> {
         } else {
             shown.attempt
         }
+    }
+
+    /// Returns the attempt on which `recipient` sees an interim report: the attempt of the upload if
+    /// that attempt has a grade, and otherwise the latest. Returns `None` if the grade cannot be read.
+    fn choose_interim_attempt(&mut self, recipient: &Recipient<'_>) -> Option<u32> {
+        let latest = self.snapshot.attempt(recipient.user);
+        if recipient.attempt == latest {
+            return Some(latest);
+        }
+
+        let Ok(shown) = self.snapshot.read_grade(&self.moodle, recipient.user) else {
+            self.is_outdated = true;
+            return None;
+        };
+        let is_graded = shown.grade.is_some() && shown.attempt == recipient.attempt;
+        Some(if is_graded { recipient.attempt } else { latest })
     }
 
     /// Returns whether the student's own due date was read. If it was not, arranges for another try.

@@ -4,6 +4,8 @@ use super::{Outcome, Sender, Write, common_grade, explain_joint_grading};
 use crate::SyncError;
 use moulinette_cohort::export::{Decision, SentGrades, ShownGrade};
 
+const SECONDS_PER_DAY: u64 = 86_400;
+
 impl Sender<'_> {
     /// Decides about the `members` of one owner, logs the decisions, and returns the writes.
     pub(super) fn plan(
@@ -72,14 +74,26 @@ impl Sender<'_> {
 
     /// Describes the new `grade` of a student, for whom Moodle has `shown` the present grade.
     fn describe_grade(&self, grade: f64, shown: &ShownGrade) -> String {
+        let participant = &self.participants[&shown.user];
         let mut text = format!("{grade:.2}");
         if shown.is_missing_in_gradebook && shown.grade == Some(grade) {
             text += " again, because the gradebook lacks it";
+        } else if shown.grade == Some(grade) && shown.has_excused_penalty(participant) {
+            text += " again, to lift Moodle's late penalty";
+            text += &describe_other_gradebook_grade(shown);
         } else if let Some(old) = shown.grade {
             // A rescaled grade may differ only in a further decimal.
             let decimals = if (old - grade).abs() < 0.009 { 5 } else { 2 };
             text += &format!(", in place of {old:.decimals$}");
             text += &describe_other_gradebook_grade(shown);
+        }
+
+        if participant.penalty.is_some()
+            && let Some(delay) = participant.delay
+        {
+            let days = delay.as_secs().unsigned_abs().div_ceil(SECONDS_PER_DAY);
+            let unit = if days == 1 { "day" } else { "days" };
+            text += &format!("; {days} {unit} late, so Moodle's penalty comes on top");
         }
         self.add_remarks(text, shown.user)
     }
@@ -90,6 +104,15 @@ impl Sender<'_> {
         text += &describe_other_gradebook_grade(shown);
         if shown.is_missing_in_gradebook {
             text += ", but its gradebook has not; save the grade in Moodle again";
+        }
+
+        // Nothing shows whether a student who is still late got the extension before the grade.
+        let participant = &self.participants[&shown.user];
+        let has_penalty = participant.penalty.is_some() && shown.is_lower_in_gradebook();
+        if shown.has_excused_penalty(participant) {
+            text += "; the work is on time, so enter the grade in Moodle's gradebook";
+        } else if has_penalty && self.snapshot.extension(shown.user) != 0 {
+            text += "; if the extension came after the grade, save the grade in Moodle again";
         }
         self.add_remarks(text, shown.user)
     }

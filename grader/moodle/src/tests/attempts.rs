@@ -34,6 +34,28 @@ fn unused_attempt_gets_the_grade_of_the_work_and_stays_open() {
 }
 
 #[test]
+fn interim_report_stays_visible_after_a_new_attempt() {
+    for is_sent_before in [true, false] {
+        let fixture = with_upload();
+        if is_sent_before {
+            fixture.sync();
+        }
+        fixture.moodle.site().reopen(11);
+        fixture.sync();
+
+        let reports = fixture.visible_reports(11);
+        assert_eq!(reports.len(), 1);
+        assert!(reports[0].contains("interim report") && reports[0].contains("work 1."));
+        assert_eq!(fixture.moodle.site().status(11), "reopened");
+        assert_eq!(fixture.gradebook(), [None]);
+
+        fixture.resubmit(11, 2, 0b0111);
+        fixture.sync();
+        assert!(fixture.report(11, 1).contains("work 2."));
+    }
+}
+
+#[test]
 fn corrected_grade_on_a_new_attempt_gets_the_corrected_report() {
     let fixture = with_upload();
     fixture.grades(true, &[]).unwrap();

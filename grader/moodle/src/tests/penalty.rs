@@ -45,6 +45,71 @@ fn late_work_gets_the_penalty_and_a_report_that_names_it() {
 }
 
 #[test]
+fn preview_names_the_penalty_of_late_work() {
+    let fixture = with_moodle_penalty();
+    assert!(!fixture.grades(false, &[]).unwrap().contains("penalty"));
+
+    upload_at(&fixture, DUE + DAY + 600, 2, 0b0111);
+    let printed = fixture.grades(false, &[]).unwrap();
+    let line = "15.00; 2 days late, so Moodle's penalty comes on top";
+    assert!(printed.contains(line), "{printed}");
+}
+
+#[test]
+fn extension_after_the_grade_lifts_the_penalty() {
+    let fixture = with_moodle_penalty();
+    upload_at(&fixture, DUE + 2 * DAY, 2, 0b0111);
+    fixture.grades(true, &[]).unwrap();
+
+    fixture.moodle.site().users.get_mut(&11).unwrap().extension = DUE + DAY;
+    let printed = fixture.grades(true, &[]).unwrap();
+    assert!(
+        printed.contains("save the grade in Moodle again"),
+        "{printed}"
+    );
+
+    fixture.moodle.site().users.get_mut(&11).unwrap().extension = DUE + 2 * DAY;
+    let printed = fixture.grades(false, &[]).unwrap();
+    assert!(printed.contains("15.00 again, to lift"), "{printed}");
+    assert_eq!(fixture.gradebook(), [Some(13.0)]);
+
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook(), [Some(15.0)]);
+    assert_eq!(fixture.visible_reports(11), [fixture.final_report(11)]);
+
+    let printed = fixture.grades(true, &[]).unwrap();
+    assert!(printed.contains("Grades sent: 0."), "{printed}");
+}
+
+#[test]
+fn excused_penalty_is_named_if_a_grade_could_use_up_the_attempt() {
+    let fixture = with_moodle_penalty();
+    fixture.moodle.site().reopen_method = "automatic";
+    upload_at(&fixture, DUE + DAY, 2, 0b0111);
+    fixture.grades(true, &[]).unwrap();
+
+    fixture.moodle.site().users.get_mut(&11).unwrap().extension = DUE + DAY;
+    let printed = fixture.grades(true, &[]).unwrap();
+    assert!(printed.contains("enter the grade in Moodle's"), "{printed}");
+    assert_eq!(fixture.moodle.site().attempt(11), 1);
+}
+
+#[test]
+fn advice_names_an_extension_that_is_long_enough() {
+    let fixture = with_moodle_penalty();
+    fixture.sync();
+    upload_at(&fixture, DUE + 3600 + 30, 1, 0b0011);
+    fixture.moodle.site().now = DUE + DAY;
+
+    let printed = fixture.grades(false, &[]).unwrap();
+    assert!(printed.contains("until 2027-01-16 09:01 UTC"), "{printed}");
+
+    fixture.moodle.site().users.get_mut(&11).unwrap().extension = DUE + 3600 + 60;
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook(), [Some(10.0)]);
+}
+
+#[test]
 fn late_work_gets_the_penalty_if_only_moodle_has_a_due_date() {
     let fixture = with_moodle_penalty();
     edit_rules(&fixture, "due = 2027-01-16T08:00:00Z", "");

@@ -233,7 +233,7 @@ impl<'a> Scorer<'a> {
         hand_marks: Option<HandMarks>,
         adjustments: &[Adjustment],
     ) -> Scorecard {
-        grading.session.submitted_at = submitted_at;
+        grading.session.submitted_at = submitted_at.map(|time| self.class.state.counted_time(time));
         grading.session.hand_marks = hand_marks;
 
         let mut card = grading.score(self.catalog, rules);
