@@ -3,8 +3,9 @@
 use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
-    Common, catalog, cohort, explain, grade, handout, help, history, init, kit, mark, new, output,
-    replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
+    Common, catalog, cohort, explain, grade, handout, help, history, init, kit, list, mark, new,
+    output, replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify,
+    watch,
 };
 
 /// Help is wrapped at this width on a wider terminal.
@@ -46,10 +47,10 @@ pub(crate) enum Command {
     Similarity(similarity::SimilarityArgs),
     /// Check that references, templates, mutants and samples get their expected results
     Verify(verify::VerifyArgs),
-    /// List the exercises and their concepts
-    List,
+    /// List the exercises and assignments
+    List(list::ListArgs),
     /// Show the statement of an exercise, or the rules for submissions
-    #[command(mut_arg("positional", |arg| arg.help("The exercises, such as ex07")))]
+    #[command(mut_arg("positional", |arg| arg.help("The exercises, by ID, number or title")))]
     Show(catalog::ShowArgs),
     /// Read, comment on and mark the code of a graded class in a browser
     Mark(mark::MarkArgs),
@@ -101,7 +102,7 @@ impl Command {
     pub(crate) fn only_reads_course(&self) -> bool {
         matches!(
             self,
-            Self::List
+            Self::List(_)
                 | Self::Show(catalog::ShowArgs { policy: false, .. })
                 | Self::Rubric { .. }
                 | Self::Verify(_)

@@ -1,4 +1,4 @@
-//! `moulinette list` and `moulinette show`: describe the exercises, assignments and policy.
+//! The command `show`, which prints statements and the policy, and the descriptions of assignments.
 
 use clap::Args;
 
@@ -11,7 +11,6 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::dates;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
-use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::rules::{Assignment, CourseRules};
 use moulinette_report::{Options, document};
@@ -29,99 +28,9 @@ pub struct ShowArgs {
     pub(crate) policy: bool,
 }
 
-/// Runs the command `list`: prints the ID, title, summary, numbers of checks and topics of each
-/// exercise, and then the assignments. A topic is a group of concepts of the syllabus.
-pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
-    let course = session::course(common)?;
-    let catalog = selection::catalog(&course, &[], common)?;
-
-    // Wrap at the terminal's width, and indent the details below each title.
-    let wrapping = textwrap::Options::new(output::width().unwrap_or(100).max(40))
-        .initial_indent("      ")
-        .subsequent_indent("        ");
-
-    let mut text = String::new();
-    for (id, package) in &catalog.packages {
-        let exercise = &package.exercise;
-
-        // An exercise that was adopted from existing crates may have its ID as its title, which is
-        // then not repeated.
-        let title = exercise.title.get(locale::current());
-        if title == id.as_str() {
-            text += &format!("{id}\n");
-        } else {
-            text += &format!("{id}  {title}\n");
-        }
-
-        let summary = exercise.summary.get(locale::current()).to_owned();
-        let mut details = vec![summary, count_checks(package)];
-        if let Some(topics) = topics(exercise, &catalog.rules.concepts) {
-            details.push(topics);
-        }
-        for line in details {
-            text += &textwrap::fill(&line, &wrapping);
-            text.push('\n');
-        }
-    }
-    text += &describe_assignments(&course, &catalog);
-
-    output::print(&text)?;
-    Ok(Exit::Done)
-}
-
-/// Returns a line with the exercise's numbers of requirements, public checks, hidden checks and
-/// budgets. Secret tests count as hidden checks, since students do not get them.
-fn count_checks(package: &Package) -> String {
-    let count = |kind| {
-        package
-            .checks
-            .iter()
-            .filter(|check| check.id.kind() == kind)
-            .count()
-    };
-    let tests = package
-        .checks
-        .iter()
-        .filter_map(|check| package.suite.test(&check.id));
-    let secret = tests.filter(|test| test.is_secret).count();
-
-    tr!(
-        "list-counts",
-        requirements = tr!("requirements", count = package.exercise.requirements.len()),
-        public = count(CheckKind::Spec) + count(CheckKind::Case) - secret,
-        hidden = count(CheckKind::Hidden) + secret,
-        budgets = tr!("budgets", count = count(CheckKind::Budget))
-    )
-}
-
-/// Returns a line that names the topics of an exercise, in the order of its requirements. A topic
-/// is a group of concepts. Returns `None` if no requirement has a concept.
-fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
-    let mut names = Vec::new();
-    for requirement in &exercise.requirements {
-        for code in &requirement.concepts {
-            // The code of a concept is that of its topic, a dot and one more part.
-            let name = match (known.get(code), code.rsplit_once('.')) {
-                (Some(concept), Some((topic_code, _))) => {
-                    format!("{} ({topic_code})", concept.topic.get(locale::current()))
-                }
-                _ => code.clone(),
-            };
-            if !names.contains(&name) {
-                names.push(name);
-            }
-        }
-    }
-
-    if names.is_empty() {
-        return None;
-    }
-    Some(tr!("list-topics", names = names.join(", ")))
-}
-
 /// Describes the assignments of the course, one per line. With `--assignment`, only that assignment
 /// is described.
-fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
+pub(super) fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
     let rules = &catalog.rules;
     let mut text = String::new();
     for assignment in &rules.assignments {
@@ -167,7 +76,11 @@ fn describe_assignment(assignment: &Assignment, rules: &CourseRules) -> String {
 }
 
 /// Returns whether `course` is a handout that lacks exercises or tests of `assignment`.
-fn needs_another_handout(course: &Course, catalog: &Catalog, assignment: &Assignment) -> bool {
+pub(super) fn needs_another_handout(
+    course: &Course,
+    catalog: &Catalog,
+    assignment: &Assignment,
+) -> bool {
     if course.handout().is_none() {
         return false;
     }
@@ -206,15 +119,14 @@ pub(super) fn show(args: &ShowArgs, common: &Common) -> Result<Exit, CliError> {
         return Ok(Exit::Done);
     }
 
-    let named = &args.named.ids();
-    if named.is_empty() && common.assignment.is_none() {
+    if args.named.names().is_empty() && common.assignment.is_none() {
         return Err(CliError::Usage(format!(
             "name one of the exercises of `{}`, or pass `--assignment`",
             advise!("list")
         )));
     }
     let course = session::course(common)?;
-    let catalog = selection::catalog(&course, named, common)?;
+    let catalog = selection::catalog(&course, &args.named.ids(&course)?, common)?;
 
     let mut texts = Vec::new();
     for (id, package) in &catalog.packages {

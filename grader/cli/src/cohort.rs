@@ -23,6 +23,7 @@ use moulinette_model::ids::ExerciseId;
 mod display;
 mod engine;
 
+pub(super) use display::Progress;
 pub(super) use engine::HostArgs;
 pub use engine::TaskArgs;
 pub(super) use engine::{grade_here, run_task};
@@ -50,7 +51,7 @@ pub struct CohortArgs {
     /// Grade these exercises only [default: the exercises of the assignment or of the earlier run;
     /// in a new class, all released exercises]
     #[arg(long = "exercise", short, value_name = "ID")]
-    exercises: Vec<ExerciseId>,
+    exercises: Vec<String>,
     /// Seed for generated test cases [default: drawn once and recorded in DIR]
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
@@ -188,8 +189,8 @@ fn set_up_class(
     // the assignment changes and that option is absent, an earlier choice is forgotten, and the
     // class follows the new assignment.
     if !args.exercises.is_empty() || changes_assignment {
-        let state = &mut update.class.state;
-        state.name_exercises(&args.exercises, &catalog.rules);
+        let named = selection::resolve(course, &args.exercises)?;
+        update.class.state.name_exercises(&named, &catalog.rules);
     }
 
     // Copy the uploads into the class directory, and match them to the students.
@@ -295,8 +296,9 @@ fn select(
     course: &Course,
     common: &Common,
 ) -> Result<Catalog, CliError> {
+    let named = selection::resolve(course, &args.exercises)?;
     let Some(earlier) = earlier else {
-        let catalog = selection::named_or_released(course, &args.exercises, common)?;
+        let catalog = selection::named_or_released(course, &named, common)?;
         require_fixed_tests(&catalog)?;
         return Ok(catalog);
     };
@@ -304,17 +306,17 @@ fn select(
     let changes_assignment =
         common.assignment.is_some() && common.assignment != earlier.state.assignment;
     if changes_assignment {
-        return selection::named_or_released(course, &args.exercises, common);
+        return selection::named_or_released(course, &named, common);
     }
 
     let with_class_assignment = Common {
         assignment: earlier.state.assignment.clone(),
         ..common.clone()
     };
-    let exercises = if args.exercises.is_empty() {
+    let exercises = if named.is_empty() {
         earlier.state.assigned_exercises(&read_rules(course)?)
     } else {
-        args.exercises.clone()
+        named
     };
     selection::catalog(course, &exercises, &with_class_assignment)
 }

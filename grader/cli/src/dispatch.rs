@@ -9,7 +9,7 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, default_card,
-    doctor, explain, grade, handout, history, init, kit, mark, new, output, replay, report,
+    doctor, explain, grade, handout, history, init, kit, list, mark, new, output, replay, report,
     rescore, rubric, sample, schema, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
@@ -134,7 +134,7 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::Report(args) => report::run(&args, common),
         Command::Similarity(args) => similarity::run(&args, common),
         Command::Verify(args) => verify::run(&args, common),
-        Command::List => catalog::list(common),
+        Command::List(args) => list::run(&args, common),
         Command::Show(args) => catalog::show(&args, common),
         Command::History(args) => history::run(&args, common),
         Command::Mark(args) => mark::run(&args, common),

@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use super::exercise_names::Names;
 use super::report::{for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, output};
 use moulinette_model::ids::ExerciseId;
-use moulinette_report::{Options, explain};
+use moulinette_report::{Options, explain, find_checks};
 use moulinette_score::scorecard::Scorecard;
 
 /// The arguments of `moulinette explain`.
@@ -18,7 +19,7 @@ pub struct ExplainArgs {
     subjects: Vec<String>,
     /// Another way to name the exercise
     #[arg(long, short, value_name = "ID")]
-    exercise: Option<ExerciseId>,
+    exercise: Option<String>,
     /// A scorecard written by `grade --output` [default: the last grading]
     #[arg(long, value_name = "FILE")]
     scorecard: Option<PathBuf>,
@@ -36,7 +37,11 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
         file = Some(Path::new(subjects.remove(index)));
     }
     let card = read_scorecard(file, common)?;
-    let (exercise, check) = classify_subjects(&subjects, args.exercise.clone(), &card)?;
+    let exercise = match &args.exercise {
+        Some(name) => Some(Names::require_in_card(&card, name)?),
+        None => None,
+    };
+    let (exercise, check) = classify_subjects(&subjects, exercise, &card)?;
 
     let mut options = for_stdout(Options::default());
     options.card_file = file.map(|path| path.display().to_string());
@@ -64,7 +69,7 @@ fn classify_subjects<'a>(
         // has an exercise of that name.
         let as_exercise = match subject.trim_end_matches('/').parse::<ExerciseId>() {
             Ok(id) if id.number().is_some() => Some(id),
-            Ok(id) if exercise.is_none() && card.exercise(&id).is_some() => Some(id),
+            _ if exercise.is_none() => find_exercise(card, subject)?,
             _ => None,
         };
 
@@ -80,4 +85,14 @@ fn classify_subjects<'a>(
         }
     }
     Ok((exercise, check))
+}
+
+/// Returns the exercise of `card` that `subject` names. The name of a check may resemble a title,
+/// and so never gets a list of candidates.
+fn find_exercise(card: &Scorecard, subject: &str) -> Result<Option<ExerciseId>, CliError> {
+    let is_check = || find_checks(&Vec::from_iter(&card.exercises), subject).is_ok();
+    match Names::of_card(card).find(subject) {
+        Err(_) if is_check() => Ok(None),
+        found => found,
+    }
 }

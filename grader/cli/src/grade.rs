@@ -33,8 +33,7 @@ const OUTPUT_HELP: &str = "Write the scorecard to this file, as JSON [default wi
 #[derive(Debug, Args)]
 #[command(mut_arg("output", |arg| arg.help(OUTPUT_HELP)))]
 pub struct GradeArgs {
-    /// The submission: a folder, .zip or .tar.gz with a folder for each exercise, or with one
-    /// exercise
+    /// The submission: a folder, .zip or .tar.gz with one or more exercises, or one .rs file
     #[arg(default_value = ".")]
     dir: PathBuf,
     #[command(flatten)]
@@ -106,10 +105,12 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
     // The course's samples are stored as patches, which would look like empty submissions.
     super::sample::reject_sample_stored_as_patch(&args.dir)?;
 
-    let request = args.request();
+    let started = Instant::now();
     let course = session::course(common)?;
+    selection::refuse_exercise_as_folder("grade", &args.dir, &args.exercises, &course)?;
+    let request = args.request(&course, started)?;
     let (catalog, unreleased_note) = read_catalog(args, &course, common)?;
-    refuse_folder_of_other_exercise(args, &course)?;
+    selection::refuse_folder_of_other_exercise("grade", &args.dir, &args.exercises, &course)?;
 
     // An option such as `--output` may name the file of `--baseline`, in order to update the
     // baseline. Such outputs are not always written.
@@ -168,21 +169,19 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
 }
 
 impl GradeArgs {
-    /// Returns the request for the grader. Its deadline counts from now.
-    fn request(&self) -> Request {
-        Request {
+    /// Returns the request for the grader. Its deadline counts from the time `started`.
+    fn request(&self, course: &Course, started: Instant) -> Result<Request, CliError> {
+        Ok(Request {
             path: self.dir.clone(),
             loaded: None,
-            exercises: self.exercises.ids(),
+            exercises: self.exercises.ids(course)?,
             submitted_at: self.submitted_at,
             // At a terminal, a submission without exercises is probably a wrong path, and so an
             // error. A grading platform instead needs a report with the mark 0 and the reason.
             reject_empty: self.output.is_terminal_only(),
             cancel: signals::token(),
-            deadline: self
-                .deadline
-                .and_then(|limit| Instant::now().checked_add(limit)),
-        }
+            deadline: self.deadline.and_then(|limit| started.checked_add(limit)),
+        })
     }
 }
 
@@ -192,7 +191,7 @@ fn read_catalog(
     course: &Course,
     common: &Common,
 ) -> Result<(Arc<Catalog>, Option<Message>), CliError> {
-    let exercises = args.exercises.ids();
+    let exercises = args.exercises.ids(course)?;
     let mut catalog = selection::catalog(course, &exercises, common)?;
     catalog
         .rules
@@ -202,31 +201,6 @@ fn read_catalog(
     let time = args.submitted_at.unwrap_or_else(Timestamp::now);
     let note = selection::retain_released_tests(&mut catalog, time, &exercises, common)?;
     Ok((Arc::new(catalog), note))
-}
-
-/// Fails if the folder of one exercise is followed by another exercise. `grade ex00 ex01` reads like
-/// a list of exercises, but would mark the code of ex00 as ex01. `-e` still allows that, for a folder
-/// with the wrong name.
-fn refuse_folder_of_other_exercise(args: &GradeArgs, course: &Course) -> Result<(), CliError> {
-    let folder = args.dir.canonicalize().unwrap_or_default();
-    let known = course.entries("exercises");
-    let Some(own) = known.iter().find(|id| folder.ends_with(id.as_str())) else {
-        return Ok(());
-    };
-
-    for id in &args.exercises.positional {
-        let is_in_folder = id.as_str() == own.as_str() || folder.join(id.as_str()).is_dir();
-        if !is_in_folder {
-            let parent = folder.parent().unwrap_or(&folder);
-            return Err(CliError::Usage(format!(
-                "`{}` is the folder of {own}, not of {id}\n\
-                 Give the student's folder first, as in `{}`. If the folder does hold {id}, use `-e {id}`.",
-                args.dir.display(),
-                advise!("grade {} {} {}", parent.display(), own, id)
-            )));
-        }
-    }
-    Ok(())
 }
 
 /// Fails if the submission seems to hold the work of several students.

@@ -28,7 +28,7 @@ pub struct HandoutArgs {
     dir: PathBuf,
     /// Include only these exercises [default: all released ones]
     #[arg(long = "exercise", short, value_name = "ID")]
-    exercises: Vec<ExerciseId>,
+    exercises: Vec<String>,
     // This replaces the global option, which takes one value.
     /// Include only this assignment; repeat it, so that students can still grade earlier work
     #[arg(id = "assignment", long = "assignment", value_name = "NAME")]
@@ -253,7 +253,8 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
 
     // With at most one assignment, the usual selection of exercises applies.
     if names.len() < 2 {
-        return selection::to_publish(course, &args.exercises, &names, common);
+        let named = selection::resolve(course, &args.exercises)?;
+        return selection::to_publish(course, &named, &names, common);
     }
     if !args.exercises.is_empty() || args.gradescope || args.classroom50.is_some() {
         return Err(CliError::Usage(

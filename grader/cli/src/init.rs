@@ -60,7 +60,7 @@ fn parse_checksum(text: &str) -> Result<String, &'static str> {
 /// settings, and its `Cargo.lock`.
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let named = args.exercises.ids();
+    let named = args.exercises.ids(&course)?;
     let assignments = Vec::from_iter(common.assignment.as_deref());
     let catalog = selection::to_publish(&course, &named, &assignments, common)?;
     require_handout_url_for_ci(args)?;

@@ -21,6 +21,7 @@ use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::{cache, owned};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::progress::Event;
 
 /// `kit prune` removes the cached results that are older than this.
 const MAX_RESULT_AGE: Duration = Duration::from_hours(30 * 24);
@@ -52,7 +53,7 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     let course = session::course(common)?;
     let text = match action {
         KitAction::Build { named, all_crates } => {
-            let catalog = selection::catalog(&course, &named.ids(), common)?;
+            let catalog = selection::catalog(&course, &named.ids(&course)?, common)?;
             let no_gradings = |_: &_| 0;
             let (grader, built) = build(course, &catalog, no_gradings, common)?;
             if *all_crates {
@@ -137,12 +138,20 @@ pub(super) fn build(
         }
     }
 
+    let observer = &grader.env.observer;
+    let exercises = catalog.packages.len();
+    observer.on(Event::Planned { exercises });
+
     let builds = catalog.packages.values().map(|package| async {
         let expected = gradings(&package.exercise.id);
         grader.env.optimise_judge_for(package, expected).await?;
 
         grader.check_reference(package).await?;
-        Ok::<_, RunError>(prebuilt::prebuild(&grader.env, package).await?)
+        let context = prebuilt::prebuild(&grader.env, package).await?;
+
+        let exercise = package.exercise.id.clone();
+        observer.on(Event::Prepared { exercise });
+        Ok::<_, RunError>(context)
     });
     let built = session::run_interruptible(&grader, try_join_all(builds))??;
     Ok((grader, built))

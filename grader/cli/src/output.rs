@@ -6,9 +6,15 @@ use std::io::{self, IsTerminal, Write};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
+use std::sync::LazyLock;
+
+use indicatif::MultiProgress;
 
 use super::{CliError, Common};
 use moulinette_report::sanitize;
+
+/// The lines of progress that are redrawn at the bottom of the terminal on standard error.
+pub(super) static LIVE_LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
 /// Prints `text` to standard output. A closed pipe, as with `| head`, is not an error.
 pub(super) fn print(text: &str) -> Result<(), CliError> {
@@ -45,9 +51,9 @@ pub(super) fn note(message: &str) {
     );
 }
 
-/// Prints a line of progress to standard error, ignoring write failures.
+/// Prints a line of progress to standard error, above any live line. Ignores write failures.
 pub(super) fn progress(message: &str) {
-    let _ = writeln!(io::stderr().lock(), "{}", sanitize(message));
+    let _ = LIVE_LINES.suspend(|| writeln!(io::stderr().lock(), "{}", sanitize(message)));
 }
 
 /// Returns whether to use colours on standard output. A terminal gets colours, unless `NO_COLOR` is

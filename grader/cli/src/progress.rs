@@ -1,29 +1,22 @@
-//! Shows progress on standard error: a bar on a terminal, plain lines elsewhere, nothing with
+//! Shows progress on standard error: a live line on a terminal, plain lines elsewhere, nothing with
 //! `--quiet`.
 
-use std::collections::BTreeMap;
-use std::io::{self, IsTerminal, Write};
-use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
+use std::io::{self, Write};
 
-use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
-
-use super::Common;
-use moulinette_model::ids::ExerciseId;
+use super::{Common, output};
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer, Silent};
+
+mod terminal;
 
 /// Returns the progress display that suits the options and standard error.
 pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
     if common.quiet {
         Box::new(Silent)
-    } else if io::stderr().is_terminal() && !common.verbose {
-        Box::new(Bars {
-            all: MultiProgress::new(),
-            open: Mutex::default(),
-        })
-    } else {
+    } else if output::LIVE_LINES.is_hidden() || common.verbose {
         Box::new(Lines)
+    } else {
+        Box::<terminal::Terminal>::default()
     }
 }
 
@@ -48,6 +41,7 @@ impl Observer for Lines {
             Event::Graded {
                 exercise,
                 cached: true,
+                ..
             } => (exercise, tr!("graded-from-cache")),
             Event::Graded { exercise, .. } => (exercise, tr!("graded")),
             // A line for every case would flood the log.
@@ -56,7 +50,10 @@ impl Observer for Lines {
                 done,
                 total,
             } if done % CASES_PER_LINE == 0 => (exercise, format!("{done} of {total} cases run")),
-            Event::KitQueued { .. }
+            Event::Planned { .. }
+            | Event::Prepared { .. }
+            | Event::Idle
+            | Event::KitQueued { .. }
             | Event::KitCompiled { .. }
             | Event::Entered { .. }
             | Event::Verified { .. } => return,
@@ -68,84 +65,5 @@ impl Observer for Lines {
             "{}",
             tr!("labelled", label = exercise, text = text)
         );
-    }
-}
-
-/// The progress display for terminals. It shows a bar for each exercise that is being worked on.
-struct Bars {
-    all: MultiProgress,
-    open: Mutex<BTreeMap<ExerciseId, ProgressBar>>,
-}
-
-impl Bars {
-    /// Returns the exercise's bar, which is created as a spinner if there is none.
-    fn bar(&self, exercise: &ExerciseId) -> ProgressBar {
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        open.entry(exercise.clone())
-            .or_insert_with(|| {
-                let bar = self.all.add(ProgressBar::new_spinner());
-                bar.enable_steady_tick(Duration::from_millis(120));
-                bar.set_prefix(exercise.to_string());
-                bar
-            })
-            .clone()
-    }
-
-    /// Removes the exercise's bar. A later event creates a new one.
-    fn close(&self, exercise: &ExerciseId) {
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(bar) = open.remove(exercise) {
-            bar.finish_and_clear();
-        }
-    }
-}
-
-impl Observer for Bars {
-    /// Updates the progress bar of the exercise that `event` is about. The bar is removed once the
-    /// exercise is done.
-    fn on(&self, event: Event) {
-        match event {
-            Event::KitQueued { exercise } => self.bar(&exercise).set_message(tr!("kit-queued")),
-            // The bar counts the Cargo packages of the kit as they are compiled.
-            Event::KitStarted { exercise, packages } => {
-                let bar = self.bar(&exercise);
-                bar.set_length(packages as u64);
-                let label = tr!("stage-kit");
-                let template = format!("{{prefix}} {label} {{wide_bar}} {{pos}}/{{len}} {{msg}}");
-                if let Ok(style) = ProgressStyle::with_template(&template) {
-                    bar.set_style(style);
-                }
-            }
-            Event::KitCompiled { exercise, package } => {
-                let bar = self.bar(&exercise);
-                bar.set_message(package);
-                bar.inc(1);
-            }
-            Event::KitDamaged { exercise, file } => self
-                .bar(&exercise)
-                .set_message(tr!("kit-damaged", file = file.display())),
-            Event::KitFinished { exercise } => {
-                let bar = self.bar(&exercise);
-                bar.set_style(ProgressStyle::default_spinner());
-                bar.set_message(tr!("kit-ready"));
-            }
-
-            // Grading has entered a new stage, such as the build.
-            Event::Entered { exercise, stage } => self
-                .bar(&exercise)
-                .set_message(tr!(&format!("stage-{stage}"))),
-            Event::Verified {
-                exercise,
-                done,
-                total,
-            } => {
-                self.bar(&exercise)
-                    .set_message(format!("{done} of {total} cases run"));
-                if done == total {
-                    self.close(&exercise);
-                }
-            }
-            Event::Graded { exercise, .. } => self.close(&exercise),
-        }
     }
 }

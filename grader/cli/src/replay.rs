@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use super::exercise_names::Names;
 use super::report::{AudienceArg, for_stdout, read_scorecard};
 use super::{
     CliError, Common, Exit, SandboxArg, applied_course, class_course, current_course, output,
@@ -45,7 +46,7 @@ pub struct ReplayArgs {
     check: Option<String>,
     /// The exercise, if several have a failed check with that name
     #[arg(long, short, value_name = "ID")]
-    exercise: Option<ExerciseId>,
+    exercise: Option<String>,
     /// Write the counterexample into the crate's `tests/`, as a test for `cargo test`
     #[arg(long)]
     write_test: bool,
@@ -207,10 +208,12 @@ impl ReplayArgs {
             .as_deref()
             .filter(|it| !it.is_file())
             .and_then(Path::to_str);
-        if let Some(id) = name.and_then(|it| it.parse().ok())
-            && read_scorecard(None, common)?.exercise(&id).is_some()
+        if let Some(name) = name
+            && !name.contains('.')
+            && let Ok(card) = read_scorecard(None, common)
+            && let Some(id) = find_exercise_unless_folder(&card, name)?
         {
-            args.exercise = Some(id);
+            args.exercise = Some(id.into());
             args.card = None;
         }
 
@@ -229,6 +232,18 @@ impl ReplayArgs {
             (card, dir) => (card, dir.unwrap_or(Path::new("."))),
         }
     }
+}
+
+/// Returns the exercise of `card` that `name` refers to. An existing folder is the submission,
+/// unless the folder is named by the exercise's ID.
+fn find_exercise_unless_folder(
+    card: &Scorecard,
+    name: &str,
+) -> Result<Option<ExerciseId>, CliError> {
+    if !Path::new(name).is_dir() {
+        return Names::of_card(card).find(name);
+    }
+    Ok(name.parse().ok().filter(|id| card.exercise(id).is_some()))
 }
 
 fn is_archive(path: &Path) -> bool {
@@ -342,13 +357,9 @@ fn find_check<'c>(
     args: &ReplayArgs,
 ) -> Result<(&'c ExerciseScore, &'c CheckScore), CliError> {
     let mut exercises: Vec<&ExerciseScore> = card.exercises.iter().collect();
-    if let Some(id) = &args.exercise {
-        let Some(exercise) = card.exercise(id) else {
-            return Err(CliError::Usage(format!(
-                "the scorecard does not include {id}; grade it first"
-            )));
-        };
-        exercises = vec![exercise];
+    if let Some(name) = &args.exercise {
+        let id = Names::require_in_card(card, name)?;
+        exercises.retain(|exercise| exercise.id == id);
     }
 
     let Some(name) = &args.check else {

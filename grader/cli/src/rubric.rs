@@ -42,7 +42,7 @@ pub(super) enum RubricAction {
 
 pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliError> {
     let text = match action {
-        RubricAction::Export { dir, exercises } => export(dir, &exercises.ids(), common)?,
+        RubricAction::Export { dir, exercises } => export(dir, exercises, common)?,
         RubricAction::Check { dir } => {
             if let Some(dir) = dir {
                 require_folder_of_rubrics(dir)?;
@@ -54,7 +54,7 @@ pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliErr
                 ..common.clone()
             })?
         }
-        RubricAction::Show(named) => show(&named.ids(), common)?,
+        RubricAction::Show(named) => show(named, common)?,
     };
     output::print(&text)?;
     Ok(Exit::Done)
@@ -79,9 +79,9 @@ fn require_folder_of_rubrics(dir: &Path) -> Result<(), CliError> {
 
 /// Describes the rubric of each selected exercise, then the shares of the points, the pass mark and
 /// the marks of the samples.
-fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
+fn show(named: &selection::Named, common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
-    let catalog = selection::catalog(&course, named, common)?;
+    let catalog = selection::catalog(&course, &named.ids(&course)?, common)?;
     let Catalog { packages, rules } = &catalog;
 
     let mut tables = Vec::new();
@@ -114,9 +114,9 @@ fn describe_pass_mark(rules: &CourseRules) -> String {
 /// Copies `course.toml` and the rubrics of the `exercises` into `dir`, for the instructor to edit.
 /// Also writes their JSON Schemas, and starts each copy with a comment that points text editors to
 /// the schema. Existing TOML files are kept. Returns the text to print.
-fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<String, CliError> {
+fn export(dir: &Path, exercises: &selection::Named, common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
-    let catalog = selection::catalog(&course, exercises, common)?;
+    let catalog = selection::catalog(&course, &exercises.ids(&course)?, common)?;
     fs_err::create_dir_all(dir).map_err(CliError::failed)?;
 
     let ids = catalog.packages.keys().map(ExerciseId::as_str).collect();

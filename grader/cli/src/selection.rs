@@ -1,8 +1,11 @@
 //! Decides which exercises a command works on: those named, an assignment, or all released ones.
 
+use std::path::Path;
+
 use clap::Args;
 use jiff::Timestamp;
 
+use super::exercise_names::Names;
 use super::{CliError, Common, Program, output, session};
 use moulinette_compile::kit::Kit;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -10,7 +13,8 @@ use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::listing;
 use moulinette_model::advise;
-use moulinette_model::ids::{ExerciseId, IdError};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_model::message::Message;
 
 /// The selection that stands for every exercise of the course.
@@ -19,25 +23,125 @@ pub(crate) const ALL_EXERCISES: &[ExerciseId] = &[];
 /// The exercises of a command that takes them as arguments. `-e` works too, as in other commands.
 #[derive(Debug, Args)]
 pub struct Named {
-    /// The exercises [default: all]
-    #[arg(value_name = "EXERCISES", value_parser = parse_exercise)]
-    pub(super) positional: Vec<ExerciseId>,
+    /// The exercises, by ID, number or title [default: all]
+    #[arg(value_name = "EXERCISES")]
+    pub(super) positional: Vec<String>,
     /// Another way to name an exercise; can be repeated
     #[arg(long = "exercise", short = 'e', value_name = "ID")]
-    options: Vec<ExerciseId>,
-}
-
-/// Parses an ID. An exercise is often a folder too, which a shell completes with a slash.
-fn parse_exercise(text: &str) -> Result<ExerciseId, IdError> {
-    text.trim_end_matches('/').parse()
+    options: Vec<String>,
 }
 
 impl Named {
-    /// Returns the exercises that were named as positional arguments, followed by the exercises
-    /// that were named with an option.
-    pub(super) fn ids(&self) -> Vec<ExerciseId> {
+    /// Returns the names in the positional arguments, followed by the names in the options.
+    pub(super) fn names(&self) -> Vec<String> {
         [self.positional.as_slice(), self.options.as_slice()].concat()
     }
+
+    /// Returns the exercises of `course` that were named; see [`resolve`].
+    pub(super) fn ids(&self, course: &Course) -> Result<Vec<ExerciseId>, CliError> {
+        resolve(course, &self.names())
+    }
+}
+
+/// Returns the exercises of `course` that have these `names`, each exercise once. Fails if a name
+/// is not the ID, the number or the title of exactly one exercise.
+pub(super) fn resolve(course: &Course, names: &[String]) -> Result<Vec<ExerciseId>, CliError> {
+    if names.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let known = Names::of_course(course);
+    let mut ids = Vec::new();
+    let mut unknown = Vec::new();
+    for name in names {
+        match known.find(name)? {
+            Some(id) if ids.contains(&id) => {}
+            Some(id) => ids.push(id),
+            None => unknown.push(name.as_str()),
+        }
+    }
+
+    refuse_unknown(course, &unknown)?;
+    Ok(ids)
+}
+
+/// Fails with the exercises that `course` has, if there are `unknown` names.
+fn refuse_unknown(course: &Course, unknown: &[&str]) -> Result<(), CliError> {
+    if unknown.is_empty() {
+        return Ok(());
+    }
+
+    let source = if course.handout().is_some() {
+        "this handout"
+    } else {
+        "the course"
+    };
+    let remedy = match course.origin() {
+        Origin::Embedded => ". For a course of your own, give `--course`",
+        Origin::Directory(_) | Origin::Handout(_) => "",
+    };
+    Err(CliError::Usage(format!(
+        "{source} has no exercise {}; it has {}{remedy}",
+        unknown.join(", "),
+        course.entries("exercises").join(", ")
+    )))
+}
+
+/// Fails if `dir`, the first argument of `command`, is no file but the name of an exercise. The
+/// error gives the command for the current folder.
+pub(super) fn refuse_exercise_as_folder(
+    command: &str,
+    dir: &Path,
+    others: &Named,
+    course: &Course,
+) -> Result<(), CliError> {
+    if dir.exists() {
+        return Ok(());
+    }
+    let Ok(Some(id)) = Names::of_course(course).find(&dir.to_string_lossy()) else {
+        return Ok(());
+    };
+
+    let mut advice = advise!("{} . {}", command, id);
+    for name in others.names() {
+        advice = advice.value(name);
+    }
+    let message = tr!(
+        "exercise-is-no-folder",
+        name = dir.display(),
+        command = advice
+    );
+    Err(CliError::Usage(message))
+}
+
+/// Fails if the folder of one exercise is followed by another exercise. `grade ex00 ex01` reads like
+/// a list of exercises, but would mark the code of ex00 as ex01. `-e` still allows that, for a folder
+/// with the wrong name.
+pub(super) fn refuse_folder_of_other_exercise(
+    command: &str,
+    dir: &Path,
+    named: &Named,
+    course: &Course,
+) -> Result<(), CliError> {
+    let folder = dir.canonicalize().unwrap_or_default();
+    let known = course.entries("exercises");
+    let Some(own) = known.iter().find(|id| folder.ends_with(id.as_str())) else {
+        return Ok(());
+    };
+
+    for id in resolve(course, &named.positional)? {
+        let is_in_folder = id.as_str() == own.as_str() || folder.join(id.as_str()).is_dir();
+        if !is_in_folder {
+            let parent = folder.parent().unwrap_or(&folder);
+            return Err(CliError::Usage(format!(
+                "`{}` is the folder of {own}, not of {id}\n\
+                 Give the student's folder first, as in `{}`. If the folder does hold {id}, use `-e {id}`.",
+                dir.display(),
+                advise!("{} {} {} {}", command, parent.display(), own, id)
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Returns the IDs of the exercises that a command works on: the exercises `named` on the command
@@ -51,23 +155,7 @@ pub(super) fn exercises(
     common: &Common,
 ) -> Result<Vec<ExerciseId>, CliError> {
     let known = course.entries("exercises");
-    let unknown = unknown_ids(named, &known);
-    if !unknown.is_empty() {
-        let source = if course.handout().is_some() {
-            "this handout"
-        } else {
-            "the course"
-        };
-        let remedy = match course.origin() {
-            Origin::Embedded => ". For a course of your own, give `--course`",
-            Origin::Directory(_) | Origin::Handout(_) => "",
-        };
-        return Err(CliError::Usage(format!(
-            "{source} has no exercise {}; it has {}{remedy}",
-            unknown.join(", "),
-            known.join(", ")
-        )));
-    }
+    refuse_unknown(course, &unknown_ids(named, &known))?;
 
     let Some(name) = &common.assignment else {
         return Ok(named.to_vec());

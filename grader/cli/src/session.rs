@@ -21,6 +21,7 @@ use moulinette_host::toolchain::{Toolchain, pinned};
 use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
 use moulinette_model::command_line;
+use moulinette_model::progress::Event;
 use moulinette_score::scorecard::Scorecard;
 use sandbox::{ProcessSandbox, SandboxMode};
 
@@ -263,6 +264,7 @@ pub(super) fn warn_of_weak_isolation(grader: &Grader, common: &Common) {
 pub(super) fn run<T>(grader: &Grader, work: impl Future<Output = T>) -> T {
     let result = scheduler::block_on(work);
     scheduler::block_on(grader.env.scheduler.drain());
+    grader.env.observer.on(Event::Idle);
     result
 }
 

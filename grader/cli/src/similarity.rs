@@ -7,7 +7,6 @@ use clap::Args;
 use super::{CliError, Common, Exit, applied_course, class_course, handout, output, selection};
 use moulinette_cohort::similarity;
 use moulinette_cohort::{Class, SIMILARITY_FOLDER};
-use moulinette_model::ids::ExerciseId;
 
 /// The arguments of `moulinette similarity`.
 #[derive(Debug, Args)]
@@ -16,7 +15,7 @@ pub struct SimilarityArgs {
     dir: PathBuf,
     /// Compare only these exercises [default: all graded ones]
     #[arg(long = "exercise", short, value_name = "ID")]
-    exercises: Vec<ExerciseId>,
+    exercises: Vec<String>,
 }
 
 /// Runs the command `similarity`: compares the sources that a class has stored, and writes an HTML
@@ -32,7 +31,8 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     }
 
     let mut exercises = class.exercises();
-    let wanted = selection::exercises(&course, &args.exercises, common)?;
+    let named = selection::resolve(&course, &args.exercises)?;
+    let wanted = selection::exercises(&course, &named, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
         let dir = args.dir.display();
         return Err(CliError::Usage(format!(

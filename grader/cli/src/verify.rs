@@ -68,7 +68,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 
     // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let stored_course = super::sample::course_with_samples(common)?;
-    let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
+    let named = args.exercises.ids(&stored_course)?;
+    let selected = selection::exercises(&stored_course, &named, common)?;
     let listed = selection::with_listings(&stored_course, &selected, common);
     if listed.is_err() {
         print_remaining_problems(&stored_course, &selected)?;

@@ -8,7 +8,7 @@ use std::thread;
 use std::time::Duration;
 
 use clap::Args;
-use indicatif::{ProgressBar, ProgressDrawTarget};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::{CliError, Common, Exit, SandboxArg, output, progress, report, selection, session};
 use moulinette_course::Course;
@@ -38,9 +38,8 @@ pub struct WatchArgs {
     /// A folder with a folder for each exercise, or with one exercise
     #[arg(default_value = ".")]
     dir: PathBuf,
-    /// Watch these exercises only [default: all of the course]
-    #[arg(long = "exercise", short, value_name = "ID")]
-    exercises: Vec<ExerciseId>,
+    #[command(flatten)]
+    exercises: selection::Named,
     /// Seed for generated test cases
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -57,9 +56,12 @@ pub struct WatchArgs {
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
-    let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
-    let published = select(&course, &args.exercises, common)?;
+    selection::refuse_exercise_as_folder("watch", &args.dir, &args.exercises, &course)?;
+    let path = canonical_folder(&args.dir)?;
+    let named = args.exercises.ids(&course)?;
+    selection::refuse_folder_of_other_exercise("watch", &args.dir, &args.exercises, &course)?;
+    let published = select(&course, &named, common)?;
     // Statements give the points of all checks, including those that are withheld for now.
     let mut catalog = published.clone();
     drop_withheld_checks(&mut catalog, common);
@@ -98,7 +100,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         grader: &grader,
         catalog: &catalog,
         path: &path,
-        named: &args.exercises,
+        named: &named,
         poll: args.poll,
         show: &show,
         next: &next,
@@ -128,7 +130,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
                         None => print_answer(&tr!("replay-nothing"), &lock_log(), &status),
                     }
                 }
-                Ok(Some(Key::Char(b'd'))) => show_diagram(&lock_log(), &status, common),
+                Ok(Some(Key::Char(b'd'))) => show_diagram(&lock_log(), &status, &args.dir),
                 Ok(Some(Key::Char(b'n'))) => next.notify_one(),
                 Ok(Some(Key::Char(b'q'))) | Err(_) => stop.cancel(),
                 Ok(_) => {}
@@ -138,7 +140,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
                 // A replay describes the code before a save, so the next grading replaces the replay.
                 let must_close =
                     || stop.is_cancelled() || (is_replay && status.has_deferred_output());
-                let scroll = || pager::show(&text, &mut keyboard, must_close);
+                let scroll = || pager::show(&text, &mut keyboard, must_close, || stop.cancel());
                 if status.defer_output(scroll).is_err() {
                     stop.cancel();
                 }
@@ -234,10 +236,10 @@ fn show_hint(log: &mut Log, status: &Status) -> Option<String> {
     None
 }
 
-fn show_diagram(log: &Log, status: &Status, common: &Common) {
+fn show_diagram(log: &Log, status: &Status, folder: &Path) {
     let answer = match log.render_diagram() {
         Some((page, anchor)) => {
-            tools::open_diagram(&page, &anchor, common).unwrap_or_else(|it| it.to_string())
+            tools::open_diagram(&page, &anchor, folder).unwrap_or_else(|it| it.to_string())
         }
         None => tr!("watch-no-diagram"),
     };
@@ -291,7 +293,9 @@ struct Status {
 
 impl Status {
     fn new(common: &Common) -> Self {
-        let spinner = ProgressBar::new_spinner();
+        // The prefix has the progress of a kit's build.
+        let style = ProgressStyle::with_template("{spinner} {msg}{prefix}");
+        let spinner = ProgressBar::new_spinner().with_style(style.expect("the template is valid"));
         if common.quiet || common.verbose || !io::stdout().is_terminal() {
             spinner.set_draw_target(ProgressDrawTarget::hidden());
         }
@@ -358,6 +362,13 @@ impl Status {
 
 impl Observer for Status {
     fn on(&self, event: Event) {
+        if let Event::KitCompiled { done, total, .. } = event {
+            let count = tr!("kit-progress", done = done, total = total);
+            self.spinner.set_prefix(format!(" ({count})"));
+            return;
+        }
+        self.spinner.set_prefix("");
+
         let deferred = self.lock_deferred();
         if deferred.is_none() {
             self.spinner.suspend(|| progress::Lines.on(event));

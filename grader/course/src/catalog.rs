@@ -9,6 +9,7 @@ use crate::{Course, config};
 use moulinette_host::scheduler;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::language::Text;
 use moulinette_model::rules::CourseRules;
 
 mod assignments;
@@ -177,6 +178,27 @@ fn report_shared_folders(
         }
     }
     problems
+}
+
+/// Reads the ID and the title of each exercise, and nothing else. An exercise whose title cannot be
+/// read has its ID as its title, and [`Catalog::read`] reports the fault.
+pub fn read_titles(course: &Course) -> BTreeMap<ExerciseId, Text> {
+    #[derive(serde::Deserialize)]
+    struct Settings {
+        title: Text,
+    }
+
+    let mut titles = BTreeMap::new();
+    for folder in course.entries("exercises") {
+        let Ok(id) = folder.parse() else {
+            continue;
+        };
+
+        let text = course.text(&format!("exercises/{folder}/exercise.toml"));
+        let settings = toml::from_str::<Settings>(&text.unwrap_or_default());
+        titles.insert(id, settings.map_or(Text::Plain(folder), |it| it.title));
+    }
+    titles
 }
 
 /// Reads `course.toml` and the optional `concepts.toml`.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use futures_util::future::try_join_all;
+use futures_util::future::{TryFutureExt, try_join_all};
 
 use crate::run::result_cache::ResultCache;
 use crate::run::{RunError, RunOptions, lints};
@@ -29,6 +29,7 @@ mod grading;
 pub mod listing;
 mod load;
 mod panic_lines;
+mod progress;
 mod reference;
 mod request;
 mod starter;
@@ -40,6 +41,7 @@ pub use build::{Build, BuildMode, BuildStage};
 pub use error::GradeError;
 pub use grading::{ExerciseRun, Grading};
 pub use load::{Loaded, load};
+use progress::Progress;
 pub use reference::problems as reference_problems;
 pub use request::Request;
 use summary::{Graded, Summary};
@@ -87,6 +89,7 @@ impl Grader {
         } = load::in_job(catalog, request, &summary.queue).await?;
 
         // 2 to 4. Policy, build and run, for all exercises at once.
+        let progress = Progress::start(&self.env, &catalog, &submission, request);
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
@@ -94,7 +97,8 @@ impl Grader {
                 let stage = BuildStage::for_student(self, package, queue);
                 self.run_exercise(stage, sources, &Scope::All, options)
             };
-            exercises.push(self.load_or_run(package, outcome, request, run_stages));
+            let work = self.load_or_run(package, outcome, request, run_stages);
+            exercises.push(work.inspect_ok(|graded| progress.finish(graded)));
         }
         let graded = try_join_all(exercises).await?;
 

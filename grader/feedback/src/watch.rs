@@ -85,8 +85,8 @@ struct Progress<'a> {
 }
 
 impl<'a> Watch<'a> {
-    /// Grades the first unfinished exercise, and then each exercise that changes. The future
-    /// runs until it is dropped or fails.
+    /// Grades the exercise that was saved last, or else the next unfinished exercise, and then each
+    /// exercise that changes. The future runs until it is dropped or fails.
     pub async fn run(&self) -> Result<Infallible, WatchError> {
         // Watch before reading, so that no save is missed.
         let files = Files::watch(self.path, self.poll).map_err(|error| self.events_error(error))?;
@@ -118,6 +118,7 @@ impl<'a> Watch<'a> {
         GradeError::Empty {
             path: self.path.to_owned(),
             reason,
+            names_exercise: !self.named.is_empty(),
         }
     }
 
@@ -155,15 +156,18 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Grades the submission again after each save, beginning with the first unfinished
-    /// exercise. `latest` receives the submission's files whenever they change. Returns only with an
-    /// error that no later save can fix.
+    /// Grades the submission again after each save, beginning where the student has stopped.
+    /// `latest` receives the submission's files whenever they change. Returns only with an error
+    /// that no later save can fix.
     async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
         let finished = Finished::recall(self.grader, self.catalog, &initial);
         let last = initial.exercises.keys().next_back().cloned();
-        let first = finished
-            .next(&initial, None)
+        let last_saved = self.find_last_saved(&initial);
+        let first = last_saved
+            .filter(|id| !finished.ids.contains(id))
+            .cloned()
+            .or_else(|| finished.next(&initial, last_saved))
             .or(last)
             .expect("there is an exercise");
         let mut progress = Progress {
@@ -197,6 +201,28 @@ impl<'a> Watch<'a> {
                 }
             }
         }
+    }
+
+    /// Returns the exercise of `submission` with the newest source file. Untouched starters are left
+    /// out, because `init` may have added them since.
+    fn find_last_saved<'s>(&self, submission: &'s Submission) -> Option<&'s ExerciseId> {
+        let mut saves = Vec::new();
+        for (id, outcome) in &submission.exercises {
+            let LoadOutcome::Received(sources) = outcome else {
+                continue;
+            };
+            if load::is_untouched_starter(&sources.files, &self.catalog.packages[id].exercise) {
+                continue;
+            }
+
+            let folder = self.path.join(&submission.folders[id]);
+            for file in sources.files.keys() {
+                if let Ok(time) = folder.join(file).metadata().and_then(|it| it.modified()) {
+                    saves.push((time, id));
+                }
+            }
+        }
+        saves.into_iter().max().map(|(_, id)| id)
     }
 
     async fn wait_for_action(&self, latest: &mut Receiver<Submission>) -> Action {

@@ -1,12 +1,19 @@
 //! Progress events. The stages emit them and the command line displays them; no stage prints.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use crate::ids::ExerciseId;
+use crate::points::Points;
 
 /// An event that shows the progress of grading or of the command `verify`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
+    /// Work on several exercises has begun. Each ends with [`Self::Graded`] or [`Self::Prepared`].
+    Planned {
+        /// The number of exercises.
+        exercises: usize,
+    },
     /// The kit of an exercise with hidden checks is missing, and is built when its turn comes.
     KitQueued {
         /// The exercise.
@@ -25,6 +32,10 @@ pub enum Event {
         exercise: ExerciseId,
         /// The name of the Cargo package.
         package: String,
+        /// The number of packages so far.
+        done: usize,
+        /// The number of all packages.
+        total: usize,
     },
     /// A file of the kit is damaged and will be rebuilt.
     KitDamaged {
@@ -61,13 +72,40 @@ pub enum Event {
         exercise: ExerciseId,
         /// Whether the exercise's results came from the cache.
         cached: bool,
+        /// The time since the exercise's first job started.
+        time: Duration,
+        /// The mark, if the observer [shows marks](Observer::shows_marks) and no result is withheld.
+        mark: Option<Mark>,
     },
+    /// Everything that grading an exercise needs has been built ahead.
+    Prepared {
+        /// The exercise.
+        exercise: ExerciseId,
+    },
+    /// No work is running, so the command may print its results.
+    Idle,
+}
+
+/// The mark of one exercise.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Mark {
+    /// The mark, or the lower bound of a provisional mark.
+    pub points: Points,
+    /// The upper bound of a provisional mark.
+    pub at_most: Option<Points>,
+    /// The maximum of the course's scale.
+    pub out_of: Points,
 }
 
 /// Receives progress events, possibly from several threads.
 pub trait Observer: Send + Sync {
     /// Handles one event.
     fn on(&self, event: Event);
+
+    /// Returns whether [`Event::Graded`] should have a mark, which takes time to compute.
+    fn shows_marks(&self) -> bool {
+        false
+    }
 }
 
 /// Ignores all events.

@@ -3,11 +3,13 @@
 use std::mem;
 
 use anstyle::{AnsiColor, Style};
-use pulldown_cmark::{Alignment, Event, Parser, Tag, TagEnd};
+use pulldown_cmark::{Alignment, CodeBlockKind, Event, Parser, Tag};
 use textwrap::core::display_width;
 
 use super::page::{BOLD, MIN_WIDTH, PLAIN};
 use super::{Options, escape};
+
+mod code;
 
 const CODE: Style = AnsiColor::Cyan.on_default();
 /// The space between two columns of a table.
@@ -102,7 +104,7 @@ impl Layout {
                 }
             }
             Tag::BlockQuote(_) => self.add_indented("> ".to_owned(), events),
-            Tag::CodeBlock(_) | Tag::HtmlBlock => self.add_code(tag.to_end(), events),
+            Tag::CodeBlock(_) | Tag::HtmlBlock => self.add_code(&tag, events),
             Tag::Table(alignments) => {
                 self.add_content(events, PLAIN);
                 self.end_table(&alignments);
@@ -123,25 +125,24 @@ impl Layout {
         self.margins.pop();
     }
 
-    /// Adds a block of code or HTML. A line that is too long continues below, further indented.
-    fn add_code(&mut self, kind: TagEnd, events: &mut Parser<'_>) {
+    /// Adds the block of code or HTML that starts with `tag`.
+    fn add_code(&mut self, tag: &Tag<'_>, events: &mut Parser<'_>) {
         let mut code = String::new();
         while let Some(Event::Text(text) | Event::Html(text)) = events.next() {
             code += &text;
         }
         let is_comment = code.starts_with("<!--") && code.trim_end().ends_with("-->");
-        if kind == TagEnd::HtmlBlock && is_comment {
+        if *tag == Tag::HtmlBlock && is_comment {
             return;
         }
 
         let style = if self.colors { CODE } else { PLAIN };
+        let language = match tag {
+            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => language.as_ref(),
+            _ => "",
+        };
         for line in escape::lines(&code) {
-            let depth = line.len() - line.trim_start().len();
-            let indent = " ".repeat((depth + 6).min(self.room() / 2));
-            let options = wrapping(self.room())
-                .initial_indent("  ")
-                .subsequent_indent(&indent);
-            for part in textwrap::wrap(&line, options) {
+            for part in code::wrap(&format!("  {line}"), language, self.room()) {
                 self.push_line(&format!("{style}{part}{style:#}"));
             }
         }

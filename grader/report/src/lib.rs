@@ -61,6 +61,7 @@ mod tests;
 
 pub use explain::{explain, find_checks};
 pub use next_step::find_shown_check;
+pub use page::clip;
 pub use view::{count, id_and_title};
 
 /// The output format of a report.

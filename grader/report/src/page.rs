@@ -171,7 +171,7 @@ pub(crate) fn keep_start(lines: &mut Vec<String>, count: usize, width: usize) {
 }
 
 /// Shortens `text` to `width` columns, including the ellipsis.
-pub(crate) fn clip(text: &str, width: usize) -> String {
+pub fn clip(text: &str, width: usize) -> String {
     let text = escape::disarm(text);
     if display_width(&text) <= width {
         return text;

@@ -3,10 +3,12 @@
 //! Problems with the submission's contents become findings and notes, never errors.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::env;
 use std::path::Path;
 
 use super::locate::{self, Folder, Layout};
 use super::sources::note;
+use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -19,6 +21,7 @@ mod other_files;
 mod partial;
 mod path_crates;
 mod read;
+mod single_file;
 mod versions;
 
 pub use super::locate::{LoadError, find_students, is_about_ungraded_work};
@@ -76,7 +79,8 @@ impl Submission {
     }
 }
 
-/// Reads the submission at `path`: a folder or an archive with one or more exercises.
+/// Reads the submission at `path`: a folder or an archive with one or more exercises, or one Rust
+/// file. Such a file counts as a folder that has only that file.
 ///
 /// `wanted` selects exercises of `course`; an empty slice selects all of them. `known` may list the
 /// IDs of further exercises, whose folders are recognised but not read.
@@ -91,6 +95,14 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
+    let is_rust_file = path.is_file() && path.extension().is_some_and(|it| it == "rs");
+    if is_rust_file {
+        let scratch =
+            Workdir::create(&env::temp_dir()).map_err(|it| LoadError::Extract(it.into()))?;
+        let folder = single_file::copy_into_folder(path, scratch.path(), course, wanted)?;
+        return read(&folder, course, known, wanted, limits);
+    }
+
     // Find the folder of each exercise in the upload.
     let sought_exercises = locate::sought(course);
     let layout = locate::locate(path, &sought_exercises, known, wanted)?;

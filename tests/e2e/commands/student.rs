@@ -157,23 +157,19 @@ fn show_prints_the_policy_in_both_languages_without_a_course() {
 }
 
 #[test]
-fn list_names_every_exercise_with_its_concepts() {
-    let listed = moulinette(["list"]).expect(0).stdout;
+fn list_has_a_row_for_each_exercise_and_json_with_its_concepts() {
     let exercises = exercises_below("exercises");
-    let heads: Vec<&str> = listed
-        .lines()
-        .filter(|line| !line.starts_with(' ') && !line.starts_with("assignment "))
-        .filter_map(|line| line.split_whitespace().next())
-        .collect();
-    assert_eq!(heads, exercises);
-    assert_eq!(
-        listed
-            .lines()
-            .filter(|line| line.trim_start().starts_with("topics: ") && line.contains(" (5.4."))
-            .count(),
-        exercises.len(),
-        "{listed}"
-    );
+
+    let listed = moulinette(["list"]).expect(0).stdout;
+    let rows = listed.lines().skip(1).take_while(|line| !line.is_empty());
+    let ids = Vec::from_iter(rows.filter_map(|row| row.split(' ').next()));
+    assert_eq!(ids, exercises);
+
+    let json = moulinette(["list", "--format", "json"]).expect(0).json();
+    for (index, id) in exercises.iter().enumerate() {
+        assert_eq!(json["exercises"][index]["id"], id.as_str());
+        assert!(json["exercises"][index]["concepts"][0].is_string(), "{id}");
+    }
 }
 
 #[test]

@@ -156,7 +156,7 @@ fn keys_lead_through_the_unfinished_exercises() {
     watcher.expect(&["finished: 1 of 3", "lab2/src/lib.rs", "Waiting"]);
 
     // Open the statement, press Page Down, go to the end, and leave.
-    keyboard.write_all(b"s\x1b[6~Gq").unwrap();
+    keyboard.write_all(b"s\x1b[6~Gs").unwrap();
     watcher.expect(&["Exemptions"]);
     for (key, answer) in [
         (b"h", "Functions left to write: two"),
@@ -176,7 +176,8 @@ fn keys_lead_through_the_unfinished_exercises() {
     site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { todo!() }");
     watcher.expect(&["Checking lab2", "Waiting"]);
 
-    keyboard.write_all(b"q").unwrap();
+    // The key `q` also quits from the statement.
+    keyboard.write_all(b"sq").unwrap();
     assert!(watcher.child.wait().unwrap().success());
     assert_eq!(
         tcgetattr(&pty.slave).unwrap().local_flags,
@@ -186,6 +187,12 @@ fn keys_lead_through_the_unfinished_exercises() {
     let again = Watcher::piped(site.command("watch work --course course"));
     let seen = again.expect(&["Checking lab2", "finished: 1 of 3"]);
     assert!(!seen.contains("Checking lab1"), "{seen}");
+    drop(again);
+
+    // A restart resumes at the last save, unless other exercises are named.
+    site.write("work/lab3/src/lib.rs", "pub fn two() -> u8 { 3 }");
+    Watcher::piped(site.command("watch work --course course")).expect(&["Checking lab3"]);
+    Watcher::piped(site.command("watch work 2 --course course")).expect(&["Checking lab2"]);
 }
 
 #[test]

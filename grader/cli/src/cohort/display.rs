@@ -9,7 +9,7 @@ use crate::Common;
 
 /// Shows how many uploads of a class are graded. A terminal gets a bar, and a log gets a line for
 /// each update. With `--quiet`, nothing is shown.
-pub(super) struct Progress {
+pub(crate) struct Progress {
     bar: ProgressBar,
     total: usize,
     quiet: bool,
@@ -18,6 +18,14 @@ pub(super) struct Progress {
 impl Progress {
     /// Starts the display for `total` uploads.
     pub(super) fn start(total: usize, common: &Common) -> Self {
+        let mut progress = Self::without_lines(total, common);
+        progress.quiet = common.quiet;
+        progress.print(&format!("distinct uploads to grade: {total}"));
+        progress
+    }
+
+    /// Starts only the bar, for a command that has a log of its own.
+    pub(crate) fn without_lines(total: usize, common: &Common) -> Self {
         let style =
             ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
         let bar = ProgressBar::new(total as u64)
@@ -27,17 +35,15 @@ impl Progress {
             bar.set_draw_target(ProgressDrawTarget::hidden());
         }
         bar.enable_steady_tick(Duration::from_secs(1));
-        let progress = Self {
+        Self {
             bar,
             total,
-            quiet: common.quiet,
-        };
-        progress.print(&format!("distinct uploads to grade: {total}"));
-        progress
+            quiet: true,
+        }
     }
 
     /// Shows that `done` uploads are finished, with the time left. The bar never moves back.
-    pub(super) fn set(&self, done: usize) {
+    pub(crate) fn set(&self, done: usize) {
         if done as u64 <= self.bar.position() {
             return;
         }

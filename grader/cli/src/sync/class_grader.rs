@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use crate::applied_course::{self, AppliedCourse};
+use crate::cohort::Progress;
 use crate::grading_args::GradingArgs;
 use crate::{CliError, Common, class_course, class_folder, session};
 use moulinette_cohort::class::folder;
@@ -218,9 +219,12 @@ impl Host for ClassGrader<'_> {
         catalog: &Arc<Catalog>,
     ) -> Result<(), SyncError> {
         let grader = &self.load(class)?.grader;
+        let progress = Progress::without_lines(uploads.len(), self.common);
         let work = async {
             optimise_judges(grader, class, catalog).await;
-            class.grade(uploads, grader, catalog, |_| {}).await
+            class
+                .grade(uploads, grader, catalog, |done| progress.set(done))
+                .await
         };
         match session::run_interruptible(grader, work) {
             Ok(result) => Ok(result?),

@@ -21,13 +21,15 @@ pub(super) fn screen_size() -> (usize, usize) {
 }
 
 /// Shows `text` until the reader leaves or `is_cancelled` holds, and then restores the screen.
+/// The key `q` calls `quit`, since that key ends `watch` on every screen.
 pub(super) fn show(
     text: &str,
     keyboard: &mut Keyboard,
     is_cancelled: impl Fn() -> bool,
+    quit: impl Fn(),
 ) -> io::Result<()> {
     print(ENTER_ALTERNATE_SCREEN)?;
-    let result = follow_keys(text, keyboard, is_cancelled);
+    let result = follow_keys(text, keyboard, is_cancelled, quit);
     print(LEAVE_ALTERNATE_SCREEN)?;
     result
 }
@@ -36,6 +38,7 @@ fn follow_keys(
     text: &str,
     keyboard: &mut Keyboard,
     is_cancelled: impl Fn() -> bool,
+    quit: impl Fn(),
 ) -> io::Result<()> {
     let mut top = 0;
     let mut drawn = None;
@@ -49,7 +52,11 @@ fn follow_keys(
 
         let page = rows.saturating_sub(1);
         top = match keyboard.read()? {
-            Some(Key::Escape | Key::Char(b'q' | b's')) => break,
+            Some(Key::Escape | Key::Char(b'h' | b'r' | b's')) => break,
+            Some(Key::Char(b'q')) => {
+                quit();
+                break;
+            }
             Some(Key::Down | Key::Char(b'j' | b'\n')) => top + 1,
             Some(Key::Up | Key::Char(b'k')) => top.saturating_sub(1),
             Some(Key::PageDown | Key::Char(b' ')) => top + page,

@@ -1,5 +1,6 @@
 //! The keys of `watch` that help to debug the failure on the screen.
 
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, io, thread};
 
@@ -18,15 +19,19 @@ pub(super) fn replay(command: &CommandLine, common: &Common) -> io::Result<Strin
     Ok(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
 }
 
-/// Stores the HTML `page`, and asks a browser to show its `anchor`. Returns a line with the address,
-/// since there may be no browser. The line names the check, which may not be the check on the screen.
-pub(super) fn open_diagram(page: &str, anchor: &str, common: &Common) -> io::Result<String> {
-    let root = cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?;
-    let path = root.join(format!("last-scorecard-{}.html", nix::unistd::geteuid()));
+/// Stores the HTML `page` in the watched `folder`, and asks a browser to show its `anchor`. A browser
+/// outside a container can reach that folder, but not the cache.
+///
+/// Returns a line with the file, since there may be no browser. The line names the check, which may
+/// not be the check on the screen.
+pub(super) fn open_diagram(page: &str, anchor: &str, folder: &Path) -> io::Result<String> {
+    // Git, the grader and `watch` itself ignore cargo's folder.
+    let target = folder.join("target");
+    fs_err::create_dir_all(&target)?;
+    let path = target.join("diagram.html");
     cache::write_atomically(&path, page.as_bytes())?;
 
-    let path = std::path::absolute(path)?;
-    let address = format!("file://{}#{anchor}", path.display());
+    let address = format!("file://{}#{anchor}", std::path::absolute(&path)?.display());
 
     // Without a desktop, `xdg-open` would start a text browser in this terminal.
     if env::var_os("DISPLAY")
@@ -41,5 +46,9 @@ pub(super) fn open_diagram(page: &str, anchor: &str, common: &Common) -> io::Res
             .stderr(Stdio::null());
         thread::spawn(move || browser.status());
     }
-    Ok(tr!("watch-diagram", check = anchor, address = address))
+    Ok(tr!(
+        "watch-diagram",
+        check = anchor,
+        address = path.display()
+    ))
 }

@@ -381,6 +381,7 @@ impl Build<'_> {
         let mut first_error = None;
         // Progress is counted in packages, which may have several artifacts.
         let mut reported = BTreeSet::new();
+        let total = self.count_packages(metadata);
 
         for message in Message::parse_stream(BufReader::new(stdout)).map_while(Result::ok) {
             match message {
@@ -398,6 +399,8 @@ impl Build<'_> {
                         observer.on(Event::KitCompiled {
                             exercise: self.exercise.clone(),
                             package: package.name.to_string(),
+                            done: reported.len(),
+                            total,
                         });
                     }
                     artifacts.record(artifact);

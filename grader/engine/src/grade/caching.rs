@@ -12,7 +12,6 @@ use moulinette_course::catalog::Package;
 use moulinette_course::config::crates::extra_folder;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
-use moulinette_model::progress::Event;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::load::{LoadOutcome, Sources};
@@ -123,12 +122,11 @@ impl Grader {
         };
 
         let is_finished = !matches!(results, RunResults::Unfinished { .. });
-        if is_finished {
-            if !cached && let Some(cache) = &self.cache {
-                cache.insert(key, &results);
-            }
-            let exercise = package.exercise.id.clone();
-            self.env.observer.on(Event::Graded { exercise, cached });
+        if is_finished
+            && !cached
+            && let Some(cache) = &self.cache
+        {
+            cache.insert(key, &results);
         }
 
         Ok(Graded {

@@ -7,6 +7,8 @@ use moulinette_course::catalog::NothingReleased;
 use moulinette_model::dates::AmbiguousDueDate;
 use moulinette_submission::load::LoadError;
 
+const NAME_THE_EXERCISE: &str = "\nTo grade a single crate, name its exercise with `--exercise`.";
+
 /// The reason why a submission has no scorecard.
 #[derive(Debug, thiserror::Error)]
 pub enum GradeError {
@@ -14,14 +16,14 @@ pub enum GradeError {
     #[error(transparent)]
     Load(#[from] LoadError),
     /// The submission contains no exercise, and the request treats that as an error.
-    #[error(
-        "cannot grade `{path}`: {reason}\nTo grade a single crate, name its exercise with `--exercise`."
-    )]
+    #[error("cannot grade `{path}`: {reason}{}", if *names_exercise { "" } else { NAME_THE_EXERCISE })]
     Empty {
         /// The location of the submission.
         path: PathBuf,
         /// A description of what was expected and found.
         reason: String,
+        /// Whether the user has named an exercise.
+        names_exercise: bool,
     },
     /// No exercise of the course has been released yet.
     #[error(transparent)]

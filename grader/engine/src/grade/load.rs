@@ -49,6 +49,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         return Err(GradeError::Empty {
             path: request.path.clone(),
             reason: Message::join(&submission.notes, "\n"),
+            names_exercise: !request.exercises.is_empty(),
         });
     }
 

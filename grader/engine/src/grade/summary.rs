@@ -30,6 +30,7 @@ const GRADED_PARTS: [&str; 8] = [
 ];
 
 /// The results of one exercise, before scoring.
+#[derive(Clone)]
 pub(super) struct Graded<'a> {
     pub(super) package: &'a Package,
     pub(super) results: RunResults,
@@ -173,7 +174,7 @@ impl<'a> Graded<'a> {
         }
     }
 
-    fn into_run(self, submission: &Submission) -> ExerciseRun {
+    pub(super) fn into_run(self, submission: &Submission) -> ExerciseRun {
         let package = self.package;
         let folder = submission.folders.get(&package.exercise.id);
         ExerciseRun {

@@ -559,7 +559,10 @@ replay-written =
 kit-started = compiling the checks and their libraries ({ $count } packages, once per course version)
 kit-damaged = `{ $file }` was changed since it was built; building it again
 kit-queued = waiting for its checks to be compiled
+kit-progress = compiling the checks, package { $done } of { $total }
 kit-ready = checks compiled
+progress-count = { $done } of { $total }
+progress-seconds = { $whole }.{ $tenths } s
 waiting-slots = waiting for other graders, which are using all CPUs of this host
 waiting-lock = waiting for another grader, which holds `{ $path }`
 waiting-lock-process = waiting for another grader (process { $pid }), which holds `{ $path }`
@@ -603,7 +606,7 @@ watch-key-statement = statement
 watch-key-next = next
 watch-key-quit = quit
 watch-overview = Exercises finished: { $done } of { $total }
-watch-pager = Line { $last } of { $total }   ↑ ↓ scroll   Space next page   q back
+watch-pager = Line { $last } of { $total }   ↑ ↓ scroll   Space next page   Esc back   q quit
 watch-finished = { $exercise } is finished. Go on to the next exercise.
 watch-all-finished = All finished. For your mark, run: { $command }
 watch-hint-pending = The hint will follow when the checks have run.
@@ -629,18 +632,11 @@ cap-invariants = If one of these invariants is broken, the work is capped, and i
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = The core operations must be there and make progress, or the work is capped too: { $operations }.
 cap-side = Any other function may be absent or unfinished. Such a function costs only the checks that need it, as long as your other code does not call it. The function caps the work only if its effects break an invariant.
-requirements =
-    { $count ->
-        [one] { $count } requirement
-       *[other] { $count } requirements
-    }
-budgets =
-    { $count ->
-        [one] { $count } budget
-       *[other] { $count } budgets
-    }
-list-counts = { $requirements }, { $public } public and { $hidden } hidden checks, { $budgets }
-list-topics = topics: { $names }
+exercise-candidates = `{ $name }` does not name one exercise; give the ID of one of these:
+exercise-is-no-folder = there is no folder `{ $name }`; give the folder of the work first, as in `{ $command }`
+list-title = Title
+list-checks = Checks
+list-summary = Summary
 assignment = assignment { $name }: { $exercises }
 assignment-release = release { $date }
 assignment-due = due { $date }

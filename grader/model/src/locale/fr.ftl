@@ -563,7 +563,10 @@ replay-written =
 kit-started = compilation des vérifications et de leurs bibliothèques ({ $count } paquets, une fois par version du cours)
 kit-damaged = `{ $file }` a changé depuis sa compilation ; nouvelle compilation
 kit-queued = en attente de la compilation de ses vérifications
+kit-progress = compilation des vérifications, paquet { $done } sur { $total }
 kit-ready = vérifications compilées
+progress-count = { $done } sur { $total }
+progress-seconds = { $whole },{ $tenths } s
 waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
 waiting-lock = en attente d'un autre correcteur, qui détient `{ $path }`
 waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qui détient `{ $path }`
@@ -607,7 +610,7 @@ watch-key-statement = énoncé
 watch-key-next = suivant
 watch-key-quit = quitter
 watch-overview = Exercices terminés : { $done } sur { $total }
-watch-pager = Ligne { $last } sur { $total }   ↑ ↓ défiler   Espace page suivante   q retour
+watch-pager = Ligne { $last } sur { $total }   ↑ ↓ défiler   Espace suite   Échap retour   q quitter
 watch-finished = { $exercise } est terminé. Passez à l'exercice suivant.
 watch-all-finished = Tout est terminé. Pour votre note, lancez : { $command }
 watch-hint-pending = L'indice suivra dès la fin des vérifications.
@@ -633,18 +636,11 @@ cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné,
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
 cap-side = Toute autre fonction peut être absente ou inachevée. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. La fonction ne plafonne le travail que si ses effets violent un invariant.
-requirements =
-    { $count ->
-        [one] { $count } exigence
-       *[other] { $count } exigences
-    }
-budgets =
-    { $count ->
-        [one] { $count } budget
-       *[other] { $count } budgets
-    }
-list-counts = { $requirements }, { $budgets } ; vérifications publiques : { $public }, cachées : { $hidden }
-list-topics = thèmes : { $names }
+exercise-candidates = `{ $name }` ne suffit pas à désigner un exercice ; donnez l'un de ces identifiants :
+exercise-is-no-folder = le dossier `{ $name }` n'existe pas ; donnez d'abord le dossier du travail, comme dans `{ $command }`
+list-title = Titre
+list-checks = Vérif.
+list-summary = Résumé
 assignment = devoir { $name } : { $exercises }
 assignment-release = publication { $date }
 assignment-due = échéance { $date }

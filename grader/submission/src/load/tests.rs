@@ -35,6 +35,30 @@ fn id(text: &str) -> ExerciseId {
 }
 
 #[test]
+fn single_file_is_the_entry_of_its_exercise_and_its_neighbours_are_not_read() {
+    let mut course = course();
+    for exercise in course.values_mut() {
+        let files = BTreeMap::from([("src/lib.rs".to_owned(), b"// Starter.".to_vec())]);
+        exercise.starter.files = files.into();
+    }
+    let root = TempDir::new().expect("a directory");
+    let ex01 = [id("ex01")];
+
+    for (name, wanted) in [("lib.rs", &ex01[..]), ("mine.rs", &ex01), ("ex01.rs", &[])] {
+        let text = format!("// {name}\n");
+        write(&root, name, text.as_bytes());
+        let path = root.path().join(name);
+        let submission = read(&path, &course, &[], wanted, &LoadLimits::default()).expect("a file");
+
+        let LoadOutcome::Received(sources) = &submission.exercises[&ex01[0]] else {
+            panic!("{name}: {submission:?}");
+        };
+        assert_eq!(Vec::from_iter(sources.files.values()), [&text]);
+        assert!(sources.files.contains_key("src/lib.rs"), "{name}");
+    }
+}
+
+#[test]
 fn folders_are_found_in_any_spelling_and_others_are_listed() {
     let root = TempDir::new().expect("a directory");
     write(&root, "EX00-clocks/src/lib.rs", b"");

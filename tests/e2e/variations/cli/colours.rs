@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use nix::pty::openpty;
 
-use crate::support::{Sample, command, finish, grade};
+use crate::support::{Sample, Site, command, finish, grade};
 
 /// The first character of an ANSI colour sequence.
 const ESCAPE: char = '\x1b';
@@ -80,6 +80,32 @@ fn a_terminal_gets_colours_unless_told_not_to() {
     );
 }
 
+#[test]
+fn progress_on_a_terminal_has_the_mark_unless_results_are_withheld() {
+    let site = Site::new();
+    site.run("rubric export rubrics ex00").expect(0);
+    let sample = Sample::named("ex00", "perfect").directory();
+    let read_progress = || {
+        let mut grade = site.command("grade --rubrics rubrics -e ex00 --format json");
+        grade
+            .arg(&sample)
+            .env("TERM", "xterm")
+            .stdout(Stdio::null());
+        read_terminal(grade, Command::stderr)
+    };
+
+    let progress = read_progress();
+    assert!(progress.contains("ex00    100 / 100"), "{progress}");
+
+    let rules = "hidden_results = 'after-due'\nlate.due = 2999-01-01T00:00:00Z";
+    site.write("rubrics/course.toml", rules);
+    let progress = read_progress();
+    assert!(
+        progress.contains("graded") && !progress.contains("/ 100"),
+        "{progress}"
+    );
+}
+
 /// Runs the program with standard output on a pseudo-terminal, and returns that output.
 fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
     let sample = Sample::named("ex00", "does-not-compile");
@@ -88,7 +114,12 @@ fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
         .args(["grade", "--quiet", "--exercise", "ex00"])
         .arg(sample.directory())
         .env("TERM", "xterm-256color");
-    change(&mut grade);
+    change(&mut grade).stderr(Stdio::piped());
+    read_terminal(grade, Command::stdout)
+}
+
+/// Runs `grade`, and returns the stream that `connect` attaches to a pseudo-terminal.
+fn read_terminal(mut grade: Command, connect: fn(&mut Command, OwnedFd) -> &mut Command) -> String {
     let pty = openpty(None, None).expect("there are terminals");
     let master: OwnedFd = pty.master;
     let slave: OwnedFd = pty.slave;
@@ -99,10 +130,8 @@ fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
         let _ = terminal.read_to_end(&mut text);
         String::from_utf8_lossy(&text).into_owned()
     });
-    let mut child = grade
-        .stdout(slave)
+    let mut child = connect(&mut grade, slave)
         .stdin(Stdio::null())
-        .stderr(Stdio::piped())
         .spawn()
         .expect("it starts");
     drop(grade);

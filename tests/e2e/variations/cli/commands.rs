@@ -51,6 +51,33 @@ fn exercises_are_named_as_arguments_or_with_an_option() {
         let run = |named: &[&str]| moulinette([command, named].concat()).expect(0).stdout;
         assert_eq!(run(&["ex00", "-e", "ex26"]), run(&["ex00", "ex26"]));
         assert_eq!(run(&["-e", "ex26"]), run(&["ex26"]));
+        assert_eq!(run(&["0", "-e", "timeandclocks"]), run(&["ex00", "ex26"]));
+    }
+}
+
+#[test]
+fn show_keeps_the_code_of_all_statements_apart_from_its_comments() {
+    let code_of = |text: &str| {
+        let code = text.lines().filter_map(|line| line.split("//").next());
+        String::from_iter(code.flat_map(str::split_whitespace))
+    };
+    let ids = exercises_below("exercises");
+
+    for (language, file) in [("en", "statement.md"), ("fr", "statement.fr.md")] {
+        let mut show = command();
+        show.args(["show", "--lang", language])
+            .args(&ids)
+            .env("COLUMNS", "60");
+        let shown = code_of(&finish(show).expect(0).stdout);
+
+        for id in &ids {
+            let path = repository().join("exercises").join(id).join(file);
+            let statement = fs::read_to_string(path).expect("an exercise has a statement");
+            for rest in statement.split("```rust").skip(1) {
+                let (block, _) = rest.split_once("```").expect("the block ends");
+                assert!(shown.contains(&code_of(block)), "{id}/{file}: {block}");
+            }
+        }
     }
 }
 

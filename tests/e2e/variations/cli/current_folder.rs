@@ -132,7 +132,7 @@ fn reading_commands_use_the_current_course_and_grading_commands_stop() {
     let inside = site.path("course/rubrics");
 
     let listed = run(&inside, "list").expect(0);
-    assert!(listed.stdout.starts_with("example"));
+    assert!(listed.stdout.contains("\nexample"));
     assert_contains(&listed.stderr, "using the course in");
 
     for command in ["grade", "watch", "cohort --output class"] {

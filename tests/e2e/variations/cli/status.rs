@@ -34,10 +34,8 @@ fn invalid_arguments_exit_2() {
     let file = file.to_str().expect("plain");
     let calls: &[(&str, &[&str])] = &[
         ("unknown-exercise", &["grade", dir, "--exercise", "ex99"]),
-        (
-            "no-exercise-id",
-            &["grade", dir, "--exercise", "vector/clock"],
-        ),
+        ("partial-name", &["grade", dir, "--exercise", "raft"]),
+        ("exercise-as-folder", &["grade", "ex00", "ex01"]),
         ("unknown-option", &["grade", dir, "--exercize", "ex00"]),
         ("unknown-command", &["grad", dir]),
         ("unknown-format", &["grade", dir, "--format", "pdf"]),

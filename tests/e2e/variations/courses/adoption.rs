@@ -338,9 +338,8 @@ fn two_crates_are_adopted_with_the_tests_of_another_folder() {
             "the solutions need no settings",
         ],
     );
-    // Its title is its ID.
     let listed = run(root, "list --course course").expect(0).stdout;
-    assert_eq!(listed.lines().next(), Some("lab"));
+    assert!(listed.contains("\nlab "), "{listed}");
 }
 
 #[test]
