@@ -145,7 +145,8 @@ impl Work {
                 return Some(format!("  {exercise}  {result:>11}  {time}"));
             }
             Event::Prepared { exercise } => {
-                let time = format_time(self.finish(&exercise));
+                // An exercise that was up to date has had no work, and gets no line.
+                let time = format_time(self.finish(&exercise)?.started.elapsed());
                 return Some(format!("  {exercise}  {}  {time}", tr!("kit-ready")));
             }
             Event::Idle => {}
@@ -178,11 +179,10 @@ impl Work {
         Some(self.running.remove(index))
     }
 
-    /// Counts `exercise` as finished, and returns the time since its first event.
-    fn finish(&mut self, exercise: &ExerciseId) -> Duration {
+    /// Counts `exercise` as finished, and returns its task if it has had one.
+    fn finish(&mut self, exercise: &ExerciseId) -> Option<Task> {
         self.finished += 1;
-        let task = self.remove(exercise);
-        task.map_or(Duration::ZERO, |task| task.started.elapsed())
+        self.remove(exercise)
     }
 
     /// Returns the text of the live line.

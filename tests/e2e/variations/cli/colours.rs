@@ -97,7 +97,7 @@ fn progress_on_a_terminal_has_the_mark_unless_results_are_withheld() {
     let progress = read_progress();
     assert!(progress.contains("ex00    100 / 100"), "{progress}");
 
-    let rules = "hidden_results = 'after-due'\nlate.due = 2999-01-01T00:00:00Z";
+    let rules = "pass_mark = 50\nhidden_results = 'after-due'\nlate.due = 2999-01-01T00:00:00Z";
     site.write("rubrics/course.toml", rules);
     let progress = read_progress();
     assert!(

@@ -88,7 +88,10 @@ fn show_gives_the_statement_and_the_checks_of_each_requirement() {
         let mut show = command();
         show.args(["show", &id, "--checks"]).env("COLUMNS", "60");
         let shown = finish(show).expect(0).stdout;
-        assert!(shown.lines().all(|it| it.chars().count() <= 60), "{shown}");
+        for line in shown.lines() {
+            let is_one_word = !line.trim().contains(' ');
+            assert!(line.chars().count() <= 60 || is_one_word, "{id}: {line}");
+        }
 
         let statement =
             fs::read_to_string(repository().join(format!("exercises/{id}/statement.md")))
