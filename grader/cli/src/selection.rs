@@ -1,5 +1,6 @@
 //! Decides which exercises a command works on: those named, an assignment, or all released ones.
 
+use std::cell::LazyCell;
 use std::path::Path;
 
 use clap::Args;
@@ -46,15 +47,19 @@ impl Named {
 /// Returns the exercises of `course` that have these `names`, each exercise once. Fails if a name
 /// is not the ID, the number or the title of exactly one exercise.
 pub(super) fn resolve(course: &Course, names: &[String]) -> Result<Vec<ExerciseId>, CliError> {
-    if names.is_empty() {
-        return Ok(Vec::new());
-    }
+    // Titles take time to read, and an ID needs none.
+    let folders = course.entries("exercises");
+    let known = LazyCell::new(|| Names::of_course(course));
 
-    let known = Names::of_course(course);
     let mut ids = Vec::new();
     let mut unknown = Vec::new();
     for name in names {
-        match known.find(name)? {
+        let found = if folders.contains(name) {
+            name.parse().ok()
+        } else {
+            known.find(name)?
+        };
+        match found {
             Some(id) if ids.contains(&id) => {}
             Some(id) => ids.push(id),
             None => unknown.push(name.as_str()),

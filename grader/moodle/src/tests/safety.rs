@@ -300,7 +300,7 @@ fn upload_during_a_download_does_not_get_the_earlier_time() {
     let fixture = Fixture::new(with_upload());
     fixture.moodle.intercept(Some(Box::new(|site, request| {
         if request == "download" && site.now < DUE {
-            site.now = DUE + 10;
+            site.now = DUE + 60;
             upload(site, 11, 2, 0b1111);
         }
         None
