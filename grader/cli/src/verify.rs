@@ -70,7 +70,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     announce("reading the course", common);
 
     let stored_course = super::sample::course_with_samples(common)?;
-    let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
+    let named = args.exercises.ids(&stored_course)?;
+    let selected = selection::exercises(&stored_course, &named, common)?;
     if args.dry_run && print_unlisted(&stored_course, &selected)? {
         return Ok(Exit::Done);
     }
