@@ -181,6 +181,8 @@ pub enum SamplerKind {
     Off,
     /// `RatioSampler`, with its ratio in thousandths.
     Ratio(i16),
+    /// The driver's sampler that accepts every span, for checks on other subjects than sampling.
+    SamplesAll,
     /// A sampler whose answer the script sets.
     Scripted,
 }
@@ -191,6 +193,7 @@ impl fmt::Display for SamplerKind {
             Self::On => write!(f, "AlwaysOnSampler"),
             Self::Off => write!(f, "AlwaysOffSampler"),
             Self::Ratio(per_mille) => write!(f, "RatioSampler::new({:?})", ratio(*per_mille)),
+            Self::SamplesAll => write!(f, "test_sampler_that_accepts_all"),
             Self::Scripted => write!(f, "test_sampler"),
         }
     }
@@ -343,7 +346,7 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
 
     // An implicit builder needs the tracer too.
     calls.extend(objects.clone());
-    let default_tracer = steps::new_tracer(SamplerKind::On).to_string();
+    let default_tracer = steps::new_tracer(SamplerKind::SamplesAll).to_string();
     let tracer = runner::default_setup(&calls, &[&default_tracer]);
 
     // If the script creates the tracer, an implicit builder comes after that step.

@@ -1,11 +1,21 @@
 //! The workload of the budget: spans from start to export.
 
-use ex07::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
+use ex07::{ExportError, Sampler, Span, SpanExporter, TraceContext, Tracer};
 use runner::Work;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 runner::workloads! { spans }
+
+/// A sampler that accepts every span, so that the budget does not need `AlwaysOnSampler`.
+#[derive(Debug)]
+struct SamplesAll;
+
+impl Sampler for SamplesAll {
+    fn should_sample(&self, _: &TraceContext, _: &str) -> bool {
+        true
+    }
+}
 
 /// An exporter that counts.
 #[derive(Default)]
@@ -21,7 +31,7 @@ impl SpanExporter for Counter {
 /// Ends a request and its `size` children, and flushes. Returns the number of exported spans.
 fn spans(size: usize) -> Work {
     let counter = Arc::new(Counter::default());
-    let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), counter.clone());
+    let tracer = Tracer::new("service", Arc::new(SamplesAll), counter.clone());
     runner::work(move || {
         let before = counter.0.load(Relaxed);
         let request = tracer.span("request").start();

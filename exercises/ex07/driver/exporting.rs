@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
-use ex07::{AlwaysOnSampler, Tracer};
+use ex07::Tracer;
 use ex07_protocol::{ExportCall, Tally, name};
 use runner::schedule::{self, Raced, Schedule};
 
 use super::recorder::Recorder;
+use super::sampling::SamplesAll;
 use super::{Driver, slots};
 
 /// Returns a tracer that samples everything, and its exporter.
 pub(super) fn recording_tracer() -> (Tracer, Arc<Recorder>) {
     let recorder = Arc::new(Recorder::default());
-    let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), recorder.clone());
+    let tracer = Tracer::new("service", Arc::new(SamplesAll), recorder.clone());
     (tracer, recorder)
 }
 

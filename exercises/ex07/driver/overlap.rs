@@ -7,11 +7,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use ex07::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
+use ex07::{ExportError, Span, SpanExporter, Tracer};
 use ex07_protocol::Overlap;
 
 use super::exporting::drop_spans;
 use super::recorder::Recorder;
+use super::sampling::SamplesAll;
 
 /// The longest that an export is held up. A design may block the other thread until the export is
 /// over, so both outcomes of the wait are correct, and load cannot fail a correct submission.
@@ -60,7 +61,7 @@ pub(super) fn use_tracer_during_export(spans: u16, flushes: bool) -> Overlap {
             resumption,
         })),
     });
-    let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), exporter.clone());
+    let tracer = Tracer::new("service", Arc::new(SamplesAll), exporter.clone());
 
     let mut flush_returned_early = false;
     thread::scope(|scope| {

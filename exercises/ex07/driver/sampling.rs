@@ -8,6 +8,17 @@ use ex07_protocol::{FixedContext, SamplerKind, TraceBits, ratio};
 
 use super::{Driver, contexts};
 
+/// A sampler that accepts every span. Checks on other subjects than sampling use this sampler, so
+/// that they do not need the submission's `AlwaysOnSampler`.
+#[derive(Debug)]
+pub(super) struct SamplesAll;
+
+impl Sampler for SamplesAll {
+    fn should_sample(&self, _: &TraceContext, _: &str) -> bool {
+        true
+    }
+}
+
 /// A sampler whose answer the script sets. At first it samples.
 #[derive(Debug, Default)]
 pub(super) struct ScriptedSampler {
@@ -27,14 +38,20 @@ impl Sampler for ScriptedSampler {
     }
 }
 
-/// Returns a new sampler of the submission, or the script's scripted sampler.
+/// Returns a new sampler of the submission, or a sampler of the driver.
 pub(super) fn sampler(driver: &Driver, kind: SamplerKind) -> Arc<dyn Sampler> {
     match kind {
-        SamplerKind::On => Arc::new(AlwaysOnSampler),
+        SamplerKind::On => always_on(),
         SamplerKind::Off => always_off(),
         SamplerKind::Ratio(per_mille) => with_ratio(per_mille),
+        SamplerKind::SamplesAll => Arc::new(SamplesAll),
         SamplerKind::Scripted => Arc::clone(&driver.scripted_sampler) as Arc<dyn Sampler>,
     }
+}
+
+/// Separate from `sampler`, so that the other samplers compile without `AlwaysOnSampler`.
+fn always_on() -> Arc<dyn Sampler> {
+    Arc::new(AlwaysOnSampler)
 }
 
 /// Separate from `sampler`, so that the other samplers compile without `AlwaysOffSampler`.

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use ex07::{AlwaysOnSampler, Baggage, Span, SpanBuilder, TraceContext, Tracer};
+use ex07::{Baggage, Span, SpanBuilder, TraceContext, Tracer};
 use ex07_protocol::{FixedContext, Slot, name};
 
 use super::propagation::Headers;
+use super::sampling::SamplesAll;
 use super::{Driver, contexts};
 
 /// Returns the context in a slot. The default context is sampled and has fixed IDs.
@@ -26,7 +27,7 @@ pub(super) fn baggage(driver: &mut Driver, slot: Slot) -> &mut Baggage {
 /// Returns the script's tracer. The default tracer samples everything.
 pub(super) fn tracer(driver: &mut Driver) -> &Tracer {
     let exporter = Arc::clone(&driver.recorder);
-    let default = || Tracer::new("service", Arc::new(AlwaysOnSampler), exporter);
+    let default = || Tracer::new("service", Arc::new(SamplesAll), exporter);
     driver.tracer.get_or_insert_with(default)
 }
 

@@ -37,7 +37,7 @@ fn races() -> Vec<Vec<Step>> {
 /// Returns a script that drops [`SPAN_A`], makes two calls on two threads, and flushes.
 fn race_after_one_span(first: ExportCall, second: ExportCall) -> Vec<Step> {
     vec![
-        new_tracer(SamplerKind::On),
+        new_tracer(SamplerKind::SamplesAll),
         build(SPAN_A),
         start(SPAN_A),
         drop_span(SPAN_A),

@@ -67,7 +67,7 @@ impl Default for Shape {
     /// Returns the shape of local, sampled traces whose spans are dropped.
     fn default() -> Self {
         Self {
-            sampler: SamplerKind::On,
+            sampler: SamplerKind::SamplesAll,
             paths: LOCAL_PATHS,
             endings: &[drop_span],
             context_queries: &[],

@@ -84,7 +84,7 @@ struct Model {
 /// Returns the answer of a sampler that gives the same answer in every state and for every trace.
 fn constant_answer(sampler: SamplerKind) -> Option<bool> {
     match sampler {
-        SamplerKind::On | SamplerKind::Ratio(1000..) => Some(true),
+        SamplerKind::On | SamplerKind::SamplesAll | SamplerKind::Ratio(1000..) => Some(true),
         SamplerKind::Off | SamplerKind::Ratio(..=0) => Some(false),
         SamplerKind::Ratio(_) | SamplerKind::Scripted => None,
     }
@@ -223,7 +223,7 @@ impl Model {
     /// Returns whether a span that starts now is sampled, or `None` if that is open. A child may
     /// follow its parent or ask the sampler, so its decision is known only if both agree.
     fn decision_for(&self, parent: Option<ContextId>) -> Option<bool> {
-        let answer = match self.sampler.unwrap_or(SamplerKind::On) {
+        let answer = match self.sampler.unwrap_or(SamplerKind::SamplesAll) {
             SamplerKind::Scripted => Some(!self.scripted_sampler_refuses),
             sampler => constant_answer(sampler),
         };

@@ -36,7 +36,7 @@ pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Sc
 fn request_through_services(services: Slot) -> Vec<Step> {
     let mut script = Vec::new();
     for service in 0..services {
-        script.push(new_tracer(SamplerKind::On));
+        script.push(new_tracer(SamplerKind::SamplesAll));
 
         if service > 0 {
             let carrier = service;
