@@ -23,12 +23,20 @@ mod membership_scripts;
 mod snapshots;
 mod voting;
 
-use ex27_protocol::Script;
+use ex27_protocol::{AppendResponse, Response, Script};
 
 judge::main!(crate::driver::Driver);
 
 /// The input of a property: a script and the submission's responses.
 type Case<'a> = judge::Case<'a, Script>;
+
+/// Returns the log's answer, if the step has delivered an `AppendEntries`.
+fn append_response(response: &Response) -> Option<&AppendResponse> {
+    match response {
+        Response::replicate(answer) | Response::deliver(answer) => Some(answer),
+        _ => None,
+    }
+}
 
 /// The expected and the actual outcome of a call, as a model describes them.
 struct Mismatch {

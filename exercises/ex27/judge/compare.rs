@@ -1,12 +1,12 @@
 //! Compares selected aspects of the responses with the reference's, so that a check fails only for
 //! a mistake in its own requirement.
 
-use ex27_protocol::{AppendResponse, Response, Script};
+use ex27_protocol::{Response, Script};
 use judge::Violation;
 use runner::Protocol;
 
-use crate::judge::Case;
 use crate::judge::log_refusals::count_comparable_steps;
+use crate::judge::{Case, append_response};
 
 /// A part of a response that the statement determines.
 #[derive(Clone, Copy)]
@@ -104,13 +104,5 @@ fn describe_difference(case: &Case<'_>, at: usize, actual: &Response) -> Violati
             Violation::new(at, expected, Script::show(actual))
         }
         _ => case.wrong_response(at),
-    }
-}
-
-/// Returns the log's answer, if the step has delivered an `AppendEntries`.
-pub fn append_response(response: &Response) -> Option<&AppendResponse> {
-    match response {
-        Response::replicate(answer) | Response::deliver(answer) => Some(answer),
-        _ => None,
     }
 }

@@ -4,11 +4,11 @@ use ex27_protocol::{LONG_ENTRIES, Part, Response, Script, Step, TERMS, steps::*}
 use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::Case;
-use crate::judge::compare::{Aspect, agrees_on, append_response};
+use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::log_generators::{NO_COMMIT, READ_COMMIT, READ_ENTRIES, WHOLE, any_slot, requests};
 use crate::judge::log_refusals::{is_mismatch, prev_index};
 use crate::judge::log_scripts::{SLOT, conflict_is_overlooked, long_request_is_cut_short};
+use crate::judge::{Case, append_response};
 
 fn is_success(response: &Response) -> bool {
     append_response(response).is_some_and(|answer| answer.success)

@@ -5,8 +5,7 @@
 
 use ex27_protocol::{History, Response, Step};
 
-use crate::judge::Case;
-use crate::judge::compare::append_response;
+use crate::judge::{Case, append_response};
 
 /// Returns the `prev_log_index` of the request that `step` delivers, if any.
 pub fn prev_index(step: &Step) -> Option<u64> {
