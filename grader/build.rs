@@ -15,8 +15,13 @@ const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader
 /// The folders of the built-in course.
 const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 
-/// The policy in each language.
-const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];
+/// The pages for students, in each language: the policy and the guide.
+const PAGES: [&str; 4] = [
+    "POLICY.md",
+    "docs/policy.fr.md",
+    "docs/students.md",
+    "docs/students.fr.md",
+];
 
 /// The Cargo package that produces the stored results. The engine digest covers this crate and all
 /// its dependencies.
@@ -54,11 +59,11 @@ fn run() -> Result<()> {
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
     fs::write(out.join("course.bin"), pack(root, course_folders)?)?;
 
-    // Copy the document that `show --policy` prints, in each language. `watch` makes cargo run
-    // this script again when the file changes.
-    for policy in POLICIES {
-        let source = root.join(policy);
-        let name = source.file_name().expect("a policy is a file");
+    // Copy the pages that `show --policy` prints and that `handout` writes. `watch` makes cargo run
+    // this script again when a page changes.
+    for page in PAGES {
+        let source = root.join(page);
+        let name = source.file_name().expect("a page is a file");
         watch(&source);
         fs::write(out.join(name), read(&source)?)?;
     }

@@ -42,5 +42,7 @@ pub fn main() -> ExitCode {
         engine_digest: ENGINE_DIGEST,
         english_policy: include_str!(concat!(env!("OUT_DIR"), "/POLICY.md")),
         french_policy: include_str!(concat!(env!("OUT_DIR"), "/policy.fr.md")),
+        english_guide: include_str!(concat!(env!("OUT_DIR"), "/students.md")),
+        french_guide: include_str!(concat!(env!("OUT_DIR"), "/students.fr.md")),
     })
 }

@@ -57,7 +57,13 @@ struct Repository(TempDir);
 impl Repository {
     fn new() -> Self {
         let repository = Self(tempfile::tempdir().expect("a temporary directory can be made"));
-        for path in ["Cargo.toml", "POLICY.md", "docs/policy.fr.md"] {
+        for path in [
+            "Cargo.toml",
+            "POLICY.md",
+            "docs/policy.fr.md",
+            "docs/students.md",
+            "docs/students.fr.md",
+        ] {
             repository.write(path, "");
         }
         repository.write("Cargo.lock", LOCKFILE);

@@ -1,6 +1,8 @@
 //! Writes a handout: a copy of the grader and the course that contains no solutions.
 //!
 //! ```text
+//! README.md, GUIDE.md   the first commands and the student guide, in the handout's language
+//! repository/           the starting repository, as `init` writes it
 //! bin/moulinette        this program, with the embedded course erased
 //! handout.json          the toolchain, the list of checks, and a digest of every file
 //! rust-toolchain.toml   the compiler that the libraries require
@@ -11,21 +13,23 @@
 //!
 //! Files are published only if they are listed here, so a new kind of course file stays private.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Arc;
 
 use crate::leaks;
 use crate::repository::lints;
 use moulinette_compile::context::{Context, Environment};
 use moulinette_compile::interface;
+use moulinette_course::catalog::Catalog;
 use moulinette_course::files::handout::{
     Handout, HandoutIndex, INDEX, INDEX_DIGEST, Options, PublishedExercise,
 };
 use moulinette_course::starters::portable_manifest;
 use moulinette_course::{Course, catalog, config};
 use moulinette_host::toolchain::pinned;
-use moulinette_model::ids::{CheckKind, ExerciseId};
-use moulinette_model::language::Language;
+use moulinette_model::ids::CheckKind;
+use moulinette_model::language::{Language, Text};
 use moulinette_model::lint::Tool;
 
 pub mod archive;
@@ -33,30 +37,49 @@ pub mod classroom50;
 mod error;
 pub mod gradescope;
 mod kit;
+mod pages;
 mod phrases;
 mod reduce;
 mod rubric;
 mod sources;
+mod starting_repository;
 mod writer;
 
 pub use error::HandoutError;
 use sources::Crates;
 use writer::Writer;
 
-/// Writes the handout of `exercises` into the empty directory `root`, and returns the opened
-/// handout. `program` is the executable that students get, without any course. `options` says which
-/// checks and rubrics the handout includes.
+/// The parts of a handout that do not come from the course.
+pub struct Materials {
+    /// The executable that students get, without any course.
+    pub program: Vec<u8>,
+    /// The student guide, as the Markdown page of the manual.
+    pub guide: Text,
+    /// The language that the handout speaks, unless the student asks for another.
+    pub language: Language,
+}
+
+/// The result of [`write()`].
+pub struct Written {
+    /// The opened handout.
+    pub handout: Handout,
+    /// The problems of the starting repository, for the instructor.
+    pub warnings: Vec<String>,
+}
+
+/// Writes the handout of `exercises` into the empty directory `root`. `options` says which checks
+/// and rubrics the handout includes.
 ///
 /// The exercises, with their compiled kits, come from [`moulinette_compile::prebuilt::prebuild`].
 /// The index, `handout.json`, is written last, so that an interrupted handout is recognized as
 /// incomplete.
 pub fn write(
     root: &Path,
-    program: &[u8],
+    materials: &Materials,
     env: &Environment,
     exercises: &[Context],
     options: Options,
-) -> Result<Handout, HandoutError> {
+) -> Result<Written, HandoutError> {
     let course = &env.course;
     // The handout has a compiled copy of each path crate of the course, even of a crate that no
     // starter uses. So fail if a path crate is part of a solution.
@@ -71,7 +94,7 @@ pub fn write(
     leaks::require_none(course, with_kits)?;
 
     let mut out = Writer::new(root);
-    out.write_program("bin/moulinette", program)?;
+    out.write_program("bin/moulinette", &materials.program)?;
 
     // Make rustup select the compiler that built the kit, with the tools that the lints need, such
     // as clippy.
@@ -93,9 +116,41 @@ pub fn write(
     }
     crates.write(&mut out)?;
 
-    write_readmes(&mut out, release, &tools, &languages)?;
-    write_index(&mut out, env, published, options)?;
-    Ok(Handout::open(root)?)
+    let mut index = HandoutIndex {
+        toolchain: env.toolchain.version().to_owned(),
+        glibc: out.glibc,
+        kit_key: env.kit.key().to_owned(),
+        language: materials.language,
+        options,
+        course_exercises: course.entries("exercises"),
+        exercises: published,
+        repository: BTreeMap::new(),
+        files: out.digests.clone(),
+    };
+
+    // Load the course as a student would. The instructor then sees any error first, and the
+    // starting repository can only have published files. The empty list selects all exercises.
+    let unfinished = Handout {
+        root: root.to_owned(),
+        index: index.clone(),
+        digest: String::new(),
+    };
+    let published_course = Course::from_handout(Arc::new(unfinished))?;
+    let catalog = Catalog::read(&published_course, &[])?;
+
+    // A handout with secret tests is not for students.
+    let mut warnings = Vec::new();
+    if !options.secret_tests {
+        warnings = starting_repository::write(root, &published_course, &catalog, &index)?;
+        index.repository = starting_repository::digests(root)?;
+
+        pages::write(&mut out, &index, &tools, &materials.guide)?;
+        index.files = out.digests.clone();
+    }
+
+    write_index(&mut out, &index)?;
+    let handout = Handout::open(root)?;
+    Ok(Written { handout, warnings })
 }
 
 /// Writes the sources, tests, kit and rubric of one exercise into the handout. Adds the starter and
@@ -151,54 +206,9 @@ fn write_exercise(
     })
 }
 
-/// Writes the handout's README in each of the course's `languages`. A README says how to install
-/// the compiler `rust_release` with the `tools` that the lints need. It also names the glibc
-/// version that the handout's programs need, so all programs must have been written before.
-fn write_readmes(
-    out: &mut Writer<'_>,
-    rust_release: &str,
-    tools: &BTreeSet<Tool>,
-    languages: &[Language],
-) -> Result<(), HandoutError> {
-    let mut readmes = vec![("README.md", include_str!("handout/README.md.in"))];
-    if languages.contains(&Language::French) {
-        readmes.push(("README.fr.md", include_str!("handout/README.fr.md.in")));
-    }
-
-    let mut components = String::new();
-    for tool in tools {
-        components += &format!(" --component {}", tool.name());
-    }
-
-    for (name, template) in readmes {
-        let text = template
-            .replace("{architecture}", std::env::consts::ARCH)
-            .replace("{glibc}", &out.glibc.to_string())
-            .replace("{components}", &components)
-            .replace("{release}", rust_release);
-        out.write_file(name, text)?;
-    }
-    Ok(())
-}
-
-/// Writes the handout's index, `handout.json`, with the digests of all files written so far. Then
-/// writes a file with the digest of the index.
-fn write_index(
-    out: &mut Writer<'_>,
-    env: &Environment,
-    exercises: BTreeMap<ExerciseId, PublishedExercise>,
-    options: Options,
-) -> Result<(), HandoutError> {
-    let index = HandoutIndex {
-        toolchain: env.toolchain.version().to_owned(),
-        glibc: out.glibc,
-        kit_key: env.kit.key().to_owned(),
-        options,
-        course_exercises: env.course.entries("exercises"),
-        exercises,
-        files: out.digests.clone(),
-    };
-    let json = serde_json::to_vec_pretty(&index)?;
+/// Writes the handout's `index` as `handout.json`, and then a file with the digest of the index.
+fn write_index(out: &mut Writer<'_>, index: &HandoutIndex) -> Result<(), HandoutError> {
+    let json = serde_json::to_vec_pretty(index)?;
 
     out.write_file(INDEX, &json)?;
     out.write_file(INDEX_DIGEST, format!("{}\n", blake3::hash(&json)))

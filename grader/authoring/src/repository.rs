@@ -24,6 +24,7 @@ use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::starters::portable_manifest::SolutionCrate;
 use moulinette_course::starters::translation::TranslationError;
+use moulinette_host::toolchain::pinned;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
@@ -155,6 +156,7 @@ pub(crate) fn write_without_search(
         ("@RUST@", rust),
         ("@COMPONENTS@\n", &components),
         ("@LANG@", locale::current().code()),
+        ("@PLATFORM@", templates::PLATFORM_OPTION),
         ("@MEMBERS@", &members),
         ("@EXCLUDE@", &exclude),
         ("exNN", example_folder),
@@ -162,6 +164,29 @@ pub(crate) fn write_without_search(
     writer.write_templates(ci, &placeholders)?;
 
     Ok(writer.summary)
+}
+
+/// Returns the Rust release that a repository pins for the compiler whose `rustc -vV` prints
+/// `version`. If that release is unknown or not stable, returns the oldest supported release.
+pub fn rust_release(version: &str) -> &str {
+    let release = pinned::release(version);
+    let is_stable = !release.is_empty() && !release.contains('-');
+    if is_stable {
+        release
+    } else {
+        env!("CARGO_PKG_RUST_VERSION")
+    }
+}
+
+/// Lets the dev container of the repository at `root` run on the computer's own architecture. That
+/// suits a course with a handout for each architecture.
+pub fn use_native_container(root: &Path) -> io::Result<()> {
+    let path = root.join(templates::DOCKERFILE);
+    let text = fs::read_to_string(&path)?;
+    if text.contains(templates::PLATFORM_OPTION) {
+        fs::write(path, text.replace(templates::PLATFORM_OPTION, ""))?;
+    }
+    Ok(())
 }
 
 /// A repository being written.

@@ -131,9 +131,16 @@ fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
             continue;
         }
 
+        // Without exercises and without dates, an assignment tells a student nothing.
+        let is_elsewhere = needs_another_handout(course, catalog, assignment);
+        let has_dates = assignment.release.is_some() || assignment.due.is_some();
+        if is_elsewhere && !has_dates {
+            continue;
+        }
+
         text.push('\n');
         text += &describe_assignment(assignment, rules);
-        if needs_another_handout(course, catalog, assignment) {
+        if is_elsewhere {
             text += &format!(" ({})", tr!("needs-another-handout"));
         }
     }

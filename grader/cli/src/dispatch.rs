@@ -10,7 +10,7 @@ use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, default_card,
     doctor, explain, grade, handout, history, init, kit, mark, new, output, replay, report,
-    rescore, rubric, sample, schema, similarity, sync, verify, watch,
+    rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -32,9 +32,12 @@ pub fn main(program: Program) -> ExitCode {
             error.exit();
         }
     };
-    let Cli { command, common } =
-        Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
+    let Cli {
+        command,
+        mut common,
+    } = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
 
+    common.default_language = session::handout_language(&common).unwrap_or_default();
     if !command.is_untranslated() {
         locale::set_default(common.language());
     }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use futures_util::future::try_join_all;
 
+use super::init::ARCHITECTURE;
 use super::{CliError, Common, Exit, Program, init, kit, output, report, selection, session};
 use moulinette_authoring::handout::{self, archive, classroom50, gradescope};
 use moulinette_compile::prebuilt;
@@ -16,10 +17,6 @@ use moulinette_course::files::handout::{Handout, Options};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-
-/// The placeholder for the CPU architecture in the name or address of an archive. The students'
-/// `install.sh` replaces the same placeholder.
-const ARCHITECTURE: &str = "{arch}";
 
 /// The arguments of `moulinette handout`.
 #[derive(Debug, Args)]
@@ -121,12 +118,16 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
 
     // Students get a copy of this executable with its built-in course erased.
     let embedded = Program::current().embedded;
-    let program = embedded.erased_program().map_err(CliError::failed)?;
-    let handout = handout::write(root, &program, env, &exercises, options).map_err(failed)?;
-
-    // Load the result as a student would, so that the instructor sees any error first. The empty
-    // list selects all exercises.
-    Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
+    let materials = handout::Materials {
+        program: embedded.erased_program().map_err(CliError::failed)?,
+        guide: Program::current().guide(),
+        language: common.language(),
+    };
+    let handout::Written { handout, warnings } =
+        handout::write(root, &materials, env, &exercises, options).map_err(failed)?;
+    for warning in &warnings {
+        output::warn(warning, common);
+    }
 
     session::record_starters(&env.course, &catalog, common);
 
@@ -151,9 +152,10 @@ fn print_contents(
     dir: &Path,
 ) -> Result<(), CliError> {
     output::print(&format!(
-        "wrote the handout of {} to `{}`\nit needs Linux on {ARCH} with glibc {} or newer",
+        "wrote the handout of {} to `{}`\nit speaks `{}`, and its program needs Linux on {ARCH} with glibc {} or newer",
         ids.join(", "),
         dir.display(),
+        handout.index.language,
         handout.index.glibc
     ))?;
 

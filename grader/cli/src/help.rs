@@ -162,6 +162,8 @@ mod tests {
             engine_digest: "",
             english_policy: "",
             french_policy: "",
+            english_guide: "",
+            french_guide: "",
         };
         program.install();
         Cli::command()

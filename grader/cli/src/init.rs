@@ -11,11 +11,14 @@ use fs_err as fs;
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
 use moulinette_course::files::handout::Handout;
-use moulinette_host::toolchain::pinned;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
+
+/// The placeholder for the CPU architecture in the name or address of an archive. The students'
+/// `install.sh` replaces the same placeholder.
+pub(super) const ARCHITECTURE: &str = "{arch}";
 
 /// The arguments of `moulinette init`.
 #[derive(Debug, Args)]
@@ -70,28 +73,31 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
     update_settings(args, common).map_err(failed)?;
     session::record_starters(&course, &catalog, common);
+    if args
+        .handout_url
+        .as_ref()
+        .is_some_and(|url| url.contains(ARCHITECTURE))
+    {
+        repository::use_native_container(&args.dir).map_err(failed)?;
+    }
+
     for warning in &summary.warnings {
         output::warn(warning, common);
     }
     if args.ci.is_some() {
         warn_of_unseen_workflows(&args.dir, common);
     }
-
-    // Update the `Cargo.lock` of each Cargo workspace in the repository. A failure is only a
-    // warning, since the student can run cargo later.
-    for (folder, exercises) in &summary.workspaces {
-        // Collecting the components drops a trailing slash.
-        let root: PathBuf = args.dir.join(folder).components().collect();
-        if let Err(error) = lockfile::update(&root, &course, exercises) {
-            let remedy = format!("run `cargo update --workspace` in `{}`", root.display());
-            let warning = format!("Cargo.lock is not ready for `--locked` ({error}); {remedy}");
-            output::warn(&warning, common);
-        }
+    for warning in lockfile::update_all(&args.dir, &course, &summary.workspaces) {
+        output::warn(&warning, common);
     }
 
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let changes = describe_changes(&summary, &ids, &args.dir);
-    let next_step = tr!("init-next", command = grade_command(&args.dir, &named));
+    let next_step = tr!(
+        "init-next",
+        watch = advise!("watch {}", args.dir.display()),
+        command = grade_command(&args.dir, &named)
+    );
     output::print(&format!("{changes}\n{next_step}"))?;
     Ok(Exit::Done)
 }
@@ -200,22 +206,14 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
 
 /// Returns the Rust release that the repository pins, such as `1.95.0`.
 ///
-/// That is the release which built the handout or, without a handout, the installed release. If it
-/// is unknown or not stable, the oldest supported release is used.
+/// That is the release which built the handout or, without a handout, the installed release.
 pub(super) fn rust_release(handout: Option<&Handout>) -> String {
     let version = match handout {
         Some(handout) => Some(handout.index.toolchain.clone()),
         None => installed_version(),
     };
 
-    if let Some(version) = version {
-        let release = pinned::release(&version);
-        let is_stable = !release.is_empty() && !release.contains('-');
-        if is_stable {
-            return release.to_owned();
-        }
-    }
-    env!("CARGO_PKG_RUST_VERSION").to_owned()
+    repository::rust_release(&version.unwrap_or_default()).to_owned()
 }
 
 /// Returns the output of `rustc -vV`, without letting rustup download a toolchain.

@@ -38,7 +38,7 @@ pub struct Common {
     /// Without namespaces, run network exercises on the host's network (disposable containers only)
     #[arg(long, global = true)]
     pub(crate) allow_host_loopback: bool,
-    /// Language of statements, starters and reports [default: from the locale, else en]
+    /// Language of statements, starters and reports [default: from the locale or the handout, else en]
     #[arg(
         long,
         global = true,
@@ -47,6 +47,9 @@ pub struct Common {
         overrides_with = "lang"
     )]
     pub(crate) lang: Option<Language>,
+    /// The language to use if the user asks for none: that of the program's handout, or English.
+    #[arg(skip)]
+    pub(crate) default_language: Language,
     /// Do not print progress or warnings
     #[arg(long, short, global = true)]
     pub(crate) quiet: bool,
@@ -56,9 +59,10 @@ pub struct Common {
 }
 
 impl Common {
-    /// Returns the language of `--lang`. Without that option, the user's locale gives the language.
+    /// Returns the language of `--lang`, else that of the user's locale, else the default language.
     pub(crate) fn language(&self) -> Language {
-        self.lang.unwrap_or_else(locale::from_env)
+        let requested = self.lang.or_else(locale::from_env);
+        requested.unwrap_or(self.default_language)
     }
 }
 

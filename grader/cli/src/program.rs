@@ -3,6 +3,7 @@
 use std::sync::OnceLock;
 
 use moulinette_course::files::embedded::Embedded;
+use moulinette_model::language::Text;
 use moulinette_model::locale::{self, Language};
 
 /// Everything that the command line needs from outside its own code.
@@ -17,6 +18,10 @@ pub struct Program {
     pub english_policy: &'static str,
     /// The same page in French.
     pub french_policy: &'static str,
+    /// The student guide, as a Markdown page.
+    pub english_guide: &'static str,
+    /// The same page in French.
+    pub french_guide: &'static str,
 }
 
 /// The running program. It is a static because clap needs the version and the help before any
@@ -42,5 +47,13 @@ impl Program {
             Language::English => self.english_policy,
             Language::French => self.french_policy,
         }
+    }
+
+    /// Returns the student guide in all languages.
+    pub(crate) fn guide(&self) -> Text {
+        Text::from_fn(|language| match language {
+            Language::English => self.english_guide.to_owned(),
+            Language::French => self.french_guide.to_owned(),
+        })
     }
 }

@@ -21,6 +21,7 @@ use moulinette_host::toolchain::{Toolchain, pinned};
 use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
 use moulinette_model::command_line;
+use moulinette_model::language::Language;
 use moulinette_score::scorecard::Scorecard;
 use sandbox::{ProcessSandbox, SandboxMode};
 
@@ -48,6 +49,13 @@ fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
         return Ok(None);
     }
     HANDOUT.clone().transpose()
+}
+
+/// Returns the language in which this program's handout was made. A damaged handout has no
+/// language, and is reported when its course is loaded.
+pub(super) fn handout_language(common: &Common) -> Option<Language> {
+    let handout = handout(common).ok()??;
+    Some(handout.index.language)
 }
 
 /// Returns whether there is a course: `--course`, the built-in one or that of a handout.
@@ -126,6 +134,7 @@ pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain
     let toolchain = match handout(common)? {
         Some(handout) => {
             handout.verify(&cache)?;
+            handout.require_no_work().map_err(CliError::usage)?;
             let library = handout.root.join("kit/lib").join(harness::LIBRARY);
             pinned::locate(&handout.index.toolchain, &library, rustc.as_deref(), &cache)
         }

@@ -119,7 +119,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         None => verify_exercises(&grader, &catalog, args, common)?,
     };
     if args.seeds.is_none() {
-        is_valid &= verify_concepts(&catalog, selected == selection::ALL_EXERCISES)?;
+        is_valid &= verify_concepts(&catalog, selected == selection::ALL_EXERCISES, args)?;
     }
 
     if !grader.env.course.has_samples() {
@@ -483,15 +483,20 @@ fn verify_seeds(
     Ok(is_valid)
 }
 
-/// Prints the problems of the concepts and, for a whole course that has concepts, how many of them
-/// have checks. Returns whether there are no problems.
-fn verify_concepts(catalog: &Catalog, is_whole_course: bool) -> Result<bool, CliError> {
+/// Prints the problems of the concepts and, if every exercise was verified, how many concepts have
+/// checks. Returns whether there are no problems.
+fn verify_concepts(
+    catalog: &Catalog,
+    is_whole_course: bool,
+    args: &VerifyArgs,
+) -> Result<bool, CliError> {
     let coverage = if is_whole_course {
         Coverage::of(catalog)
     } else {
         Coverage::of_named_concepts(catalog)
     };
-    if (is_whole_course && coverage.total > 0) || !coverage.problems.is_empty() {
+    let has_verified_all = is_whole_course && !args.changed;
+    if (has_verified_all && coverage.total > 0) || !coverage.problems.is_empty() {
         output::print(&coverage.to_string())?;
     }
     Ok(coverage.problems.is_empty())

@@ -51,21 +51,25 @@ thread_local! {
     static SCOPED: Cell<Option<Language>> = const { Cell::new(None) };
 }
 
-/// Returns the language of the user's locale, or English if it is not supported.
-pub fn from_env() -> Language {
+/// Returns the language that the user's locale asks for, if that language is supported.
+///
+/// Terminals and containers set an English `LANG` on their own, so such a value asks for nothing.
+pub fn from_env() -> Option<Language> {
     // The first variable that is set decides, as in POSIX.
-    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"]
+    let (variable, locale) = ["LC_ALL", "LC_MESSAGES", "LANG"]
         .into_iter()
-        .filter_map(|name| std::env::var(name).ok())
-        .find(|value| !value.is_empty())
-        .unwrap_or_default();
+        .filter_map(|name| Some((name, std::env::var(name).ok()?)))
+        .find(|(_, value)| !value.is_empty())?;
 
     // `fr_CA.UTF-8` has the code `fr`.
     let code = locale
         .split(['_', '-', '.', '@'])
         .next()
         .unwrap_or_default();
-    Language::from_code(&code.to_lowercase()).unwrap_or_default()
+    let language = Language::from_code(&code.to_lowercase())?;
+
+    let is_system_default = variable == "LANG" && language == Language::English;
+    (!is_system_default).then_some(language)
 }
 
 /// Sets the language of the whole process. Only the first call has an effect.

@@ -29,6 +29,8 @@ static PARSER: LazyLock<clap::Command> = LazyLock::new(|| {
         engine_digest: "",
         english_policy: "",
         french_policy: "",
+        english_guide: "",
+        french_guide: "",
     };
     program.install();
     Cli::command()

@@ -31,7 +31,8 @@ pub fn write(handout: &Handout, path: &Path) -> Result<PathBuf, HandoutError> {
     let mut tar = tar::Builder::new(GzEncoder::new(staged, Compression::default()));
     tar.mode(tar::HeaderMode::Deterministic);
     tar.sparse(false);
-    for file in handout.paths() {
+    let repository = handout.index.repository.keys().map(String::as_str);
+    for file in handout.paths().chain(repository) {
         check_interrupt()?;
         tar.append_path_with_name(handout.root.join(file), Path::new(FOLDER).join(file))?;
     }

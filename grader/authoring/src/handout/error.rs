@@ -3,6 +3,7 @@
 use std::io;
 
 use crate::leaks::Leaks;
+use crate::repository::RepositoryError;
 use moulinette_course::catalog::Invalid;
 use moulinette_course::files::handout::Damaged;
 use moulinette_course::starters::portable_manifest::SolutionCrate;
@@ -66,6 +67,9 @@ pub enum HandoutError {
     /// A published file has a passage of a solution.
     #[error(transparent)]
     Leaks(#[from] Leaks),
+    /// The starting repository cannot be written.
+    #[error(transparent)]
+    Repository(#[from] RepositoryError),
     /// The finished handout cannot be read back.
     #[error(transparent)]
     Damaged(#[from] Damaged),

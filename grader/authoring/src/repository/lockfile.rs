@@ -3,8 +3,9 @@
 //! `--locked` rejects unused entries, and only cargo knows which crates the enabled features need.
 //! So all of the course's entries are added, and cargo removes the unused ones.
 
+use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use fs_err as fs;
@@ -44,6 +45,32 @@ pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c
     of_reference.or_else(|| course.bytes(&format!("templates/{id}/Cargo.lock")))
 }
 
+/// Updates the `Cargo.lock` of each of the `workspaces` in the repository at `root`. `workspaces`
+/// has the exercises of each workspace, by folder.
+///
+/// Returns a warning for each failure, since the student can run cargo later.
+pub fn update_all(
+    root: &Path,
+    course: &Course,
+    workspaces: &BTreeMap<String, Vec<ExerciseId>>,
+) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for (folder, exercises) in workspaces {
+        // Collecting the components drops a trailing slash.
+        let workspace: PathBuf = root.join(folder).components().collect();
+        if let Err(error) = update(&workspace, course, exercises) {
+            let remedy = format!(
+                "run `cargo update --workspace` in `{}`",
+                workspace.display()
+            );
+            warnings.push(format!(
+                "Cargo.lock is not ready for `--locked` ({error}); {remedy}"
+            ));
+        }
+    }
+    warnings
+}
+
 /// Creates or extends `Cargo.lock` in `root`, a student's workspace with these `exercises`, so that
 /// the student gets the same versions of dependencies as the course. Versions that are already
 /// locked stay.
@@ -52,7 +79,7 @@ pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c
 ///
 /// Fails if cargo cannot resolve the workspace, for example without a network. The file then holds
 /// the right versions, and the next cargo command without `--locked` completes it.
-pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<(), LockError> {
+fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<(), LockError> {
     let path = root.join("Cargo.lock");
 
     let mut existing = None;

@@ -67,7 +67,7 @@ pub(super) fn files(
     add_tests_in_sources(&mut files, package);
     disable_ungraded_tests(&mut files, package);
 
-    // The starter's lockfile is not copied. `lockfile::update` later writes one at the root of the
+    // The starter's lockfile is not copied. `lockfile::update_all` later writes one at the root of the
     // workspace, where cargo reads it.
     files.remove(&format!("{id}/Cargo.lock"));
 

@@ -3,6 +3,17 @@
 use super::{Ci, settings};
 use moulinette_model::locale::{self, Language};
 
+/// The path of the dev container's Dockerfile.
+pub(super) const DOCKERFILE: &str = ".devcontainer/Dockerfile";
+
+/// The option of `FROM` that gives the dev container the architecture of this program, and so of
+/// the handout. Docker emulates that architecture on other computers.
+pub(super) const PLATFORM_OPTION: &str = if cfg!(target_arch = "aarch64") {
+    "--platform=linux/arm64 "
+} else {
+    "--platform=linux/amd64 "
+};
+
 /// The template of a file.
 #[derive(Clone, Copy)]
 pub(super) struct Template {
@@ -35,10 +46,7 @@ const COMMON: [Template; 10] = [
         ".devcontainer/devcontainer.json",
         include_str!("templates/devcontainer.json"),
     ),
-    Template::new(
-        ".devcontainer/Dockerfile",
-        include_str!("templates/Dockerfile.in"),
-    ),
+    Template::new(DOCKERFILE, include_str!("templates/Dockerfile.in")),
     Template::new(
         ".moulinette/install.sh",
         include_str!("templates/install.sh"),

@@ -18,6 +18,7 @@ mod starter;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod vocabulary;
 
 /// Returns the faults in the translations that the exercise's statement and starter have, even in
 /// a language that course.toml does not list.

@@ -11,7 +11,8 @@ use super::assignment_part::Parts;
 use moulinette_host::{cache, glibc};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::msg;
+use moulinette_model::language::Language;
+use moulinette_model::locale::{msg, tr};
 use moulinette_model::message::Message;
 
 /// The file that holds the [`HandoutIndex`].
@@ -19,6 +20,9 @@ pub const INDEX: &str = "handout.json";
 
 /// The file that holds the index's digest.
 pub const INDEX_DIGEST: &str = "handout.json.blake3";
+
+/// The folder of the starting repository, which students copy out of the handout.
+pub const REPOSITORY: &str = "repository";
 
 /// The contents of `handout.json`: a handout's exercises, and the digests of its files.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +33,8 @@ pub struct HandoutIndex {
     pub glibc: glibc::Version,
     /// The cache key of the instructor's kit.
     pub kit_key: String,
+    /// The language in which the handout was made, and which its program speaks by default.
+    pub language: Language,
     /// The instructor's choices of what the handout includes.
     pub options: Options,
     /// The IDs of all exercises of the course, including those that the handout lacks, since
@@ -36,6 +42,9 @@ pub struct HandoutIndex {
     pub course_exercises: Vec<String>,
     /// The exercises in the handout.
     pub exercises: BTreeMap<ExerciseId, PublishedExercise>,
+    /// The BLAKE3 digest of each file of the starting repository, by path in the handout. Grading
+    /// needs none of these files, so a student may move the repository away.
+    pub repository: BTreeMap<String, String>,
     /// The BLAKE3 digest of every other file, by relative path.
     pub files: BTreeMap<String, String>,
 }
@@ -91,6 +100,14 @@ pub struct Handout {
 )]
 pub struct Damaged(pub PathBuf);
 
+/// A student has edited a file of the starting repository, which the next handout would overwrite.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", tr!("work-in-handout", file = file.display(), folder = folder.display()))]
+pub struct WorkInHandout {
+    file: PathBuf,
+    folder: PathBuf,
+}
+
 impl Handout {
     /// Reads the index in `root`. The other files are not checked yet.
     pub fn open(root: &Path) -> Result<Self, Damaged> {
@@ -117,7 +134,7 @@ impl Handout {
         )
     }
 
-    /// Returns the relative paths of all files, including the index.
+    /// Returns the relative paths of all files, including the index, except the starting repository.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.index
             .files
@@ -181,6 +198,20 @@ impl Handout {
 
         // With a read-only cache, the files are simply checked every time.
         let _ = cache::write_atomically(&record, file_metadata.as_bytes());
+        Ok(())
+    }
+
+    /// Fails if a Rust file of the starting repository has been edited in place.
+    pub fn require_no_work(&self) -> Result<(), WorkInHandout> {
+        for (relative, original) in &self.index.repository {
+            let file = self.root.join(relative);
+            let is_edited = relative.ends_with(".rs")
+                && cache::digest(&file).is_ok_and(|digest| digest != *original);
+            if is_edited {
+                let folder = self.root.join(REPOSITORY);
+                return Err(WorkInHandout { file, folder });
+            }
+        }
         Ok(())
     }
 

@@ -703,7 +703,12 @@ init-separate =
         [one] `{ $first }` is a cargo workspace of its own; run `cargo test` in its folder
        *[other] { $count } crates, such as `{ $first }`, are cargo workspaces of their own; run `cargo test` in their folders
     }
-init-next = next: `cargo test` in a crate runs its public tests, `{ $command }` runs all checks
+init-next =
+    next: `{ $watch }` grades each save and shows the next step
+    `cargo test` in a crate runs its public tests, and `{ $command }` gives the mark
+work-in-handout = you have edited `{ $file }`, which the next handout would overwrite; move the folder `{ $folder }` out of the handout, and work there
+handout-all-checks = public tests, hidden checks and budgets
+handout-public-checks = public tests, with a mark
 extension-not-graded = Extension, not graded. Delete this line to run the test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
@@ -723,12 +728,14 @@ template-phrases =
     .arguments = Arguments are passed to
     .baseline = The previous scorecard may be the baseline.
     .install-script = Downloads, verifies and unpacks the handout, and installs the compiler that it needs.
+    .beside = Without an address, copies the handout that is beside this repository.
+    .shared-folder = A folder that is shared with Windows or macOS is slow, and may lose the modes of files.
     .checksum-option = only print the expected checksum, for use as a cache key
-    .configured-option = succeed even if no address is set
+    .configured-option = succeed even if there is no handout
     .error = error: $1; check .moulinette/settings.sh or ask your instructor
     .download = cannot download
-    .no-url = HANDOUT_URL is not set
-    .set-url = To install moulinette, set HANDOUT_URL in .moulinette/settings.sh and run:
+    .no-url = HANDOUT_URL is not set, and $beside is missing
+    .set-url = To install moulinette, unpack the handout beside this repository and run:
     .invalid-checksum = invalid checksum (does the address need a login?)
     .wrong-checksum = the downloaded handout does not match the checksum
     .unpinned = the published checksum is not in

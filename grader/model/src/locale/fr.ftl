@@ -707,7 +707,12 @@ init-separate =
         [one] `{ $first }` est un workspace cargo à part ; lancez `cargo test` dans son dossier
        *[other] { $count } crates, dont `{ $first }`, sont des workspaces cargo à part ; lancez `cargo test` dans leurs dossiers
     }
-init-next = ensuite : `cargo test` dans une crate lance ses tests publics, `{ $command }` lance toutes les vérifications
+init-next =
+    ensuite : `{ $watch }` corrige à chaque enregistrement et indique l'étape suivante
+    `cargo test` dans une crate lance ses tests publics, et `{ $command }` donne la note
+work-in-handout = vous avez modifié `{ $file }`, que la prochaine archive du cours écraserait ; sortez le dossier `{ $folder }` de l'archive, et travaillez-y ensuite
+handout-all-checks = tests publics, vérifications cachées et budgets
+handout-public-checks = tests publics, avec une note
 extension-not-graded = Extension, non notée. Supprimez cette ligne pour lancer le test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
@@ -727,12 +732,14 @@ template-phrases =
     .arguments = Les arguments sont transmis à
     .baseline = Le relevé précédent sert peut-être de référence.
     .install-script = Télécharge, vérifie et extrait l'archive du cours, puis installe le compilateur requis.
+    .beside = Sans adresse, copie l'archive du cours qui se trouve à côté de ce dépôt.
+    .shared-folder = Un dossier partagé avec Windows ou macOS est lent, et peut perdre les droits des fichiers.
     .checksum-option = afficher seulement l'empreinte attendue, qui sert de clé de cache
-    .configured-option = réussir même si aucune adresse n'est définie
+    .configured-option = réussir même en l'absence d'archive
     .error = erreur : $1 ; vérifiez .moulinette/settings.sh ou contactez l'équipe enseignante
     .download = impossible de télécharger
-    .no-url = HANDOUT_URL n'est pas défini
-    .set-url = Pour installer moulinette, définissez HANDOUT_URL dans .moulinette/settings.sh et lancez :
+    .no-url = HANDOUT_URL n'est pas défini, et $beside est introuvable
+    .set-url = Pour installer moulinette, extrayez l'archive du cours à côté de ce dépôt et lancez :
     .invalid-checksum = empreinte invalide (l'adresse demande-t-elle de se connecter ?)
     .wrong-checksum = l'archive téléchargée ne correspond pas à l'empreinte
     .unpinned = l'empreinte publiée ne figure pas dans

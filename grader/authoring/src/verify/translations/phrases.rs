@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::vocabulary::Vocabulary;
 use crate::source_texts::{Messages, SourceTexts};
 use crate::verify::Problem;
 use moulinette_course::Course;
@@ -29,8 +30,11 @@ pub(super) fn check(course: &Course, package: &Package, language: Language) -> O
     }
 
     let mut lines = Vec::new();
-    for text in needed.iter().filter(|it| !entries.contains_key(*it)) {
-        lines.push(format!("{} = \"\"", toml::Value::from(text.as_str())));
+    let vocabulary = Vocabulary::of(course, exercise, language);
+    for text in &needed {
+        if !entries.contains_key(text) && !vocabulary.is_translated(text) {
+            lines.push(format!("{} = \"\"", toml::Value::from(text.as_str())));
+        }
     }
     for (original, translation) in entries {
         // A rule matches literally, so its braces are no variables.

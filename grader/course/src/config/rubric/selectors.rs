@@ -11,7 +11,8 @@ use wildmatch::WildMatch;
 use super::{CriterionTable, RubricFile, SKIPPED_REMEDY};
 use crate::config::source::{Source, parse, suggest};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::CheckId;
+use moulinette_model::exercise::Requirement;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::language::Text;
 use moulinette_model::points::{NumberError, Points, Weight};
 
@@ -193,11 +194,20 @@ pub(super) fn assign_checks<'c>(
         let is_left_over = criterion_indices.is_empty() && !voided.contains_key(&check.id);
         if is_left_over && reports_leftovers {
             let message = format!("no criterion selects `{}`", check.id);
-            let remedy = format!(
+            let mut remedy = format!(
                 "add `\"{}\"` to the `checks` of a criterion, or add `\"*\"` for all that are \
                  left; a criterion with `points = 0` takes checks that do not count",
                 check.id
             );
+            if check.id.kind() == CheckKind::Spec
+                && check.requirements.is_empty()
+                && let Some(requirement) = find_selected_requirement(tables)
+            {
+                remedy = format!(
+                    "start the test's doc comment with its requirement, as in \
+                     `/// {requirement}: what it checks`; or {remedy}"
+                );
+            }
             source.report("", message, &remedy);
         }
         for index in criterion_indices {
@@ -210,6 +220,12 @@ pub(super) fn assign_checks<'c>(
         sort_as_listed(selected, &table.checks);
     }
     checks_by_criterion
+}
+
+/// Returns the first selector in `tables` that is the ID of a requirement.
+fn find_selected_requirement(tables: &[CriterionTable]) -> Option<&String> {
+    let mut selectors = tables.iter().flat_map(|table| &table.checks);
+    selectors.find(|selector| Requirement::is_id(selector))
 }
 
 /// Puts `members`, the checks of a criterion, in the order of the criterion's `selectors`, provided
