@@ -38,7 +38,7 @@ pub struct Common {
     /// Without namespaces, run network exercises on the host's network (disposable containers only)
     #[arg(long, global = true)]
     pub(crate) allow_host_loopback: bool,
-    /// Language of statements, starters and reports [default: from the locale or the handout, else en]
+    /// Language of statements, starters and reports [default: from the locale or handout]
     #[arg(
         long,
         global = true,

@@ -38,9 +38,14 @@ pub(super) struct Lines;
 impl Observer for Lines {
     fn on(&self, event: Event) {
         let (exercise, text) = match event {
-            Event::KitStarted { exercise, packages } => {
-                (exercise, tr!("kit-started", count = packages))
-            }
+            Event::KitStarted {
+                exercise,
+                adds_crates: true,
+                ..
+            } => (exercise, tr!("kit-adding-crates")),
+            Event::KitStarted {
+                exercise, packages, ..
+            } => (exercise, tr!("kit-started", count = packages)),
             Event::KitDamaged { exercise, file } => {
                 (exercise, tr!("kit-damaged", file = file.display()))
             }
@@ -107,7 +112,9 @@ impl Observer for Bars {
         match event {
             Event::KitQueued { exercise } => self.bar(&exercise).set_message(tr!("kit-queued")),
             // The bar counts the Cargo packages of the kit as they are compiled.
-            Event::KitStarted { exercise, packages } => {
+            Event::KitStarted {
+                exercise, packages, ..
+            } => {
                 let bar = self.bar(&exercise);
                 bar.set_length(packages as u64);
                 let label = tr!("stage-kit");

@@ -15,7 +15,7 @@ use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::suite::Suite;
 use moulinette_host::toolchain::{self, Toolchain};
-use moulinette_host::{permissions, retry};
+use moulinette_host::{isolation, permissions, retry};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::limits::Limits;
 use moulinette_model::repetition::Repetition;
@@ -303,6 +303,11 @@ impl Builder<'_> {
 
         let call = |_pending_steps: &[usize]| -> Result<_, BuildError> {
             let outcome = call_compiler()?;
+            let has_timed_out = matches!(outcome.termination, Termination::TimedOut(_));
+            if has_timed_out && isolation::is_emulated(self.sandbox) {
+                return Err(BuildError::SlowEmulator);
+            }
+
             let stands = is_final(&outcome);
             Ok(vec![failed_call::Call::new(outcome, stands)])
         };

@@ -1,6 +1,6 @@
 //! Describes the sandbox for scorecards, and decides which exercises it can run.
 
-use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
+use sandbox::{CPU_CLOCK, Layer, LayerState, NATIVE_CPU, Network, PRIVATE_LOOPBACK, Sandbox};
 
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
@@ -68,6 +68,16 @@ pub fn has_exact_cpu_clock(sandbox: &dyn Sandbox) -> bool {
     sandbox.layers().iter().all(|layer| layer.name != CPU_CLOCK)
 }
 
+/// Returns whether programs run in an emulator, which can make them twenty times slower. Running
+/// out of time is then no evidence against a submission.
+pub fn is_emulated(sandbox: &dyn Sandbox) -> bool {
+    lists_emulator(sandbox.layers())
+}
+
+fn lists_emulator(layers: &[Layer]) -> bool {
+    layers.iter().any(|layer| layer.name == NATIVE_CPU)
+}
+
 /// Returns whether the sandbox layer called `name`, such as `seccomp`, is active.
 pub fn has(sandbox: &dyn Sandbox, name: &str) -> bool {
     let mut layers = sandbox.layers().iter();
@@ -117,7 +127,12 @@ fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
         }
     }
 
-    let incomplete = msg!("sandbox-incomplete", layers = missing.join(", "));
+    // An emulator lacks most layers, for reasons that its user can do nothing about.
+    let incomplete = if lists_emulator(layers) {
+        msg!("sandbox-emulated")
+    } else {
+        msg!("sandbox-incomplete", layers = missing.join(", "))
+    };
 
     // Jobs that may use the host's network get a warning of their own, which includes the list of
     // inactive layers.

@@ -18,6 +18,8 @@ pub enum Event {
         exercise: ExerciseId,
         /// The number of Cargo packages to build, dependencies included.
         packages: usize,
+        /// Whether the build only adds general crates to a finished kit.
+        adds_crates: bool,
     },
     /// One Cargo package of the kit has been compiled, or was up to date.
     KitCompiled {

@@ -292,6 +292,13 @@ pub struct Measurement {
     pub points: Vec<MeasuredPoint>,
 }
 
+impl Measurement {
+    /// Returns whether the measured quantity is a time or its growth, and not a count.
+    pub fn is_of_time(&self) -> bool {
+        matches!(self.unit.as_str(), "ratio" | "exponent")
+    }
+}
+
 /// The cost of one operation at one input size. The cost is in CPU nanoseconds for the units
 /// `ratio` and `exponent`, and is otherwise a count.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]

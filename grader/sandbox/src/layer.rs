@@ -13,6 +13,10 @@ pub const PRIVATE_LOOPBACK: &str = "private-loopback";
 /// running times. Other hosts do not list it.
 pub const CPU_CLOCK: &str = "cpu-clock";
 
+/// The layer that is listed as unavailable when programs run in an emulator, as in an x86-64
+/// container on Apple silicon. Other hosts do not list it.
+pub const NATIVE_CPU: &str = "native-cpu";
+
 /// One isolation mechanism and its state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Layer {

@@ -33,7 +33,7 @@ pub use config::{Limits, Network, Profile, Resource, SandboxMode};
 pub use error::SandboxError;
 pub use interface::{Launcher, Sandbox};
 pub use job::{Job, Watchdog};
-pub use layer::{CPU_CLOCK, Layer, LayerName, LayerState, PRIVATE_LOOPBACK, Without};
+pub use layer::{CPU_CLOCK, Layer, LayerName, LayerState, NATIVE_CPU, PRIVATE_LOOPBACK, Without};
 #[cfg(target_os = "linux")]
 pub use linux::{ProcessSandbox, closed_to_others, is_root, run_if_child};
 pub use outcome::{Clock, Outcome, Termination};

@@ -7,6 +7,7 @@ mod capture;
 mod cgroups;
 mod child;
 mod classify;
+mod emulation;
 mod execute;
 mod group;
 mod host;

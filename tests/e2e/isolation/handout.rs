@@ -16,6 +16,7 @@ use crate::support::{
 
 mod assignments;
 mod platform;
+mod start;
 
 /// A handout of ex00 that was moved after it was written, and an empty cache.
 struct Student {
@@ -140,7 +141,7 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
         "Waiting",
     ]);
     let listed = finish(student.command(&["list"])).expect(0).stdout;
-    assert!(listed.contains("ex09 (needs another handout)"), "{listed}");
+    assert!(!listed.contains("ex09"), "{listed}");
     let error = finish(student.command(&["show", "ex01"])).expect(2).stderr;
     assert!(
         error.contains("this handout has no exercise ex01"),

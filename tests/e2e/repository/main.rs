@@ -4,5 +4,6 @@
 mod support;
 
 mod course;
+mod manual;
 mod teaching;
 mod tidy;

@@ -1,14 +1,54 @@
 //! Runs the commands of the guides in docs/, and tests the errors of `moulinette new`.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
-use crate::support::{PROGRAM, cache, finish, moulinette, repository, scratch};
+use crate::support::{PROGRAM, cache, copy, finish, moulinette, repository, scratch};
+
+#[test]
+#[ignore = "optimises a judge"]
+fn the_quick_start_works_as_written() {
+    let page = read_page("docs/quickstart.md");
+    let scripts = blocks(&page).filter(|(kind, _)| *kind == "sh");
+    let lines = scripts.flat_map(|(_, script)| script.lines());
+    assert!(lines.filter(|line| !line.ends_with('\\')).count() <= 10);
+
+    let place = scratch();
+    let clone = place.path().join("clone");
+    for folder in [
+        "exercises",
+        "reference",
+        "rubrics",
+        "templates",
+        "tests/submissions",
+    ] {
+        copy(&repository().join(folder), &clone.join(folder));
+    }
+    for file in ["Cargo.toml", "Cargo.lock"] {
+        fs::copy(repository().join(file), clone.join(file)).unwrap();
+    }
+
+    for (kind, text) in blocks(&page) {
+        match kind {
+            "diff" => apply_edits(&clone, text),
+            "csv" => fs::write(place.path().join("roster.csv"), text).unwrap(),
+            _ => {}
+        }
+    }
+
+    // The program under test stands in for the installed one.
+    let (_, after_installation) = page.split_once("--path grader\n```").unwrap();
+    run_blocks(after_installation, &clone);
+
+    let statement = place.path().join("handout-1/repository/ex00/STATEMENT.md");
+    assert!(fs::read_to_string(statement).unwrap().contains("Objectif"));
+}
 
 #[test]
 #[ignore = "builds another kit"]
-fn the_quick_start_with_the_tutorial_works_as_written() {
-    run_after_quick_start(&read_page("docs/tutorial.md"));
+fn the_first_course_with_the_tutorial_works_as_written() {
+    run_after_first_course(&read_page("docs/tutorial.md"));
 }
 
 #[test]
@@ -16,42 +56,69 @@ fn the_quick_start_with_the_tutorial_works_as_written() {
 fn the_guide_to_totals_works_as_written() {
     let page = read_page("docs/lms.md");
     let (_, totals) = page.split_once("\n## Totalling a term\n").unwrap();
-    run_after_quick_start(totals);
+    run_after_first_course(totals);
 }
 
 fn read_page(path: &str) -> String {
     fs::read_to_string(repository().join(path)).expect("the page exists")
 }
 
-/// Each `sh` block must succeed, and print every line of the `text` block that follows it.
-/// The quick start and `guide` run in one shell.
-fn run_after_quick_start(guide: &str) {
+/// Returns the language and the text of each code block of `page`.
+fn blocks(page: &str) -> impl Iterator<Item = (&str, &str)> {
+    let blocks = page.split("```").skip(1).step_by(2);
+    blocks.filter_map(|block| block.split_once('\n'))
+}
+
+/// Applies a `diff` block to the file below `root` that its first line names. Each paragraph
+/// replaces lines that occur once in that file.
+fn apply_edits(root: &Path, block: &str) {
+    let (header, edits) = block.split_once('\n').expect("it has a header");
+    let path = root.join(header.trim_start_matches("--- "));
+    let mut text = fs::read_to_string(&path).expect("the file exists");
+
+    for edit in edits.split("\n\n") {
+        let side = |sign| {
+            let lines = edit.lines().filter_map(|line| line.strip_prefix(sign));
+            format!("\n{}\n", Vec::from_iter(lines).join("\n"))
+        };
+        assert_eq!(text.matches(&side('-')).count(), 1, "{edit}");
+        text = text.replace(&side('-'), &side('+'));
+    }
+    fs::write(path, text).expect("it can be written");
+}
+
+fn run_after_first_course(guide: &str) {
+    let pages = read_page("docs/first-course.md") + guide;
+    run_blocks(&pages, scratch().path());
+}
+
+/// Runs the `sh` blocks of `page` in one shell, in `folder`. Each block must succeed, and print
+/// every line of the `text` block that follows it.
+fn run_blocks(page: &str, folder: &Path) {
     const SEPARATOR: &str = "end-of-block";
-    let tutorial = read_page("docs/quickstart.md") + guide;
     let mut script = "moulinette() { \"$PROGRAM\" \"$@\"; }\n".to_owned();
     let mut expected = Vec::new();
-    for block in tutorial.split("```").skip(1).step_by(2) {
-        match block.split_once('\n') {
-            Some(("sh", commands)) => {
+    for block in blocks(page) {
+        match block {
+            ("sh", commands) => {
                 script += &format!("{commands}echo {SEPARATOR}\n");
                 expected.push("");
             }
-            Some(("text", lines)) => {
-                *expected.last_mut().expect("output follows a command") = lines
-            }
+            ("text", lines) => *expected.last_mut().expect("output follows a command") = lines,
             _ => {}
         }
     }
-    assert!(expected.len() > 5);
-    let place = scratch();
+    assert!(expected.len() >= 5);
+
     let mut shell = Command::new("sh");
-    shell.args(["-ec", &script]).current_dir(place.path());
+    shell.args(["-ec", &script]).current_dir(folder);
     shell
         .env("PROGRAM", PROGRAM)
         .env("CHECKOUT", repository())
         .env("MOULINETTE_CACHE", cache())
         .env_remove("RUSTC");
     let output = finish(shell).expect(0).stdout;
+
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     for (printed, expected) in output.split(SEPARATOR).zip(expected) {
         for line in expected.lines() {

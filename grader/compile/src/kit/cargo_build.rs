@@ -109,6 +109,7 @@ impl Build<'_> {
         observer.on(Event::KitStarted {
             exercise: self.exercise.clone(),
             packages: self.count_packages(&metadata),
+            adds_crates: self.product == Product::GeneralCrates,
         });
 
         let artifacts = match self.confined {

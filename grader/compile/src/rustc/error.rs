@@ -46,6 +46,11 @@ pub enum BuildError {
         "the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR"
     )]
     Truncated(PathBuf),
+    /// The compiler ran out of time in an emulator, which says nothing about the code.
+    #[error(
+        "the compiler ran out of time in this emulator, so no mark is given; use `cargo test`, or a Linux machine with the handout's architecture"
+    )]
+    SlowEmulator,
     /// The control program failed.
     #[error(
         "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `{doctor}`, or repeat the command with `-v`",

@@ -100,8 +100,10 @@ pub(super) fn timeouts_of(id: &CheckId, context: &Context, options: &RunOptions)
     let exercise = &context.package.exercise;
     let limits = exercise.limits.limits();
 
-    // Where waiting for a CPU counts as CPU time, load could use up a short timeout.
-    if !isolation::has_exact_cpu_clock(context.sandbox()) {
+    // Where waiting for a CPU counts as CPU time, load could use up a short timeout. So could an
+    // emulator.
+    let sandbox = context.sandbox();
+    if !isolation::has_exact_cpu_clock(sandbox) || isolation::is_emulated(sandbox) {
         return full_timeouts(&limits);
     }
 

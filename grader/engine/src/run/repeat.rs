@@ -10,7 +10,7 @@ use moulinette_host::{advice, isolation};
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::CheckId;
 use moulinette_model::repetition::{Repetition, RepetitionCause as Cause};
-use moulinette_model::run_results::CheckRecord;
+use moulinette_model::run_results::{CheckRecord, Measurement};
 use moulinette_model::verdict::{Resource, Verdict};
 
 /// Runs the checks `ids` by calling `run`, and calls `run` again for the checks whose result the
@@ -36,6 +36,9 @@ pub(super) fn settle(
         if advice::is_full(&context.env.scratch) {
             blame_full_disk(&mut check_runs);
         }
+        if isolation::is_emulated(context.sandbox()) {
+            check_runs.iter_mut().for_each(blame_emulator);
+        }
         Ok(check_runs)
     };
 
@@ -53,6 +56,26 @@ fn blame_full_disk(check_runs: &mut [CheckRun]) {
         if check_run.has_failed() && !has_reached_own_limit {
             check_run.doubt = Some(Cause::FullDisk);
         }
+    }
+}
+
+/// Makes a check inconclusive if it has failed for being too slow, since the check ran in an
+/// emulator. A repetition would be just as slow.
+fn blame_emulator(check_run: &mut CheckRun) {
+    let record = &mut check_run.record;
+    let measures_time = record
+        .measurement
+        .as_ref()
+        .is_some_and(Measurement::is_of_time);
+    let is_over_time_budget = record.verdict == Verdict::Failed && measures_time;
+
+    if record.verdict == Verdict::TimedOut || is_over_time_budget {
+        record.verdict = Verdict::Inconclusive;
+        record.detail = format!(
+            "too slow in an emulator, which may be the cause: {}",
+            record.detail
+        );
+        check_run.doubt = None;
     }
 }
 
@@ -102,5 +125,39 @@ pub(super) fn withhold_pass(record: &mut CheckRecord, failure: &str) {
         record.detail = format!(
             "it passed only when repeated, and no fault of the host was seen; at first: {failure}"
         );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run::checks::record;
+
+    #[test]
+    fn an_emulator_is_blamed_only_for_slowness() {
+        use Verdict::{Failed, Inconclusive, Passed, TimedOut};
+
+        for (verdict, unit, expected) in [
+            (TimedOut, None, Inconclusive),
+            (Failed, Some("ratio"), Inconclusive),
+            (Failed, Some("exponent"), Inconclusive),
+            (Failed, Some("allocations"), Failed),
+            (Failed, None, Failed),
+            (Passed, Some("ratio"), Passed),
+        ] {
+            let mut check_run = CheckRun::settled(record("budget/a".parse().unwrap(), verdict, ""));
+            check_run.record.measurement = unit.map(|unit| Measurement {
+                unit: unit.to_owned(),
+                value: 2.0,
+                low: 2.0,
+                high: 2.0,
+                limit: 1.5,
+                samples: 1,
+                points: Vec::new(),
+            });
+
+            blame_emulator(&mut check_run);
+            assert_eq!(check_run.record.verdict, expected, "{verdict} {unit:?}");
+        }
     }
 }

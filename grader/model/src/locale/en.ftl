@@ -296,6 +296,7 @@ runtime-phrases =
     .no-panic = test did not panic as expected{ $place_phrase }
     .other-panic = panic did not contain expected string
     .placeholder = a placeholder is not the expected panic: { $text }
+    .emulated = too slow in an emulator, which may be the cause: { $phrase }
     .repeated = it passed only when repeated, and no fault of the host was seen; at first: { $phrase }
     .no-return = `{ $call }` did not return: { $phrase }
     .unchecked = the code could not be checked: { $phrase }
@@ -557,9 +558,10 @@ replay-written =
 ## Progress
 
 kit-started = compiling the checks and their libraries ({ $count } packages, once per course version)
+kit-adding-crates = compiling further crates that submissions may use
 kit-damaged = `{ $file }` was changed since it was built; building it again
 kit-queued = waiting for its checks to be compiled
-kit-ready = checks compiled
+kit-ready = compiled
 waiting-slots = waiting for other graders, which are using all CPUs of this host
 waiting-lock = waiting for another grader, which holds `{ $path }`
 waiting-lock-process = waiting for another grader (process { $pid }), which holds `{ $path }`
@@ -812,6 +814,7 @@ remedy-warning = fix this warning
 remedy-lint = see the documentation of the lint `{ $name }`
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }
+sandbox-emulated = graded in an emulator, which is slow and has little isolation; a check that is too slow there is inconclusive
 sandbox-incomplete = the sandbox was not complete: { $layers }
 files-ambiguous = several folders could be { $exercise }: { $folders }; submit only one, or put the right one at the top level as `{ $exercise }`
 files-linked-folder = the exercise folder is a symbolic link; submit the folder itself

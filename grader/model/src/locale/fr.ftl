@@ -300,6 +300,7 @@ runtime-phrases =
     .no-panic = le test n'a pas paniqué{ $place_phrase }
     .other-panic = le message de la panique n'a pas le texte attendu
     .placeholder = du code qui reste à écrire ne vaut pas la panique attendue : { $text }
+    .emulated = trop lent dans un émulateur, qui en est peut-être la cause : { $phrase }
     .repeated = réussite au second essai seulement, sans panne constatée de la machine ; au premier essai : { $phrase }
     .no-return = `{ $call }` n'a pas rendu la main : { $phrase }
     .unchecked = le code n'a pas pu être vérifié : { $phrase }
@@ -561,9 +562,10 @@ replay-written =
 ## Progress
 
 kit-started = compilation des vérifications et de leurs bibliothèques ({ $count } paquets, une fois par version du cours)
+kit-adding-crates = compilation d'autres crates que les rendus peuvent utiliser
 kit-damaged = `{ $file }` a changé depuis sa compilation ; nouvelle compilation
 kit-queued = en attente de la compilation de ses vérifications
-kit-ready = vérifications compilées
+kit-ready = compilation terminée
 waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
 waiting-lock = en attente d'un autre correcteur, qui détient `{ $path }`
 waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qui détient `{ $path }`
@@ -816,6 +818,7 @@ remedy-warning = corrigez cet avertissement
 remedy-lint = voyez la documentation du lint `{ $name }`
 sandbox-off = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur
 sandbox-host-loopback = corrigé avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }
+sandbox-emulated = corrigé dans un émulateur, lent et peu isolé ; une vérification qui y est trop lente reste indécise
 sandbox-incomplete = le bac à sable était incomplet : { $layers }
 files-ambiguous = plusieurs dossiers peuvent être { $exercise } : { $folders } ; n'en rendez qu'un, ou placez le bon à la racine sous le nom `{ $exercise }`
 files-linked-folder = le dossier de l'exercice est un lien symbolique ; rendez le dossier lui-même

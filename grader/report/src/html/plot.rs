@@ -36,7 +36,7 @@ fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
     let names = series_names();
     let costs = costs(measurement, point);
     let largest = costs.into_iter().fold(MIN_COST, f64::max);
-    let unit = if is_time(measurement) {
+    let unit = if measurement.is_of_time() {
         tr!("plot-time")
     } else {
         escape::line(&measurement.unit)
@@ -105,13 +105,8 @@ fn fill(series: usize) -> String {
     format!("background:rgb({red},{green},{blue})")
 }
 
-/// Returns whether the costs are times in nanoseconds, rather than counts.
-fn is_time(measurement: &Measurement) -> bool {
-    matches!(measurement.unit.as_str(), "ratio" | "exponent")
-}
-
 fn format_cost(measurement: &Measurement, cost: f64) -> String {
-    if is_time(measurement) {
+    if measurement.is_of_time() {
         duration(cost)
     } else {
         tr!("number", value = cost)

@@ -1,7 +1,8 @@
 //! Records which layers are active, and checks them against strict mode.
 
+use super::emulation;
 use super::protocol::{ADDRESS_SPACE, Isolation, Support};
-use crate::{Layer, LayerName, LayerState, Without};
+use crate::{Layer, LayerName, LayerState, NATIVE_CPU, Without};
 
 /// The first Landlock ABI that restricts TCP.
 const LANDLOCK_TCP: i32 = 4;
@@ -103,6 +104,10 @@ impl Layers {
         // also listed as unavailable layers.
         for (name, reason) in support.refused_limits.iter().chain(&support.defects) {
             self.add(name, LayerState::Unavailable(reason.clone()));
+        }
+        if emulation::is_emulated() {
+            let reason = "programs run in an emulator".to_owned();
+            self.add(NATIVE_CPU, LayerState::Unavailable(reason));
         }
 
         isolation

@@ -131,3 +131,16 @@ fn a_workflow_needs_an_address_which_is_stored_verbatim() {
     .current_dir(work.path());
     assert_eq!(finish(bash).expect(0).stdout, url);
 }
+
+#[test]
+fn the_dev_container_is_native_only_with_a_handout_for_each_architecture() {
+    let work = scratch();
+    let dockerfile = || read(work.path(), ".devcontainer/Dockerfile");
+
+    init(work.path(), &["ex26"]).expect(0);
+    assert!(dockerfile().starts_with("FROM --platform=linux/"));
+
+    let url = "https://example.org/{arch}.tgz";
+    init(work.path(), &["ex26", "--handout-url", url]).expect(0);
+    assert!(dockerfile().starts_with("FROM rust:"));
+}
