@@ -85,6 +85,11 @@ mod tests {
         }
 
         assert!(total > 100, "{total}");
-        assert_eq!(taken_for_english, [""; 0]);
+
+        // A rule of one or two words may give no clue. `verify` then asks for a translation.
+        assert!(
+            taken_for_english.len() * 50 < total,
+            "{taken_for_english:?}"
+        );
     }
 }
