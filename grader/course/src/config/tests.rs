@@ -436,6 +436,23 @@ fn schemas_have_the_ranges_that_are_enforced() {
 }
 
 #[test]
+fn a_new_test_is_told_to_name_a_requirement_if_the_rubric_selects_by_requirement() {
+    let checks = [("spec/old", vec!["R2".to_owned()]), ("spec/new", vec![])];
+    let checks =
+        checks.map(|(id, names)| CheckInfo::new(id.parse().unwrap(), names, String::new()));
+    let rules = read_course(COURSE).unwrap();
+
+    for (selector, is_suggested) in [("R2", true), ("spec/old", false)] {
+        let text = format!(
+            "exercise = 'ex07'
+            criterion = [{{ id = 'all', title = 'All', points = 1, checks = ['{selector}'] }}]"
+        );
+        let errors = rubric("", &text, &id(), &checks, &rules).unwrap_err();
+        assert_eq!(errors[0].remedy.contains("`/// R2: "), is_suggested);
+    }
+}
+
+#[test]
 fn errors_across_tables_are_reported() {
     let rubric = |from, to| {
         read_rubric(&RUBRIC.replace(from, to))
