@@ -31,9 +31,14 @@ pub(super) struct Lines;
 impl Observer for Lines {
     fn on(&self, event: Event) {
         let (exercise, text) = match event {
-            Event::KitStarted { exercise, packages } => {
-                (exercise, tr!("kit-started", count = packages))
-            }
+            Event::KitStarted {
+                exercise,
+                adds_crates: true,
+                ..
+            } => (exercise, tr!("kit-adding-crates")),
+            Event::KitStarted {
+                exercise, packages, ..
+            } => (exercise, tr!("kit-started", count = packages)),
             Event::KitDamaged { exercise, file } => {
                 (exercise, tr!("kit-damaged", file = file.display()))
             }

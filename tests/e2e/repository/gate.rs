@@ -10,12 +10,14 @@ use tempfile::TempDir;
 use crate::support::{Outcome, assert_contains, finish, repository, scratch};
 
 /// One file of each kind that the program is built from.
-const INPUTS: [&str; 8] = [
+const INPUTS: [&str; 10] = [
     ".cargo/config.toml",
     "Cargo.lock",
     "Cargo.toml",
     "POLICY.md",
     "docs/policy.fr.md",
+    "docs/students.fr.md",
+    "docs/students.md",
     "grader/cli/src/lib.rs",
     "grader/model/src/locale/fr.ftl",
     "rust-toolchain.toml",

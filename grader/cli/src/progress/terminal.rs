@@ -97,7 +97,9 @@ impl Work {
             Event::KitQueued { exercise } => {
                 self.set_step(exercise, Urgency::Waiting, tr!("kit-queued"));
             }
-            Event::KitStarted { exercise, packages } => {
+            Event::KitStarted {
+                exercise, packages, ..
+            } => {
                 let step = tr!("kit-progress", done = 0, total = packages);
                 self.set_step(exercise, Urgency::BuildingKit, step);
             }

@@ -311,6 +311,7 @@ runtime-phrases =
     .no-panic = test did not panic as expected{ $place_phrase }
     .other-panic = panic did not contain expected string
     .placeholder = a placeholder is not the expected panic: { $text }
+    .emulated = too slow in an emulator, which may be the cause: { $phrase }
     .repeated = it passed only when repeated, and no fault of the host was seen; at first: { $phrase }
     .no-return = `{ $call }` did not return: { $phrase }
     .unchecked = the code could not be checked: { $phrase }
@@ -732,10 +733,11 @@ replay-written =
 ## Progress
 
 kit-started = compiling the checks and their libraries ({ $count } packages, once per course version)
+kit-adding-crates = compiling further crates that submissions may use
 kit-damaged = `{ $file }` was changed since it was built; building it again
 kit-queued = waiting for its checks to be compiled
 kit-progress = compiling the checks, package { $done } of { $total }
-kit-ready = checks compiled
+kit-ready = compiled
 progress-count = { $done } of { $total }
 progress-seconds = { $whole }.{ $tenths } s
 waiting-slots = waiting for other graders, which are using all CPUs of this host
@@ -874,7 +876,12 @@ init-separate =
         [one] `{ $first }` is a cargo workspace of its own; run `cargo test` in its folder
        *[other] { $count } crates, such as `{ $first }`, are cargo workspaces of their own; run `cargo test` in their folders
     }
-init-next = next: `cargo test` in a crate runs its public tests, `{ $command }` runs all checks
+init-next =
+    next: `{ $watch }` grades each save and shows the next step
+    `cargo test` in a crate runs its public tests, and `{ $command }` gives the mark
+work-in-handout = you have edited `{ $file }`, which the next handout would overwrite; move the folder `{ $folder }` out of the handout, and work there
+handout-all-checks = public tests, hidden checks and budgets
+handout-public-checks = public tests, with a mark
 extension-not-graded = Extension, not graded. Delete this line to run the test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
@@ -894,12 +901,14 @@ template-phrases =
     .arguments = Arguments are passed to
     .baseline = The previous scorecard may be the baseline.
     .install-script = Downloads, verifies and unpacks the handout, and installs the compiler that it needs.
+    .beside = Without an address, copies the handout that is beside this repository.
+    .shared-folder = A folder that is shared with Windows or macOS is slow, and may lose the modes of files.
     .checksum-option = only print the expected checksum, for use as a cache key
-    .configured-option = succeed even if no address is set
+    .configured-option = succeed even if there is no handout
     .error = error: $1; check .moulinette/settings.sh or ask your instructor
     .download = cannot download
-    .no-url = HANDOUT_URL is not set
-    .set-url = To install moulinette, set HANDOUT_URL in .moulinette/settings.sh and run:
+    .no-url = HANDOUT_URL is not set, and $beside is missing
+    .set-url = To install moulinette, unpack the handout beside this repository and run:
     .invalid-checksum = invalid checksum (does the address need a login?)
     .wrong-checksum = the downloaded handout does not match the checksum
     .unpinned = the published checksum is not in
@@ -976,6 +985,7 @@ remedy-warning = fix this warning
 remedy-lint = see the documentation of the lint `{ $name }`
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }
+sandbox-emulated = graded in an emulator, which is slow and has little isolation; a check that is too slow there is inconclusive
 sandbox-incomplete = the sandbox was not complete: { $layers }
 files-ambiguous = several folders could be { $exercise }: { $folders }; submit only one, or put the right one at the top level as `{ $exercise }`
 files-linked-folder = the exercise folder is a symbolic link; submit the folder itself

@@ -315,6 +315,7 @@ runtime-phrases =
     .no-panic = le test n'a pas paniqué{ $place_phrase }
     .other-panic = le message de la panique n'a pas le texte attendu
     .placeholder = du code qui reste à écrire ne vaut pas la panique attendue : { $text }
+    .emulated = trop lent dans un émulateur, qui en est peut-être la cause : { $phrase }
     .repeated = réussite au second essai seulement, sans panne constatée de la machine ; au premier essai : { $phrase }
     .no-return = `{ $call }` n'a pas rendu la main : { $phrase }
     .unchecked = le code n'a pas pu être vérifié : { $phrase }
@@ -757,10 +758,11 @@ replay-written =
 ## Progress
 
 kit-started = compilation des vérifications et de leurs bibliothèques ({ $count } paquets, une fois par version du cours)
+kit-adding-crates = compilation d'autres crates que les rendus peuvent utiliser
 kit-damaged = `{ $file }` a changé depuis sa compilation ; nouvelle compilation
 kit-queued = en attente de la compilation de ses vérifications
 kit-progress = compilation des vérifications, paquet { $done } sur { $total }
-kit-ready = vérifications compilées
+kit-ready = compilation terminée
 progress-count = { $done } sur { $total }
 progress-seconds = { $whole },{ $tenths } s
 waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
@@ -899,7 +901,12 @@ init-separate =
         [one] `{ $first }` est un workspace cargo à part ; lancez `cargo test` dans son dossier
        *[other] { $count } crates, dont `{ $first }`, sont des workspaces cargo à part ; lancez `cargo test` dans leurs dossiers
     }
-init-next = ensuite : `cargo test` dans une crate lance ses tests publics, `{ $command }` lance toutes les vérifications
+init-next =
+    ensuite : `{ $watch }` corrige à chaque enregistrement et indique l'étape suivante
+    `cargo test` dans une crate lance ses tests publics, et `{ $command }` donne la note
+work-in-handout = vous avez modifié `{ $file }`, que la prochaine archive du cours écraserait ; sortez le dossier `{ $folder }` de l'archive, et travaillez-y ensuite
+handout-all-checks = tests publics, vérifications cachées et budgets
+handout-public-checks = tests publics, avec une note
 extension-not-graded = Extension, non notée. Supprimez cette ligne pour lancer le test.
 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
@@ -919,12 +926,14 @@ template-phrases =
     .arguments = Les arguments sont transmis à
     .baseline = Le relevé précédent sert peut-être de référence.
     .install-script = Télécharge, vérifie et extrait l'archive du cours, puis installe le compilateur requis.
+    .beside = Sans adresse, copie l'archive du cours qui se trouve à côté de ce dépôt.
+    .shared-folder = Un dossier partagé avec Windows ou macOS est lent, et peut perdre les droits des fichiers.
     .checksum-option = afficher seulement l'empreinte attendue, qui sert de clé de cache
-    .configured-option = réussir même si aucune adresse n'est définie
+    .configured-option = réussir même en l'absence d'archive
     .error = erreur : $1 ; vérifiez .moulinette/settings.sh ou contactez l'équipe enseignante
     .download = impossible de télécharger
-    .no-url = HANDOUT_URL n'est pas défini
-    .set-url = Pour installer moulinette, définissez HANDOUT_URL dans .moulinette/settings.sh et lancez :
+    .no-url = HANDOUT_URL n'est pas défini, et $beside est introuvable
+    .set-url = Pour installer moulinette, extrayez l'archive du cours à côté de ce dépôt et lancez :
     .invalid-checksum = empreinte invalide (l'adresse demande-t-elle de se connecter ?)
     .wrong-checksum = l'archive téléchargée ne correspond pas à l'empreinte
     .unpinned = l'empreinte publiée ne figure pas dans
@@ -1001,6 +1010,7 @@ remedy-warning = corrigez cet avertissement
 remedy-lint = voyez la documentation du lint `{ $name }`
 sandbox-off = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur
 sandbox-host-loopback = corrigé avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }
+sandbox-emulated = corrigé dans un émulateur, lent et peu isolé ; une vérification qui y est trop lente reste indécise
 sandbox-incomplete = le bac à sable était incomplet : { $layers }
 files-ambiguous = plusieurs dossiers peuvent être { $exercise } : { $folders } ; n'en rendez qu'un, ou placez le bon à la racine sous le nom `{ $exercise }`
 files-linked-folder = le dossier de l'exercice est un lien symbolique ; rendez le dossier lui-même
