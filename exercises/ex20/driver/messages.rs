@@ -3,11 +3,17 @@
 use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
 use ex20_protocol::{CONTENT, Delivery, Tally, Timed};
+use runner::busy_wait::{self, Pace};
 use runner::errors::*;
 use std::panic::catch_unwind;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
+
+/// The steps of a wait by a loop of `yield_now`, which then ends within the judge's slack of 2 ms.
+const EXACT_PACE: Pace = Pace::Fixed(Duration::from_millis(3));
+/// The most latencies that the judge compares with their bounds. Of more, it takes only quartiles.
+const MAX_EXACT_LATENCIES: u16 = 100;
 
 /// Sets the public fields. A struct literal would rule out private ones.
 pub(super) fn configure(mut network: NetworkSimulator, settings: Settings) -> NetworkSimulator {
@@ -42,6 +48,12 @@ fn network(driver: &mut Driver) -> Rc<NetworkSimulator> {
     let shared = Rc::new(configure(network, driver.settings));
     driver.network = Some(Rc::clone(&shared));
     shared
+}
+
+/// Returns the start of a call whose virtual time is measured.
+pub(super) fn start_timing() -> Instant {
+    busy_wait::restart(EXACT_PACE);
+    Instant::now()
 }
 
 pub(super) fn elapsed_ms(since: Instant) -> u64 {
@@ -105,9 +117,18 @@ pub(super) fn traffic(driver: &mut Driver, times: u16) -> Tally {
 /// Sends `times` messages, and returns the latency of each message that arrives, in milliseconds.
 pub(super) fn latencies(driver: &mut Driver, times: u16) -> Vec<u64> {
     let network = network(driver);
+
+    // Exact waits for thousands of messages would use up the check's time.
+    let pace = if times <= MAX_EXACT_LATENCIES {
+        EXACT_PACE
+    } else {
+        Pace::Fixed(Duration::from_millis(u64::from(times) / 20))
+    };
+
     driver.runtime.block_on(async {
         let mut latencies = Vec::new();
         for number in 0..u32::from(times) {
+            busy_wait::restart(pace);
             let before = Instant::now();
             if network.send_message(number).await.is_ok() {
                 latencies.push(elapsed_ms(before));
@@ -130,7 +151,7 @@ pub(super) fn send_opaque(driver: &mut Driver, text: String) -> Option<String> {
 pub(super) fn four_together(driver: &mut Driver) -> Timed<Vec<Delivery>> {
     let network = network(driver);
     driver.runtime.block_on(async {
-        let before = Instant::now();
+        let before = start_timing();
         let (first, second, third, fourth) = tokio::join!(
             network.send_message(0),
             network.send_message(1),
@@ -144,7 +165,7 @@ pub(super) fn four_together(driver: &mut Driver) -> Timed<Vec<Delivery>> {
 pub(super) fn send_within(driver: &mut Driver, limit_ms: u64) -> Timed<Delivery> {
     let network = network(driver);
     driver.runtime.block_on(async {
-        let before = Instant::now();
+        let before = start_timing();
         let limit = Duration::from_millis(limit_ms);
         let answer = network.send_with_timeout(CONTENT, limit).await;
         timed(delivery(answer), before)

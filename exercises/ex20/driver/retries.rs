@@ -4,6 +4,7 @@ use super::Driver;
 use super::messages::elapsed_ms;
 use ex20::PartialFailureHandler;
 use ex20_protocol::{Attempt, CallTimes, RetryLog};
+use runner::busy_wait::{self, Pace};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -41,6 +42,8 @@ impl Operation {
     /// Records the start of the next call. The returned future takes the time of the call's
     /// attempt, records the end, and returns the attempt's answer.
     fn call(self: &Arc<Self>) -> Call<u32, u32> {
+        busy_wait::restart(Pace::Growing);
+
         let index = self.calls().len();
         self.calls().push(CallTimes {
             start_ms: elapsed_ms(self.created),

@@ -4,7 +4,6 @@ use super::{Driver, Settings, messages, vocabulary};
 use ex20::{DistributedSystem, Node, NodeState};
 use ex20_protocol::{Delivery, Failure, State, Tally, Timed, name};
 use runner::trace;
-use tokio::time::Instant;
 
 /// The size of the largest system whose diagram shows all nodes.
 const SMALL_SYSTEM: usize = 6;
@@ -73,7 +72,7 @@ pub(super) fn send(driver: &mut Driver, from: u16, to: u16, content: u32) -> Tim
     let system = driver.system.get_or_insert_with(|| new_system(settings, Vec::new()));
 
     let sent = driver.runtime.block_on(async {
-        let before = Instant::now();
+        let before = messages::start_timing();
         let answer = system.send(&name(from), &name(to), content).await;
         messages::timed(messages::delivery(answer), before)
     });

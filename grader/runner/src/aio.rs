@@ -11,15 +11,14 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Barrier;
 use tokio::task::JoinError;
 
+use crate::busy_wait::Throttled;
 use crate::schedule::engine::Executor;
 use crate::schedule::{Raced, Schedule};
 use crate::std_hooks;
 
-mod busy_wait;
 mod waiters;
 
-pub(crate) use busy_wait::Throttled;
-pub use busy_wait::yield_now;
+pub use crate::busy_wait::yield_now;
 
 /// A boxed future.
 pub type Boxed<'a, T = ()> = Pin<Box<dyn Future<Output = T> + 'a>>;
@@ -325,6 +324,20 @@ mod tests {
         Runtime::new(Flavor::Paused)
             .block_on(async { tokio::time::sleep(Duration::from_secs(3600)).await });
         assert!(started.elapsed() < Duration::from_secs(60));
+    }
+
+    #[test]
+    fn a_busy_wait_ends_in_a_task_and_in_a_race() {
+        let wait = || async {
+            let deadline = tokio::time::Instant::now() + Duration::from_secs(60);
+            while tokio::time::Instant::now() < deadline {
+                tokio::task::yield_now().await;
+            }
+        };
+
+        let runtime = Runtime::new(Flavor::Paused);
+        runtime.block_on(async { crate::task::spawn(wait()).await.unwrap() });
+        runtime.race(Schedule::default(), wait, wait);
     }
 
     #[test]

@@ -82,6 +82,8 @@ extern crate self as runner;
 #[cfg(feature = "tokio")]
 pub mod aio;
 mod alloc;
+#[cfg(feature = "tokio")]
+pub mod busy_wait;
 mod caught;
 mod channel;
 pub mod collections;

@@ -50,11 +50,8 @@ pub fn run(runner: &Runner) -> ExitCode {
         return ExitCode::from(USAGE_ERROR);
     }
 
-    // Only a replay shows what a script prints. A budget must still measure the cost of printing.
-    let is_measured = mode.as_deref() == Some("work");
-    if !debugging::is_on() && !is_measured {
-        std_hooks::discard_prints();
-    }
+    // Only a replay shows what a script prints.
+    std_hooks::set_prints_discarded(!debugging::is_on());
 
     let result = match (mode.as_deref(), scripts) {
         (Some("scripts"), Some(serve_scripts)) => serve_scripts(),

@@ -19,12 +19,12 @@ thread_local! {
     static IS_CLOCK_PAUSED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Makes `print!`, `eprint!` and their relatives evaluate their arguments, and format nothing.
-pub fn discard_prints() {
-    ARE_PRINTS_DISCARDED.store(true, Relaxed);
+/// Sets the answer of [`are_prints_discarded`].
+pub fn set_prints_discarded(are_discarded: bool) {
+    ARE_PRINTS_DISCARDED.store(are_discarded, Relaxed);
 }
 
-/// Returns whether [`discard_prints`] was called.
+/// Returns whether `print!`, `eprint!` and their relatives only evaluate their arguments.
 pub fn are_prints_discarded() -> bool {
     ARE_PRINTS_DISCARDED.load(Relaxed)
 }

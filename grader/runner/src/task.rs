@@ -11,7 +11,7 @@ use std::task::{Context, Poll};
 
 use tokio::task::{JoinError, JoinHandle};
 
-use crate::aio::Throttled;
+use crate::busy_wait::Throttled;
 
 type Output = Box<dyn Any + Send>;
 

@@ -4,7 +4,7 @@ use std::io;
 
 use crate::caught::{Caught, caught};
 use crate::wire::{self, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
-use crate::{alloc, channel};
+use crate::{alloc, channel, std_hooks};
 
 mod inputs;
 mod memory;
@@ -67,6 +67,10 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
 
     let mut current: Option<Prepared> = None;
     while let Some(request) = wire::receive(&mut channel.requests, MAX_FRAME_BYTES)? {
+        // Printing is a cost of the measured operation, but must not hold up the set-up.
+        let is_measured = matches!(request, WorkRequest::Run { .. });
+        std_hooks::set_prints_discarded(!is_measured);
+
         let outcome = match (request, &mut current) {
             (WorkRequest::Prepare { workload, size }, _) => {
                 prepare(table, &workload, size, &mut current)

@@ -20,24 +20,52 @@ use crate::std_hooks;
 
 /// The number of yields at one instant that make a busy wait.
 const YIELDS_BEFORE_FIRST_SUSPENSION: u32 = 200;
-/// The number of yields at each later instant of a busy wait.
-const YIELDS_BETWEEN_SUSPENSIONS: u32 = 16;
+/// The same number for a future that has been suspended before.
+const YIELDS_BETWEEN_SUSPENSIONS: u32 = 2;
 
-/// A suspension lasts the time of the wait so far, divided by this number. A long wait thus takes
-/// few polls, and ends only a little late.
+/// A growing suspension lasts the time of the wait so far, divided by this number.
 const SUSPENSION_DIVISOR: u32 = 16;
 const MIN_SUSPENSION: Duration = Duration::from_millis(1);
 const MAX_SUSPENSION: Duration = Duration::from_secs(10);
+/// The time of a wait after which [`Pace::Fixed`] gives way to growing suspensions.
+const MAX_FIXED_WAIT: Duration = Duration::from_secs(5);
 
 thread_local! {
-    /// Whether the current poll has reached [`yield_now`].
-    static HAS_DRIVER_YIELDED: Cell<bool> = const { Cell::new(false) };
+    /// The argument of the last call of [`restart`] in the current poll.
+    static NEW_PACE: Cell<Option<Pace>> = const { Cell::new(None) };
+}
+
+/// The steps in which the clock advances during a busy wait. The wait ends up to one step late.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Pace {
+    /// Each step is a sixteenth of the wait so far, so a long wait takes few polls.
+    Growing,
+    /// Each step has this length, during the first 5 s of the wait.
+    Fixed(Duration),
+}
+
+impl Pace {
+    /// Returns the next step of a wait that has lasted for the time `waited`.
+    fn step_after(self, waited: Duration) -> Duration {
+        match self {
+            Self::Fixed(step) if waited < MAX_FIXED_WAIT => step,
+            _ => (waited / SUSPENSION_DIVISOR).clamp(MIN_SUSPENSION, MAX_SUSPENSION),
+        }
+    }
+}
+
+/// Ends the busy wait of the current future, and sets the `pace` of its next busy wait.
+///
+/// Two waits in a row look like one long wait, so the second wait would end much too late. A driver
+/// therefore calls this function in its future, before each call whose duration it measures.
+pub fn restart(pace: Pace) {
+    NEW_PACE.set(Some(pace));
 }
 
 /// Like `tokio::task::yield_now`, but never part of a busy wait. A driver that yields many times
 /// must use this function, or a paused clock would advance.
 pub async fn yield_now() {
-    HAS_DRIVER_YIELDED.set(true);
+    restart(Pace::Growing);
     tokio::task::yield_now().await;
 }
 
@@ -54,6 +82,9 @@ pub(crate) struct Throttled<F> {
     yields: u32,
     /// The start of the current busy wait, if there is one.
     waiting_since: Option<Instant>,
+    pace: Pace,
+    /// The number of yields at one instant that start a suspension.
+    max_yields: u32,
     suspension: Option<Pin<Box<Sleep>>>,
 }
 
@@ -66,6 +97,8 @@ impl<F: Future + Unpin> Throttled<F> {
             tasks: 0,
             yields: 0,
             waiting_since: None,
+            pace: Pace::Growing,
+            max_yields: YIELDS_BEFORE_FIRST_SUSPENSION,
             suspension: None,
         }
     }
@@ -109,14 +142,11 @@ impl<F: Future + Unpin> Throttled<F> {
         }
         self.yields += 1;
 
-        let max_yields = match self.waiting_since {
-            Some(_) => YIELDS_BETWEEN_SUSPENSIONS,
-            None => YIELDS_BEFORE_FIRST_SUSPENSION,
-        };
-        if self.yields >= max_yields {
+        if self.yields >= self.max_yields {
             let waited = now - *self.waiting_since.get_or_insert(now);
-            let time = (waited / SUSPENSION_DIVISOR).clamp(MIN_SUSPENSION, MAX_SUSPENSION);
-            self.suspension = Some(Box::pin(tokio::time::sleep(time)));
+            let step = self.pace.step_after(waited);
+            self.suspension = Some(Box::pin(tokio::time::sleep(step)));
+            self.max_yields = YIELDS_BETWEEN_SUSPENSIONS;
         }
     }
 }
@@ -140,15 +170,17 @@ impl<F: Future + Unpin> Future for Throttled<F> {
         // A task that ends calls the waker of its `JoinHandle` outside any task, as a yield does.
         let has_task_ended = count_tasks() < this.tasks;
 
-        HAS_DRIVER_YIELDED.set(false);
+        NEW_PACE.set(None);
         let poll = Pin::new(&mut this.inner).poll(&mut Context::from_waker(&waker));
         if poll.is_pending() {
             // Tokio also makes a task yield after it has done much work without waiting.
             let has_used_budget = !tokio::task::coop::has_budget_remaining();
             let has_task_progressed = is_woken_by_task || has_task_ended;
+            let new_pace = NEW_PACE.get();
 
             this.tasks = count_tasks();
-            this.count_poll(has_task_progressed || has_used_budget || HAS_DRIVER_YIELDED.get());
+            this.pace = new_pace.unwrap_or(this.pace);
+            this.count_poll(has_task_progressed || has_used_budget || new_pace.is_some());
         }
         poll
     }
@@ -179,16 +211,18 @@ mod tests {
     use tokio::time::timeout;
 
     use super::*;
-    use crate::aio::{Flavor, Runtime};
-    use crate::schedule::Schedule;
 
     const MINUTE: Duration = Duration::from_secs(60);
 
     /// Returns the time that passes on a paused clock while `future` runs.
     fn measure(future: impl Future<Output = ()>) -> Duration {
-        Runtime::new(Flavor::Paused).block_on(async {
+        let mut builder = tokio::runtime::Builder::new_current_thread();
+        let runtime = builder.enable_all().start_paused(true).build().unwrap();
+        let _clock = std_hooks::set_clock_paused(true);
+
+        runtime.block_on(async {
             let start = Instant::now();
-            future.await;
+            Throttled::new(Box::pin(future)).await;
             start.elapsed()
         })
     }
@@ -210,17 +244,25 @@ mod tests {
 
     #[test]
     fn a_busy_wait_for_a_deadline_ends_soon_after_the_deadline() {
-        let in_task = async { crate::task::spawn(yield_for(MINUTE)).await.unwrap() };
-        for waited in [measure(yield_for(MINUTE)), measure(in_task)] {
-            assert!((MINUTE..MINUTE * 11 / 10).contains(&waited), "{waited:?}");
-        }
+        let waited = measure(yield_for(MINUTE));
+        assert!((MINUTE..MINUTE * 11 / 10).contains(&waited), "{waited:?}");
     }
 
     #[test]
-    fn a_busy_wait_in_a_race_ends() {
-        let runtime = Runtime::new(Flavor::Paused);
-        let wait = || yield_for(MINUTE);
-        runtime.race(Schedule::default(), wait, wait);
+    fn a_restarted_wait_ends_at_most_one_step_late() {
+        let time = Duration::from_millis(800);
+        let step = Duration::from_millis(3);
+
+        for (pace, max_delay) in [(Pace::Fixed(step), step), (Pace::Growing, time / 15)] {
+            measure(async {
+                yield_for(MINUTE).await;
+
+                let start = Instant::now();
+                restart(pace);
+                yield_for(time).await;
+                assert!(start.elapsed() < time + max_delay, "{pace:?}");
+            });
+        }
     }
 
     #[test]
