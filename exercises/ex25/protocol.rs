@@ -120,6 +120,8 @@ pub enum Message {
     From(usize, Request, Answer),
     /// The point at which an unfinished `execute` is dropped.
     Crash,
+    /// The point at which the driver stops waiting for a coordinator that does not return.
+    NoReturn,
 }
 
 /// The messages of one transaction, in order.

@@ -48,7 +48,9 @@ impl Group {
         self.current().behaviors = behaviors;
 
         trace::local("coordinator", "execute()");
-        let _ = tokio::time::timeout(PATIENCE, transaction).await;
+        if tokio::time::timeout(PATIENCE, transaction).await.is_err() {
+            self.current().messages.push(Message::NoReturn);
+        }
         sleep(PATIENCE).await;
         std::mem::take(&mut self.current().messages)
     }

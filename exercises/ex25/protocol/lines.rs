@@ -183,6 +183,7 @@ impl fmt::Debug for Message {
             Self::To(index, request) => write!(f, "p{index}.{request:?}"),
             Self::From(index, _, answer) => write!(f, "{answer:?} /* from p{index} */"),
             Self::Crash => f.write_str("recover()"),
+            Self::NoReturn => f.write_str("/* the call never returns */"),
         }
     }
 }

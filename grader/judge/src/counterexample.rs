@@ -15,6 +15,9 @@ mod statements;
 
 pub use judge_shared::{Counterexample, Line};
 
+/// The statement that stands for the drop of the driver, after the last step of a script.
+pub(crate) const FINAL_DROP: &str = "drop(/* the values created above */);";
+
 /// The reference's answers to a script, and the index of the first step at which a counterexample
 /// shows how they differ from the submission's answers.
 #[derive(Debug, Clone, Copy)]
@@ -45,10 +48,13 @@ pub(crate) fn render<L: Protocol>(
     let mut lines = Vec::new();
     for (index, step) in script.iter().enumerate().take(started_steps) {
         // A step without an answer shows how the process ended, such as by a crash.
-        let actual = match (transcript.answers.get(index), transcript.termination) {
-            (Some(answer), _) => show::<L>(answer),
-            (None, Some(termination)) => termination.to_string(),
-            (None, None) => String::new(),
+        let actual = match transcript.answers.get(index) {
+            Some(answer) => show::<L>(answer),
+            None if transcript.has_ended_in_drop => {
+                lines.push(Line::without_response(step.to_string()));
+                break;
+            }
+            None => transcript.describe_termination().unwrap_or_default(),
         };
 
         let mut line = Line {
@@ -116,19 +122,29 @@ pub(crate) fn describe<L: Protocol>(
 }
 
 /// Sets the counterexample's reason for a script whose step with the index `step` did not
-/// return. `transcript` holds the submission's answers.
+/// return. `transcript` holds the submission's answers. If the fault is in the drop after that step,
+/// the drop gets a line of its own, and is blamed instead.
 pub(crate) fn describe_unfinished<V>(
     counterexample: &mut Counterexample,
     transcript: &Transcript<V>,
     step: usize,
 ) {
-    match (transcript.answers.get(step), transcript.termination) {
+    match (
+        transcript.answers.get(step),
+        transcript.describe_termination(),
+    ) {
         (Some(Answer::Panicked(panic)), _) => *counterexample.reason = Reason::from_panic(panic),
-        (_, Some(termination)) => counterexample.reason.actual = termination.to_string(),
+        (_, Some(termination)) => counterexample.reason.actual = termination,
         (_, None) => {}
     }
 
-    if let Some(line) = counterexample.lines.get(step) {
+    if transcript.has_ended_in_drop {
+        FINAL_DROP.clone_into(&mut counterexample.reason.call);
+        counterexample.lines.push(Line {
+            actual: counterexample.reason.actual.clone(),
+            ..Line::without_response(FINAL_DROP.to_owned())
+        });
+    } else if let Some(line) = counterexample.lines.get(step) {
         counterexample.reason.call = sanitize(&line.call);
         counterexample.reason.expected = line.expected.clone().unwrap_or_default();
     }

@@ -93,7 +93,7 @@ pub use property::{
 pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};
-pub use timeouts::{Hang, Timeouts};
+pub use timeouts::{Hang, HangReport, Timeouts};
 pub use timing::BenchError;
 
 #[doc(hidden)]

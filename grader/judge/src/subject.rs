@@ -4,6 +4,8 @@ use runner::panics::Panic;
 use runner::wire::Answer;
 use runner::{Protocol, real_time};
 
+use crate::timeouts::HangReport;
+
 pub use judge_shared::Termination;
 
 /// The events that a driver recorded during a script, with one list per step. The events come from
@@ -64,6 +66,11 @@ pub struct Transcript<V> {
     pub answers: Vec<Answer<V>>,
     /// How the process ended during the step after the last answer, if it did.
     pub termination: Option<Termination>,
+    /// The details of a termination that is a hang.
+    pub hang: Option<HangReport>,
+    /// Whether the process ended after the last step, while the driver was dropped. That step then
+    /// has no answer.
+    pub has_ended_in_drop: bool,
     /// Whether the driver gave up waiting for a result of the submission, which makes the script
     /// slow to repeat.
     pub gave_up: bool,
@@ -80,6 +87,8 @@ impl<V> Transcript<V> {
         Self {
             answers,
             termination: None,
+            hang: None,
+            has_ended_in_drop: false,
             gave_up,
             real_time: real_time::Outcome::Unaffected,
             todo: None,
@@ -89,11 +98,16 @@ impl<V> Transcript<V> {
     /// Creates the transcript of a script whose process ended after giving `answers`.
     pub(crate) fn terminated(answers: Vec<Answer<V>>, termination: Termination) -> Self {
         Self {
-            answers,
             termination: Some(termination),
-            gave_up: false,
-            real_time: real_time::Outcome::Unaffected,
-            todo: None,
+            ..Self::completed(answers, false)
+        }
+    }
+
+    /// Returns the text that says how the process ended, if it did.
+    pub(crate) fn describe_termination(&self) -> Option<String> {
+        match self.hang {
+            Some(hang) => Some(hang.to_string()),
+            None => self.termination.as_ref().map(ToString::to_string),
         }
     }
 

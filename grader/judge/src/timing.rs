@@ -23,7 +23,8 @@
 use std::time::Instant;
 
 use crate::launcher::Launcher;
-use crate::timeouts::{Hang, Timeouts};
+use crate::reason::Reason;
+use crate::timeouts::{Hang, HangReport, Timeouts};
 use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};
 
@@ -130,7 +131,13 @@ impl Bench {
                 Outcome::unmeasured(Status::Inconclusive, SLOW_SETUP.to_owned())
             }
             Err(BenchError::CpuLimit { .. }) => {
-                Outcome::unmeasured(Status::TimedOut, Hang::Busy.to_string())
+                let hang = HangReport::new(Hang::Busy, self.candidate.timeouts, false);
+                reason = Some(explain_hang(budget, hang));
+                Outcome::unmeasured(Status::TimedOut, hang.to_string())
+            }
+            Err(BenchError::Hung(hang)) => {
+                reason = Some(explain_hang(budget, hang));
+                Outcome::unmeasured(Status::TimedOut, hang.to_string())
             }
         };
 
@@ -265,4 +272,14 @@ impl Bench {
         let rule = "Code that returns wrong results is not measured.";
         BenchError::Failed(violation.rule(rule).reason(&self.prepared).into())
     }
+}
+
+/// Returns the reason for a `hang` in the workload of `budget`. The size is left out, because the
+/// size at which slow code times out depends on the host.
+fn explain_hang(budget: &Budget, hang: HangReport) -> Box<Reason> {
+    Box::new(Reason {
+        call: format!("the workload `{}`", budget.workload),
+        actual: hang.to_string(),
+        ..Reason::default()
+    })
 }

@@ -156,10 +156,8 @@ fn an_endless_growth_workload_times_out() {
         limit: 1.5,
     };
     let (verdict, detail, _) = measure("same", "endless", growth);
-    assert_eq!(
-        (verdict, detail),
-        (Status::TimedOut, Hang::Busy.to_string())
-    );
+    assert_eq!(verdict, Status::TimedOut);
+    assert!(detail.contains("CPU time limit of 500 ms"), "{detail}");
 }
 
 #[test]

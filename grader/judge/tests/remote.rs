@@ -4,7 +4,7 @@
 
 use judge::disk::DiskLimit;
 use judge::wire::{Event, Request, Status};
-use judge::{Hang, Launcher, StoredScript, Timeouts};
+use judge::{Hang, HangReport, Launcher, StoredScript, Timeouts};
 
 #[path = "support/client.rs"]
 mod client;
@@ -421,13 +421,15 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
 
 #[test]
 fn a_hang_is_classified_and_names_the_call() {
-    for (name, how, hang) in [
-        ("loops", "Loop", Hang::Busy),
-        ("dozes", "Doze", Hang::Idle),
-        ("sleeps", "Sleep", Hang::Deadlock),
-        ("locks_twice", "LockTwice", Hang::Deadlock),
-        ("misses_wake_up", "LostWakeUp", Hang::Deadlock),
+    for (name, how, hang, is_sleeping) in [
+        ("loops", "Loop", Hang::Busy, false),
+        ("waits", "Wait", Hang::Idle, false),
+        ("dozes", "Doze", Hang::Idle, true),
+        ("sleeps", "Sleep", Hang::Deadlock, true),
+        ("locks_twice", "LockTwice", Hang::Deadlock, false),
+        ("misses_wake_up", "LostWakeUp", Hang::Deadlock, false),
     ] {
+        let hang = HangReport::new(hang, TIMEOUTS, is_sleeping);
         let detail = format!("`sum.spoil({how})` did not return: {hang}");
         expect(
             name,

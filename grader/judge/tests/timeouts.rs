@@ -44,6 +44,28 @@ fn a_script_has_the_timeouts_of_its_check() {
 }
 
 #[test]
+fn a_hang_in_drop_is_not_blamed_on_the_last_call() {
+    let events = client::ask(&client::request(client::launcher(""), &["sleeps_in_drop"]));
+    let Event::Check {
+        counterexample: Some(example),
+        ..
+    } = &events[0]
+    else {
+        panic!("{events:?}")
+    };
+
+    let blamed = example.lines.last().unwrap();
+    assert!(blamed.call.starts_with("drop("), "{example}");
+    assert_eq!(example.reason.call, blamed.call);
+    assert!(
+        blamed
+            .actual
+            .contains("600 ms, with a thread in `thread::sleep`"),
+        "{example}"
+    );
+}
+
+#[test]
 fn a_burst_keeps_the_full_limits() {
     // A burst that reached a timeout would pass, because its panic comes last.
     assert_eq!(check("dawdles_in_a_burst", 10, 5000), Status::Failed);

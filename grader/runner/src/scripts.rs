@@ -88,9 +88,19 @@ pub fn perform<L: Protocol>(
     script: Vec<L::Step>,
     emit: impl FnMut(Answer<L::Response>),
 ) -> bool {
+    perform_and_announce_drop::<L>(make, script, emit, || {})
+}
+
+/// Like [`perform`], and calls `announce_drop` between the last step and the drop of the driver.
+pub(crate) fn perform_and_announce_drop<L: Protocol>(
+    make: Driver<L>,
+    script: Vec<L::Step>,
+    emit: impl FnMut(Answer<L::Response>),
+    announce_drop: fn(),
+) -> bool {
     polling::begin();
     real_time::begin();
-    take_steps::<L>(make, script, emit);
+    take_steps::<L>(make, script, emit, announce_drop);
     polling::ran_out()
 }
 
@@ -104,6 +114,7 @@ fn take_steps<L: Protocol>(
     make: Driver<L>,
     script: Vec<L::Step>,
     mut emit: impl FnMut(Answer<L::Response>),
+    announce_drop: fn(),
 ) {
     // Step 0 is marked here already, so that it gets anything printed while the driver is created.
     debugging::print_step_delimiter(0);
@@ -129,6 +140,7 @@ fn take_steps<L: Protocol>(
         // panic in `drop`.
         let is_last = index + 1 == step_count;
         if is_last {
+            announce_drop();
             let dropped = caught(move || drop(driver));
             debugging::flush();
             emit(match (result, dropped) {

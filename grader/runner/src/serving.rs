@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
-use crate::scripts::{Driver, Protocol, perform};
+use crate::scripts::{Driver, Protocol, perform_and_announce_drop};
 use crate::trace::Event;
 use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
 use crate::{channel, panics, polling, real_time, trace};
@@ -76,6 +76,18 @@ fn send_keep_alive() {
     }
 }
 
+/// Tells the judge that a hang or a crash from now on is in a `drop`, and not in the last step.
+fn send_start_of_drop() {
+    let replies = &mut *lock_replies();
+    let reply = Reply {
+        starts_drop: true,
+        ..replies.make_partial_reply::<()>(Vec::new())
+    };
+
+    // If the channel is broken, the last answer fails too.
+    let _ = replies.add(&reply).and_then(|()| replies.flush());
+}
+
 /// Runs `script` on a new driver from `make`, and sends its answers to the judge: after each step
 /// if `stepwise`, and otherwise all at the end.
 ///
@@ -89,12 +101,20 @@ fn answer_script<L: Protocol>(
     let mut unsent = Vec::new();
     // The callback cannot stop the script, so an error is kept until the end.
     let mut first_error = None;
-    let gave_up = perform::<L>(make, script, |answer| {
+    let emit = |answer| {
         unsent.push(answer);
         if stepwise && let Err(error) = lock_replies().send_step(std::mem::take(&mut unsent)) {
             first_error.get_or_insert(error);
         }
-    });
+    };
+
+    let locates_faults = stepwise && !trace::is_on();
+    let announce_drop: fn() = if locates_faults {
+        send_start_of_drop
+    } else {
+        || {}
+    };
+    let gave_up = perform_and_announce_drop::<L>(make, script, emit, announce_drop);
     if let Some(error) = first_error {
         return Err(error);
     }
@@ -106,6 +126,7 @@ fn answer_script<L: Protocol>(
         nonce: replies.nonce,
         script: replies.script,
         answers: unsent,
+        starts_drop: false,
         done: true,
         gave_up,
         real_time: real_time::outcome(),
@@ -138,16 +159,22 @@ impl Replies {
     /// Sends the answer of one step at once, since the next step may end the process.
     fn send_step<A: Serialize>(&mut self, answers: Vec<A>) -> io::Result<()> {
         self.add_trace()?;
-        self.add(&Reply {
+        self.add(&self.make_partial_reply(answers))?;
+        self.flush()
+    }
+
+    /// Returns a reply for a script that goes on.
+    fn make_partial_reply<A>(&self, answers: Vec<A>) -> Reply<A> {
+        Reply {
             nonce: self.nonce,
             script: self.script,
             answers,
+            starts_drop: false,
             done: false,
             gave_up: false,
             real_time: real_time::outcome(),
             todo: None,
-        })?;
-        self.flush()
+        }
     }
 
     /// In `trace` mode, adds the events of the last step to the buffer, followed by an empty list

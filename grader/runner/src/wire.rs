@@ -48,6 +48,9 @@ pub struct Reply<A> {
     pub script: u64,
     /// The answers since the previous reply.
     pub answers: Vec<A>,
+    /// Whether the last step has ended, and the driver is about to be dropped. Only a `stepwise`
+    /// batch gets such a reply, which has no answers.
+    pub starts_drop: bool,
     /// Whether the script has finished and its driver was dropped.
     pub done: bool,
     /// Whether the driver gave up polling for background work of the submission. The rest of the

@@ -413,8 +413,9 @@ impl Testing<'_> {
             bytes: job.limits.disk,
         })));
 
+        let timeouts = timeouts_of(id, self.context, self.options);
         job.watchdog = Some(watchdog(
-            timeouts_of(id, self.context, self.options),
+            timeouts,
             full_timeouts(&job.limits),
             Arc::clone(&observed),
             Arc::clone(&meter),
@@ -435,6 +436,8 @@ impl Testing<'_> {
             Ok(()) => {
                 let observed = observed.lock().unwrap_or_else(PoisonError::into_inner);
                 let mut execution = Execution::new(outcome, token, observed.hang);
+                execution.timeouts = Some(timeouts);
+                execution.has_sleeping_thread = observed.has_sleeping_thread;
                 execution.peak = observed.used;
                 execution.record_author_of_panic(self.tests.admitted.sources());
                 if advice::is_full(&job.dir) {
@@ -452,6 +455,7 @@ impl Testing<'_> {
 #[derive(Default)]
 struct Observed {
     hang: Option<Hang>,
+    has_sleeping_thread: bool,
     used: PeakTime,
 }
 
@@ -474,6 +478,7 @@ fn watchdog(
         let mut observed = observed.lock().unwrap_or_else(PoisonError::into_inner);
         if observed.hang.is_none() {
             observed.hang = wait.poll();
+            observed.has_sleeping_thread = wait.has_sleeping_thread();
             observed.used.raise_to(wait.used());
         }
 

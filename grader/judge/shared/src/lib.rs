@@ -22,4 +22,4 @@ pub use launcher::Launcher;
 pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
 pub use termination::Termination;
-pub use timeouts::{Hang, PeakTime, Timeouts};
+pub use timeouts::{Hang, HangReport, PeakTime, Timeouts};

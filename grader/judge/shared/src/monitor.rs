@@ -68,6 +68,7 @@ impl Monitor {
             waited: Duration::ZERO,
             polled: Instant::now(),
             cpu: Duration::ZERO,
+            has_sleeping_thread: false,
         }
     }
 }
@@ -105,12 +106,19 @@ pub struct Wait {
     polled: Instant,
     /// The CPU time at the last poll.
     cpu: Duration,
+    has_sleeping_thread: bool,
 }
 
 impl Wait {
     /// Returns the time that the process has spent running or sleeping during this wait.
     pub fn waited(&self) -> Duration {
         self.waited
+    }
+
+    /// Returns whether a thread was in `thread::sleep` when all threads were last seen blocked.
+    /// The answer is meaningful once [`Self::poll`] has found a hang.
+    pub fn has_sleeping_thread(&self) -> bool {
+        self.has_sleeping_thread
     }
 
     /// Returns the time that has counted against the timeouts, up to the last poll.
@@ -174,7 +182,16 @@ impl Wait {
             cpu_time.min(real_time)
         };
 
-        if is_asleep && cpu_time.is_zero() && self.is_deadlocked(&pids) {
+        // Most waits end early, and need no look at the system calls.
+        let is_deadlocked = is_asleep && cpu_time.is_zero() && self.is_deadlocked(&pids);
+        let is_late = self.waited > Duration::from_millis(self.timeouts.idle_ms / 2);
+        if (is_deadlocked || (is_asleep && is_late))
+            && let Some(is_found) = deadlock::has_sleeping_thread(&pids)
+        {
+            self.has_sleeping_thread = is_found;
+        }
+
+        if is_deadlocked {
             Some(Hang::Deadlock)
         } else if cpu.saturating_sub(initial_cpu) > Duration::from_millis(self.timeouts.cpu_ms) {
             Some(Hang::Busy)

@@ -85,6 +85,59 @@ impl fmt::Display for Hang {
     }
 }
 
+/// A hang, with the limit that applied and the activity that was observed. The text has no measured
+/// figures, which would vary with the host's load.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct HangReport {
+    activity: Activity,
+    limit_ms: u64,
+}
+
+/// The activity of a process that hangs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Activity {
+    Running,
+    Sleeping,
+    Waiting,
+    Deadlocked,
+}
+
+impl HangReport {
+    /// Describes a `hang` under the limits `timeouts`. `has_sleeping_thread` is the observation of
+    /// [`Wait::has_sleeping_thread`](crate::monitor::Wait::has_sleeping_thread).
+    pub fn new(hang: Hang, timeouts: Timeouts, has_sleeping_thread: bool) -> Self {
+        let (activity, limit_ms) = match hang {
+            Hang::Busy => (Activity::Running, timeouts.cpu_ms),
+            // A sleep beyond the limit blocks as a deadlock does, but has another remedy.
+            _ if has_sleeping_thread => (Activity::Sleeping, timeouts.idle_ms),
+            Hang::Idle => (Activity::Waiting, timeouts.idle_ms),
+            Hang::Deadlock => (Activity::Deadlocked, timeouts.idle_ms),
+        };
+        Self { activity, limit_ms }
+    }
+}
+
+impl fmt::Display for HangReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let limit = self.limit_ms;
+        match self.activity {
+            Activity::Running => write!(
+                f,
+                "still running at the CPU time limit of {limit} ms (look for an endless loop or very slow code)"
+            ),
+            Activity::Sleeping => write!(
+                f,
+                "waits beyond the limit of {limit} ms, with a thread in `thread::sleep` (look for a long or repeated sleep, or for a `join` or a lock that waits meanwhile)"
+            ),
+            Activity::Waiting => write!(
+                f,
+                "still waiting at the limit of {limit} ms (look for a long timer, an event that never comes or a lock taken twice)"
+            ),
+            Activity::Deadlocked => Hang::Deadlock.fmt(f),
+        }
+    }
+}
+
 /// The time that the reference needs for some work.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Cost {

@@ -19,7 +19,7 @@ use crate::launcher::{FolderUse, Launcher};
 use crate::monitor::{Monitor, Wait};
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
-use crate::timeouts::{PeakTime, Timeouts};
+use crate::timeouts::{Hang, HangReport, PeakTime, Timeouts};
 
 /// Exit status of the dynamic loader when it cannot load a program.
 const NOT_LOADED: i32 = 127;
@@ -45,6 +45,8 @@ pub(crate) struct Process {
     waited: Duration,
     /// The time that the runner used for its last message.
     last_wait: PeakTime,
+    /// Whether a thread was in `thread::sleep` at the end of the last wait for a message.
+    has_sleeping_thread: bool,
     /// Measures the runner's files. `None` if the runner has no disk limit.
     folder: Option<FolderUse>,
 }
@@ -92,6 +94,7 @@ impl Process {
             started: false,
             waited: Duration::ZERO,
             last_wait: PeakTime::default(),
+            has_sleeping_thread: false,
             folder,
         };
         process.pipes.set_nonblocking().map_err(StartError::Pipes)?;
@@ -125,6 +128,12 @@ impl Process {
         self.last_wait
     }
 
+    /// Describes the `hang` that ended the last call of [`Self::receive`]. The report names the
+    /// limits `timeouts`.
+    pub(crate) fn report_hang(&self, hang: Hang, timeouts: Timeouts) -> HangReport {
+        HangReport::new(hang, timeouts, self.has_sleeping_thread)
+    }
+
     /// Returns the total size in bytes of the messages received.
     pub(crate) fn received_bytes(&self) -> u64 {
         self.pipes.frames.decoded_bytes()
@@ -155,6 +164,7 @@ impl Process {
         let message = self.receive_within(&mut wait);
         self.waited += wait.waited();
         self.last_wait = wait.used();
+        self.has_sleeping_thread = wait.has_sleeping_thread();
         message
     }
 

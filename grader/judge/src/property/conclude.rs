@@ -194,8 +194,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // Insert the code that sets up the script before its calls. Then shorten the
         // counterexample: repeated calls become loops, and long scripts and long calls lose their
         // middle.
-        let shown_steps = &failure.script[..counterexample.lines.len()];
-        let setup_lines = L::setup(shown_steps);
+        let shown_steps = counterexample.lines.len().min(failure.script.len());
+        let setup_lines = L::setup(&failure.script[..shown_steps]);
         counterexample::prepend_and_shorten(&mut counterexample, setup_lines);
         counterexample
     }

@@ -3,9 +3,10 @@
 use runner::Protocol;
 use runner::wire::Answer;
 
+use crate::counterexample::FINAL_DROP;
 use crate::diagram::{self, Diagram};
 use crate::subject::{Subject, Termination, Transcript};
-use crate::timeouts::Hang;
+use crate::timeouts::{Hang, HangReport};
 use crate::violation::Violation;
 
 /// The message for a hang quotes at most this many bytes of the call.
@@ -100,6 +101,7 @@ impl<L: Protocol> Failure<L> {
             }
             (Fault::Ended { .. }, Fault::Ended { .. }) => {
                 self.fault.termination() == other.fault.termination()
+                    && self.transcript.has_ended_in_drop == other.transcript.has_ended_in_drop
             }
             _ => false,
         }
@@ -124,10 +126,15 @@ impl<L: Protocol> Failure<L> {
         match &self.fault {
             Fault::Violation(_) => String::new(),
             Fault::Panicked { message, .. } => format!("panicked: {message}"),
-            Fault::Ended { step, termination } => match (termination, self.script.get(*step)) {
-                (Termination::Hung(hang), Some(call)) => describe_hang(*hang, &call.to_string()),
-                _ => termination.to_string(),
-            },
+            Fault::Ended { step, termination } => {
+                match (self.transcript.hang, self.script.get(*step)) {
+                    (Some(hang), _) if self.transcript.has_ended_in_drop => {
+                        describe_hang(hang, FINAL_DROP)
+                    }
+                    (Some(hang), Some(call)) => describe_hang(hang, &call.to_string()),
+                    _ => termination.to_string(),
+                }
+            }
             Fault::Missing { message, .. }
             | Fault::ModelPanicked(message)
             | Fault::Internal(message) => message.clone(),
@@ -162,7 +169,7 @@ impl<L: Protocol> Failure<L> {
 
 /// Returns the message for a call that hung. Long calls are abbreviated to leave room for the
 /// cause.
-fn describe_hang(hang: Hang, statement: &str) -> String {
+fn describe_hang(hang: HangReport, statement: &str) -> String {
     let call = statement.trim_end_matches(';');
     let (shown, omitted) = call.split_at(call.floor_char_boundary(MAX_QUOTED_BYTES));
     let ellipsis = if omitted.is_empty() { "" } else { "..." };

@@ -6,7 +6,7 @@ use runner::Protocol;
 
 use super::failure::Fault;
 use super::{Property, PropertyRunner, Verdict};
-use crate::counterexample::show;
+use crate::counterexample::{FINAL_DROP, show};
 use crate::replay::{ReplayedCall, StoredScript, attach_output};
 use crate::sanitize::sanitize;
 use crate::subject::Transcript;
@@ -164,12 +164,14 @@ pub(super) fn stale_verdict() -> Verdict {
     Verdict::Inconclusive(STALE.to_owned())
 }
 
-/// Returns the result of each step that was started, as reports show it.
+/// Returns the result of each step that was started, and of a drop that failed, as reports show it.
 pub(super) fn show_results<L: Protocol>(transcript: &Transcript<L::Response>) -> Vec<String> {
     let mut results: Vec<String> = transcript.answers.iter().map(show::<L>).collect();
-    if let Some(termination) = &transcript.termination {
-        results.push(termination.to_string());
+    if transcript.has_ended_in_drop {
+        // The response of the last step was never sent.
+        results.push(String::new());
     }
+    results.extend(transcript.describe_termination());
     results
 }
 
@@ -178,10 +180,15 @@ fn list_calls<L: Protocol>(
     script: &[L::Step],
     transcript: &Transcript<L::Response>,
 ) -> Vec<ReplayedCall> {
+    let mut statements = Vec::from_iter(script.iter().map(ToString::to_string));
+    if transcript.has_ended_in_drop {
+        statements.push(FINAL_DROP.to_owned());
+    }
+
     let mut calls = Vec::new();
-    for (step, result) in script.iter().zip(show_results::<L>(transcript)) {
+    for (statement, result) in statements.iter().zip(show_results::<L>(transcript)) {
         calls.push(ReplayedCall {
-            call: sanitize(&step.to_string()),
+            call: sanitize(statement),
             result: sanitize(&result),
             output: String::new(),
         });

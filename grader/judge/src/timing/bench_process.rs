@@ -50,7 +50,7 @@ impl Batch {
 /// A process that runs workloads, started when it is needed.
 pub(crate) struct BenchProcess {
     launcher: Launcher,
-    timeouts: Timeouts,
+    pub timeouts: Timeouts,
     /// Iterations since the workload was set up.
     pub iterations_since_setup: u64,
     /// Whether each iteration of the workload takes a new input.
@@ -226,7 +226,12 @@ impl BenchProcess {
             Err(termination) => {
                 // The process is not put back, so it is dropped and thereby killed.
                 self.cpu_of_ended_processes += process.cpu();
-                Err(termination_error(termination, request, cpu))
+                Err(match termination {
+                    Termination::Hung(hang @ (Hang::Idle | Hang::Deadlock)) => {
+                        BenchError::Hung(process.report_hang(hang, self.timeouts))
+                    }
+                    _ => termination_error(termination, request, cpu),
+                })
             }
         }
     }
@@ -257,7 +262,6 @@ fn termination_error(termination: Termination, request: &WorkRequest, cpu: Durat
                 _ => BenchError::SlowSetup,
             };
         }
-        Termination::Hung(_) => Status::TimedOut,
         Termination::OutOfMemory => Status::OutOfMemory,
         Termination::OutOfDisk(_) => Status::OutOfDisk,
         _ => return BenchError::Crashed(termination),

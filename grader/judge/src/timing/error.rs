@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::process::error::StartError;
 use crate::reason::Reason;
 use crate::subject::Termination;
+use crate::timeouts::HangReport;
 use crate::wire::Status;
 
 /// The reason why a budget could not be measured.
@@ -16,6 +17,8 @@ pub enum BenchError {
     Submission(Status, String),
     /// The submission panicked or gave a wrong result.
     Failed(Box<Reason>),
+    /// The submission waited beyond the time limit, or was deadlocked.
+    Hung(HangReport),
     /// The submission's bench crashed in this way.
     Crashed(Termination),
     /// The submission exceeded the CPU limit while a workload or its inputs were set up.
@@ -50,6 +53,7 @@ impl BenchError {
             Self::Internal(error) => error,
             Self::Submission(status, detail) => InternalError::BaselineFailed(status, detail),
             Self::Failed(reason) => InternalError::BaselineFailed(Status::Failed, reason.message()),
+            Self::Hung(hang) => InternalError::BaselineFailed(Status::TimedOut, hang.to_string()),
             Self::Crashed(termination) => {
                 InternalError::BaselineFailed(Status::Crashed, termination.to_string())
             }

@@ -1,5 +1,6 @@
 //! Faults that the toy runner injects on request.
 
+use std::cell::Cell;
 use std::hint::black_box;
 use std::io::Write;
 use std::process::Command;
@@ -43,6 +44,10 @@ pub enum Fault {
     LostWakeUp,
     /// Joins a thread that wakes after a short timed wait.
     LateWakeUp,
+    /// Makes the driver sleep for ever when it is dropped.
+    SleepInDrop,
+    /// Waits for ever, in short timed waits.
+    Wait,
     /// Writes junk into the channel.
     Junk,
     /// Floods the channel with empty replies.
@@ -63,6 +68,11 @@ pub enum Fault {
     Poll,
     /// Sets a static, and panics if the static is set already.
     SetStatic,
+}
+
+thread_local! {
+    /// Whether the fault `SleepInDrop` was injected.
+    pub static SLEEPS_IN_DROP: Cell<bool> = const { Cell::new(false) };
 }
 
 struct Bomb;
@@ -137,6 +147,10 @@ pub fn inject(how: Fault) {
         Fault::LateWakeUp => join_parked(Duration::from_millis(100)),
         Fault::Doze => loop {
             std::thread::sleep(Duration::from_millis(1));
+        },
+        Fault::SleepInDrop => SLEEPS_IN_DROP.set(true),
+        Fault::Wait => loop {
+            std::thread::park_timeout(Duration::from_millis(1));
         },
         Fault::Junk => channel()
             .write_all(b"test result: ok. 1 passed; 0 failed\n")

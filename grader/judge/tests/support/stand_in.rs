@@ -66,6 +66,7 @@ pub fn serve_scripts<L: Protocol>(fault: &str, driver: Driver<L>) -> io::Result<
                 nonce,
                 script,
                 answers: Vec::new(),
+                starts_drop: false,
                 done: true,
                 gave_up: false,
                 real_time: runner::real_time::Outcome::Unaffected,

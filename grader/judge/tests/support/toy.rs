@@ -59,6 +59,14 @@ struct Submission {
     sum: u64,
 }
 
+impl Drop for Submission {
+    fn drop(&mut self) {
+        if faults::SLEEPS_IN_DROP.get() {
+            inject(Fault::Sleep);
+        }
+    }
+}
+
 impl Sums for Submission {
     fn add(&mut self, n: u8, _: String) -> u64 {
         self.sum += u64::from(n);
@@ -218,6 +226,7 @@ faults! {
     panics: Panic, raves: Rave, panics_twice: PanicTwice, exits: Exit, aborts: Abort, recurses: Recurse, hoards: Hoard, loops: Loop,
     sleeps: Sleep, dozes: Doze, writes_junk: Junk, writes_blanks: Blank, announces_much: Huge, makes_noise: Noise, lingers: Linger, dawdles: Dawdle,
     locks_twice: LockTwice, misses_wake_up: LostWakeUp, aborts_once: AbortOnce, litters: Litter, fills: Fill,
+    sleeps_in_drop: SleepInDrop, waits: Wait,
 }
 
 const CHECKS: &[Check<Script>] = &[

@@ -1,7 +1,7 @@
 //! Turns the finished process of a test into a verdict.
 
-use judge_shared::Hang;
 use judge_shared::disk::OutOfDisk;
+use judge_shared::{Hang, HangReport, Timeouts};
 use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Resource, Termination};
 
@@ -16,6 +16,10 @@ use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
 const MAX_DETAIL_CHARS: usize = 2000;
+
+/// The output from which a timeout is put down to printing, in KiB. Code that does little but print
+/// writes several times as much within the usual limit.
+const HEAVY_OUTPUT_KIB: usize = 64;
 
 /// The messages of `todo!()` and `unimplemented!()`.
 const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
@@ -50,6 +54,10 @@ pub struct Execution {
     /// The harness's report on the test, or `None` if the report is missing or forged.
     reply: Option<Reply>,
     pub(super) hang: Option<Hang>,
+    /// The limits that a watchdog has applied, if there was a watchdog.
+    pub(super) timeouts: Option<Timeouts>,
+    /// Whether a thread was in `thread::sleep` during the hang.
+    pub(super) has_sleeping_thread: bool,
     /// The time that has counted against the timeouts.
     pub(super) peak: judge_shared::PeakTime,
     pub(super) disk: DiskUse,
@@ -82,6 +90,8 @@ impl Execution {
             outcome,
             reply,
             hang,
+            timeouts: None,
+            has_sleeping_thread: false,
             peak: Default::default(),
             disk: DiskUse::Within,
             has_own_message: false,
@@ -100,6 +110,8 @@ impl Execution {
             outcome,
             reply: None,
             hang: None,
+            timeouts: None,
+            has_sleeping_thread: false,
             peak: Default::default(),
             disk: DiskUse::Exceeded(excess),
             has_own_message: false,
@@ -168,9 +180,10 @@ impl Execution {
             return (Verdict::Exhausted, excess.to_string());
         }
         if let Some(hang) = self.hang {
+            let cause = self.describe_hang(hang);
             return (
                 Verdict::TimedOut,
-                format!("{subject} did not finish: {hang}"),
+                format!("{subject} did not finish: {cause}"),
             );
         }
 
@@ -213,6 +226,25 @@ impl Execution {
             TestResult::Unavailable => (Verdict::NotCompiled, panic),
             TestResult::Failed => (Verdict::Failed, self.describe_failure(panic)),
         }
+    }
+
+    /// Returns the limit that the process has reached, and what the process was doing.
+    fn describe_hang(&self, hang: Hang) -> String {
+        let Some(timeouts) = self.timeouts else {
+            return hang.to_string();
+        };
+
+        // On a busy host, printing also waits for the grader to read, so `Idle` counts too.
+        let printed_bytes = self.outcome.stdout.len() + self.outcome.stderr.len();
+        let was_active = hang == Hang::Busy || (hang == Hang::Idle && !self.has_sleeping_thread);
+        if was_active && printed_bytes > HEAVY_OUTPUT_KIB << 10 {
+            let limit = timeouts.cpu_ms;
+            return format!(
+                "it printed over {HEAVY_OUTPUT_KIB} KiB, with a CPU time limit of {limit} ms \
+                 (printing is slow: remove the prints that run most often, then try again)"
+            );
+        }
+        HangReport::new(hang, timeouts, self.has_sleeping_thread).to_string()
     }
 
     /// Returns the fault of a test whose verdict is `Failed`, if that is known.
@@ -493,6 +525,24 @@ mod tests {
         );
         assert_eq!(verdict, Verdict::Crashed);
         assert!(detail.starts_with("stack overflow"), "{detail}");
+    }
+
+    #[test]
+    fn a_timeout_names_the_limit_and_blames_only_heavy_printing() {
+        let describe = |hang, lines| {
+            let outcome = Outcome {
+                stdout: "a line of output\n".repeat(lines).into(),
+                ..Outcome::silent(Termination::Stalled)
+            };
+            let mut execution = Execution::new(outcome, TOKEN, Some(hang));
+            execution.timeouts = Some(Timeouts::default());
+            execution.verdict("the test").1
+        };
+
+        assert!(describe(Hang::Busy, 10).contains("2000 ms (look for an endless loop"));
+        assert!(describe(Hang::Busy, 10_000).contains("2000 ms (printing is slow"));
+        assert!(describe(Hang::Deadlock, 10_000).contains("deadlock"));
+        assert_eq!(describe(Hang::Idle, 10_000), describe(Hang::Busy, 10_000));
     }
 
     #[test]

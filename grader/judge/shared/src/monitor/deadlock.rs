@@ -136,6 +136,28 @@ impl Detector {
     }
 }
 
+/// Returns whether any thread of the processes `pids` is in `thread::sleep`. Returns `None` if a
+/// thread is running, since that thread may be between two sleeps.
+pub(super) fn has_sleeping_thread(pids: &[u32]) -> Option<bool> {
+    let mut answer = None;
+    with_access(Path::new(&format!("/proc/{}", pids.first()?)), || {
+        answer = find_sleep(pids);
+        answer.is_some()
+    });
+    answer
+}
+
+fn find_sleep(pids: &[u32]) -> Option<bool> {
+    let mut is_found = false;
+    for pid in pids {
+        for entry in fs::read_dir(format!("/proc/{pid}/task")).ok()? {
+            let task = entry.ok()?.path();
+            is_found |= !has_exited(&task) && blocking_call::is_sleep(&task)?;
+        }
+    }
+    Some(is_found)
+}
+
 /// Returns whether the kernel may still deliver an event to any of `processes`.
 fn may_receive_io(processes: &[PathBuf], asleep_since: Instant) -> bool {
     for process in processes {

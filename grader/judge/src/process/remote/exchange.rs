@@ -6,7 +6,7 @@ use runner::wire::{Answer, Batch, Reply};
 use super::Remote;
 use crate::process::error::ReceiveError;
 use crate::subject::{Termination, Transcript};
-use crate::timeouts::{Cost, Hang, Timeouts};
+use crate::timeouts::{Cost, Hang, HangReport, Timeouts};
 
 /// The limit on the total size of a runner's replies to one batch of scripts, in bytes.
 const MAX_BATCH_BYTES: u64 = 4 << 20;
@@ -135,11 +135,20 @@ impl<L: Protocol> Remote<L> {
     /// Reads replies until `script` is done, or the process ends or breaks the protocol.
     fn read_transcript(&mut self, script: &Awaited<'_, L::Step>) -> Transcript<L::Response> {
         let mut answers = Vec::new();
+        let mut is_in_drop = false;
         for _ in 0..=script.steps.len() + MAX_KEEP_ALIVES {
             let reply = match self.read_valid_reply(script, &answers) {
                 Ok(reply) => reply,
-                Err(termination) => return Transcript::terminated(answers, termination),
+                Err(termination) => {
+                    let is_at_last_step = answers.len() + 1 == script.steps.len();
+                    return Transcript {
+                        hang: self.report_hang(termination),
+                        has_ended_in_drop: is_in_drop && is_at_last_step,
+                        ..Transcript::terminated(answers, termination)
+                    };
+                }
             };
+            is_in_drop |= reply.starts_drop;
             answers.extend(reply.answers);
             if !reply.done {
                 continue;
@@ -159,6 +168,16 @@ impl<L: Protocol> Remote<L> {
             };
         }
         Transcript::terminated(answers, Termination::InvalidReply)
+    }
+
+    /// Returns the details of `termination`, if it is a hang. The report has the limit that decided
+    /// the verdict, and not a limit that was reduced afterwards.
+    fn report_hang(&self, termination: Termination) -> Option<HangReport> {
+        let Termination::Hung(hang) = termination else {
+            return None;
+        };
+        let process = self.process.as_ref()?;
+        Some(process.report_hang(hang, self.script_timeouts()))
     }
 
     /// Waits for the runner's next reply to `script`, and returns the reply if it is valid.

@@ -84,6 +84,16 @@ impl Timeout {
     }
 }
 
+/// Returns whether a thread is in the system call of `thread::sleep`, or `None` if the thread is
+/// running. `task` is the thread's `/proc` directory.
+pub(super) fn is_sleep(task: &Path) -> Option<bool> {
+    let (number, _) = read_syscall(task)?;
+    Some(matches!(
+        number,
+        libc::SYS_clock_nanosleep | libc::SYS_nanosleep
+    ))
+}
+
 /// Returns the number and the first four arguments of a thread's system call, or `None` if the
 /// thread is running. See `proc_pid_syscall(5)`.
 fn read_syscall(task: &Path) -> Option<(libc::c_long, [u64; 4])> {
