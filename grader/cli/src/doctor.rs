@@ -10,6 +10,7 @@ use super::session::{self, Machine};
 use super::{CliError, Common, Exit, Program, output};
 use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
+use moulinette_compile::std_hooks;
 use moulinette_course::Course;
 use moulinette_course::config::lint_tools;
 use moulinette_engine::run::self_test::test_verdicts;
@@ -83,6 +84,18 @@ impl Diagnosis {
         }
         if toolchain.rustc() != rustc {
             self.line("", format!("for jobs: {}", toolchain.rustc().display()));
+        }
+
+        match std_hooks::are_supported_by(toolchain) {
+            Ok(true) => {}
+            Ok(false) => {
+                let warning = format!(
+                    "warning: with this Rust, printing and sleeping use up the time of hidden checks, \
+                     which can lower marks; set RUSTC to the compiler of Rust {OLDEST}"
+                );
+                self.line("", warning);
+            }
+            Err(error) => self.fault("", format!("cannot read its standard library: {error}")),
         }
     }
 

@@ -48,6 +48,6 @@ pub mod rustc;
 pub mod scaffold;
 mod shims;
 pub mod signatures;
-mod std_hooks;
+pub mod std_hooks;
 pub mod suite;
 pub mod units;

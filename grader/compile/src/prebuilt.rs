@@ -78,7 +78,7 @@ fn build_runner(
     parts: Parts,
     purpose: Purpose,
 ) -> Result<PathBuf, PrepareError> {
-    let scaffold = scaffold::runner(&context.package, parts);
+    let scaffold = scaffold::runner(&context.env.course, &context.package, parts);
     let name = format!("{:.8}", blake3::hash(scaffold.main.as_bytes()).to_hex());
 
     build_once(context, &name, purpose, |builder, crates| {

@@ -5,6 +5,7 @@
 //! measure. The runner is not optimised, because compiling takes longer than running it.
 
 use crate::std_hooks;
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
 use moulinette_model::exercise::BudgetUnit;
@@ -30,14 +31,14 @@ pub struct Scaffold {
     /// The file name and the text of each module file of the crate, such as the driver and the
     /// workloads. Partial compilation may edit these files.
     pub(crate) checks: Vec<(String, String)>,
-    /// Whether `main.rs` contains [`std_hooks::SOURCE`].
+    /// Whether the module [`std_hooks::SOURCE`] is to be compiled and linked.
     pub(crate) has_std_hooks: bool,
 }
 
 /// Generates the sources of a runner for the exercise `package`: its `main.rs`, and the module
 /// files (`checks`) that `main.rs` declares. `parts` says whether the runner has the driver, the
 /// workloads or both.
-pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
+pub(crate) fn runner(course: &Course, package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
     // The protocol crate defines the steps of scripts. Load that crate even without a driver. rustc
     // reuses generic code from loaded crates, so the loaded crates affect the compiled code. A
@@ -87,7 +88,7 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
         name: "runner",
         main,
         checks,
-        has_std_hooks: true,
+        has_std_hooks: std_hooks::is_in_runtime(course),
     }
 }
 

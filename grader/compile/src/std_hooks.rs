@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use sandbox::Job;
 
+use moulinette_course::Course;
 use moulinette_host::toolchain::Toolchain;
 
 /// The source of the module that receives the redirected calls, for the `main.rs` of a runner.
@@ -63,6 +64,20 @@ impl Function {
         let first = fitting.next()?;
         fitting.next().is_none().then_some(first)
     }
+}
+
+/// Returns whether the crate `runner` of `course` can receive the redirected calls. A checkout of
+/// version 5.0 brings its own `runner`, which cannot.
+pub(crate) fn is_in_runtime(course: &Course) -> bool {
+    course.bytes("grader/runner/src/std_hooks.rs").is_some()
+}
+
+/// Returns whether the standard library of `toolchain` has all functions that are redirected.
+///
+/// # Errors
+/// Fails if that library cannot be read.
+pub fn are_supported_by(toolchain: &Toolchain) -> io::Result<bool> {
+    Ok(find_symbols(toolchain)?.is_some())
 }
 
 /// Adds the redirections to `job`, which compiles a program that contains [`SOURCE`].
@@ -137,6 +152,11 @@ mod tests {
         let cache = tempfile::tempdir().unwrap();
         let toolchain = Toolchain::locate("rustc".as_ref(), cache.path()).unwrap();
 
-        assert!(find_symbols(&toolchain).unwrap().is_some());
+        assert!(are_supported_by(&toolchain).unwrap());
+    }
+
+    #[test]
+    fn the_built_in_runtime_has_the_hooks() {
+        assert!(is_in_runtime(&moulinette_course::testing::built_in_course()));
     }
 }
