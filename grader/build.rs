@@ -54,6 +54,13 @@ fn run() -> Result<()> {
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
     fs::write(out.join("course.bin"), pack(root, course_folders)?)?;
 
+    // Each sandboxed job starts this program again. Relocating an unoptimised build each time
+    // would take a tenth of a grading. Optimised builds keep their random addresses.
+    let is_unoptimised = env::var("OPT_LEVEL")? == "0";
+    if is_unoptimised && env::var("CARGO_CFG_TARGET_ENV")? == "gnu" {
+        println!("cargo::rustc-link-arg-bins=-no-pie");
+    }
+
     // Copy the document that `show --policy` prints, in each language. `watch` makes cargo run
     // this script again when the file changes.
     for policy in POLICIES {

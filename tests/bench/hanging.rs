@@ -131,7 +131,10 @@ impl Hanging {
             let wall = totals[0].wall / other.wall;
             let cpu = totals[0].cpu / other.cpu;
             let name = program.path.display();
-            print_table(&format!("ratio to {name}: {wall:.3}, CPU {cpu:.3}\n"))?;
+            let memory = totals[0].memory / other.memory;
+            print_table(&format!(
+                "ratio to {name}: {wall:.3}, CPU {cpu:.3}, peak memory {memory:.3}\n"
+            ))?;
         }
         Ok(())
     }

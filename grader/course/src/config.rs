@@ -18,6 +18,7 @@ mod percentages;
 pub mod phrases;
 mod rubric;
 pub(crate) mod source;
+pub mod top_level;
 
 #[cfg(test)]
 mod tests;

@@ -3,17 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
-
 use moulinette_course::Course;
-use moulinette_course::config::crates;
+use moulinette_course::config::{crates, top_level};
 use moulinette_course::lockfile::{Locked, Lockfile};
-
-#[derive(Default, Deserialize)]
-struct Allowed {
-    crates: Vec<String>,
-}
 
 /// Returns a text that changes whenever the versions or features of the crates in a kit change. The
 /// text tells when a kit must be rebuilt, and is not meant to be read.
@@ -21,7 +13,9 @@ struct Allowed {
 /// The text covers the crates that the runner, the judge and the exercises use or allow, and the
 /// workspace settings that these crates inherit.
 pub(super) fn describe(course: &Course) -> String {
-    let lockfile: Lockfile = parse(course, "Cargo.lock");
+    // The catalog or cargo reports an invalid file.
+    let lockfile_text = course.text("Cargo.lock").unwrap_or_default();
+    let lockfile: Lockfile = toml::from_str(&lockfile_text).unwrap_or_default();
 
     let mut roots = shared_crates(course);
     roots.extend(crates_of_exercises(course, &lockfile.package));
@@ -80,16 +74,13 @@ fn crates_of_exercises(course: &Course, locked: &[Locked]) -> Vec<String> {
     }
 
     for id in course.entries("exercises") {
-        let allowed: Allowed = parse(course, &format!("exercises/{id}/exercise.toml"));
-        roots.extend(allowed.crates);
+        let file = course.bytes(&format!("exercises/{id}/exercise.toml"));
+        let mut settings = top_level::parse(file.unwrap_or_default());
+        if let Some(allowed) = settings.remove("crates") {
+            roots.extend(allowed.try_into::<Vec<String>>().unwrap_or_default());
+        }
     }
     roots
-}
-
-/// Parses a TOML file of the course. An invalid file gives the default value, because the catalog
-/// or cargo reports the error.
-fn parse<T: DeserializeOwned + Default>(course: &Course, path: &str) -> T {
-    toml::from_str(&course.text(path).unwrap_or_default()).unwrap_or_default()
 }
 
 #[cfg(test)]

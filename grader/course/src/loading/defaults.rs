@@ -5,6 +5,7 @@
 use toml::{Table, Value};
 
 use super::skeleton::fill;
+use crate::config::top_level;
 use crate::files::embedded::Blob;
 use crate::manifest::{Manifest, table_at};
 use crate::{Course, Tree, checks};
@@ -96,9 +97,8 @@ fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
 pub(crate) fn add_exercise_files(files: &mut Tree) {
     let ids: Vec<ExerciseId> = files.keys().filter_map(|path| exercise_of(path)).collect();
     for id in ids {
-        // The catalog reports invalid settings.
         let settings_file = &files[&format!("exercises/{id}/exercise.toml")];
-        let settings: Table = toml::from_slice(settings_file).unwrap_or_default();
+        let settings = top_level::parse(settings_file);
 
         let manifest_path = format!("reference/{id}/Cargo.toml");
         add_if_missing(files, manifest_path, reference_manifest(&id, &settings));
@@ -153,7 +153,7 @@ fn exercise_of(path: &str) -> Option<ExerciseId> {
 }
 
 /// Adds to the course's `files` the missing files of the crate `exercises/ID`, which builds the
-/// judge. `settings` is the parsed exercise.toml.
+/// judge. `settings` has the top-level keys of exercise.toml.
 fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
     let folder = format!("exercises/{id}");
 
