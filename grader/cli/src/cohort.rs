@@ -209,6 +209,7 @@ fn set_up_class(
     // Forget the results of the students that `--regrade` names, so that they are graded again.
     update.class.discard_results(&args.regrade)?;
     update.class.discard_results_without_crates(catalog);
+    update.class.discard_results_without_budgets(catalog);
 
     // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
     // and the marks given by hand.

@@ -210,13 +210,16 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         pending.set_settings(settings)?;
     }
 
+    let lacks_budgets = pending.class.discard_results_without_budgets(&catalog);
+    let needs_grading = may_change_verdicts || lacks_budgets;
+
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;
 
     // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
     // that the preview has shown.
-    if may_change_verdicts {
+    if needs_grading {
         args.grading
             .host(pending.class.state.is_synced())
             .grade_again(&pending.class, course, &catalog, common)?;
@@ -228,7 +231,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         pending.review_export(exports.review(), &catalog.rules);
         let (text, ungraded_count) = pending.preview(&catalog)?;
         output::print(&sanitize(&text))?;
-        let unwritten = if may_change_verdicts || change.is_some() {
+        let unwritten = if needs_grading || change.is_some() {
             "No mark"
         } else {
             "Nothing"

@@ -10,6 +10,7 @@ use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
+use moulinette_model::skipped_budgets;
 use moulinette_model::verdict::Verdict;
 
 pub(crate) mod answers;
@@ -57,6 +58,8 @@ pub struct RunOptions {
     pub first_hang: FirstHang,
     /// CPU time that is added to each of the exercise's `[timeouts]`, in milliseconds.
     pub extra_cpu_ms: u64,
+    /// Whether to leave out the budgets that hanging work cannot earn; see [`skipped_budgets`].
+    pub skips_budgets: bool,
 }
 
 /// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks first,
@@ -82,18 +85,24 @@ pub(crate) async fn run_checks(
 
     let (mut checks, budgets) = if let Scope::FailFast(_) = scope {
         let checks = run_until_failure(context, programs, &functional, options).await?;
-        let budgets = run_budgets(context, programs, budgets, options).await?;
+        let budgets = run_budgets(context, programs, budgets, &[], options).await?;
         (checks, budgets)
     } else {
         let (public, hidden) = split_public(&functional);
         let mut checks = run_public(context, programs, &public, options).await?;
 
-        // The budgets are one long job, so they start first.
-        let measuring = run_budgets(context, programs, budgets, options);
         let judging = run_hidden(context, programs, &hidden, options);
-        let (budgets, judged) = tokio::try_join!(biased; measuring, judging)?;
-        checks.extend(judged);
-        (checks, budgets)
+        if options.skips_budgets && skipped_budgets::has_hanging_test(&checks) {
+            checks.extend(judging.await?);
+            let budgets = run_budgets(context, programs, budgets, &checks, options).await?;
+            (checks, budgets)
+        } else {
+            // The budgets are one long job, so they start first.
+            let measuring = run_budgets(context, programs, budgets, &[], options);
+            let (budgets, judged) = tokio::try_join!(biased; measuring, judging)?;
+            checks.extend(judged);
+            (checks, budgets)
+        }
     };
     checks.sort_by_cached_key(|record| functional.iter().position(|id| *id == record.id));
 
@@ -166,11 +175,13 @@ async fn run_hidden(
     Ok(batch_records.into_iter().flatten().collect())
 }
 
-/// Measures the budgets `ids` in one job. Returns no records if no bench was built.
+/// Measures the budgets `ids` in one job, apart from those that the timeouts among the `earlier`
+/// results rule out. Returns no records if no bench was built.
 async fn run_budgets(
     context: &Context,
     programs: &Programs,
     ids: Vec<CheckId>,
+    earlier: &[CheckRecord],
     options: &RunOptions,
 ) -> Result<Vec<CheckRecord>, RunError> {
     match programs.bench.clone() {
@@ -181,12 +192,24 @@ async fn run_budgets(
             Ok(ids.into_iter().map(not_compiled).collect())
         }
         Some(Ok(bench)) => {
+            let rubric = &context.package.rubric;
+            let (skipped, measured): (Vec<_>, Vec<_>) = ids
+                .into_iter()
+                .partition(|id| skipped_budgets::should_skip(id, earlier, rubric));
+
+            let not_run = |id| record(id, Verdict::NotRun, skipped_budgets::DETAIL);
+            let mut records = Vec::from_iter(skipped.into_iter().map(not_run));
+            if measured.is_empty() {
+                return Ok(records);
+            }
+
             let env = options.env.clone();
             let own_files = programs.own_files.clone();
             let job = move |context: &Context| {
-                performance::measure(context, &bench, &ids, &env, &own_files)
+                performance::measure(context, &bench, &measured, &env, &own_files)
             };
-            context.job(Stage::Budgets, job).await
+            records.extend(context.job(Stage::Budgets, job).await?);
+            Ok(records)
         }
     }
 }

@@ -45,6 +45,7 @@ pub mod run_results;
 pub mod scale;
 pub mod scope;
 pub mod shim;
+pub mod skipped_budgets;
 pub mod stage;
 pub mod starter;
 pub mod text;

@@ -10,19 +10,23 @@ use moulinette_model::locale::msg;
 use moulinette_model::reason::Reason;
 use moulinette_model::rubric::Rubric;
 use moulinette_model::run_results::CheckRecord;
+use moulinette_model::skipped_budgets;
 use moulinette_model::verdict::Verdict;
 
 /// Returns `record` as it counts. `records` has the result of each check of the exercise.
 ///
 /// A budget that may be within its limit becomes `not_run` if a needed check has failed, and
-/// otherwise inconclusive if a needed check is inconclusive. Any other record stays as it is.
+/// otherwise inconclusive if a needed check is inconclusive, or if the budget was skipped. Any other
+/// record stays as it is.
 pub(crate) fn apply_needs(
     record: &CheckRecord,
     records: &BTreeMap<&CheckId, &CheckRecord>,
     rubric: &Rubric,
 ) -> CheckRecord {
     let mut record = record.clone();
-    if record.id.kind() != CheckKind::Budget || !is_passed_or_undecided(record.verdict) {
+    let is_skipped = skipped_budgets::is_skipped(&record);
+    let may_be_within_limit = is_skipped || is_passed_or_undecided(record.verdict);
+    if record.id.kind() != CheckKind::Budget || !may_be_within_limit {
         return record;
     }
 
@@ -50,6 +54,7 @@ pub(crate) fn apply_needs(
             Verdict::Inconclusive,
             msg!("actual-needed-check-undecided", check = id.to_string()),
         ),
+        (None, None) if is_skipped => (Verdict::Inconclusive, msg!("actual-budget-unmeasured")),
         (None, None) => return record,
     };
     record.verdict = verdict;
@@ -65,8 +70,9 @@ fn is_passed_or_undecided(verdict: Verdict) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Subject, check_id, criterion, subject};
+    use crate::testing::{Subject, check_id, criterion, record, subject};
     use moulinette_model::rubric::{Criterion, Critical};
+    use moulinette_model::run_results::RunResults;
 
     const BUDGET: &str = "budget/quick";
     const OTHERS: [&str; 4] = ["spec/a", "hidden/b", "lint/style", "spec/bonus"];
@@ -123,6 +129,36 @@ mod tests {
         let voided = [(check_id("spec/a"), "unfair".into())];
         subject.rubric = subject.rubric.void(voided.into()).unwrap();
         assert!(observe_needs(&subject).is_empty());
+    }
+
+    #[test]
+    fn skipped_budget_must_be_measured_once_its_need_is_lifted() {
+        let skipped = CheckRecord {
+            detail: skipped_budgets::DETAIL.to_owned(),
+            ..record(&check_id(BUDGET), Verdict::NotRun)
+        };
+        let records = vec![
+            record(&check_id("spec/a"), Verdict::TimedOut),
+            record(&check_id("hidden/b"), Verdict::Passed),
+            skipped,
+        ];
+        let results = RunResults::graded(records, Vec::new());
+
+        for (critical, verdict) in [
+            ("spec/a", Verdict::NotRun),
+            ("hidden/b", Verdict::Inconclusive),
+        ] {
+            let subject = with_critical(&[critical]);
+            let checks = crate::checks::list(&subject.with(results.clone()));
+            assert_eq!(checks[0].verdict, verdict);
+
+            let is_lifted = verdict == Verdict::Inconclusive;
+            assert_eq!(
+                skipped_budgets::lack_measurement(&results, &subject.rubric),
+                is_lifted
+            );
+            assert_eq!(skipped_budgets::fit(&results, &subject.rubric), !is_lifted);
+        }
     }
 
     #[test]

@@ -177,7 +177,7 @@ impl HostArgs {
         }
 
         output::print(&format!(
-            "Grading {} again, because a check, a budget's limit or a weight of 0 has changed.",
+            "Grading {} again, because a check, a budget's limit or needs, or a weight of 0 has changed.",
             count(uploads.len(), "upload")
         ))?;
         let engine = EngineArgs {

@@ -15,6 +15,7 @@ use moulinette_engine::grade::{BuildStage, Grader, Request};
 use moulinette_engine::run::RunError;
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
+use moulinette_model::skipped_budgets;
 use moulinette_submission::load::LoadOutcome;
 
 /// The number of extra exercises that are started for each job slot. Some exercises only sleep, or
@@ -91,6 +92,36 @@ impl Class {
             self.start_new_grading(&upload);
         }
         Ok(())
+    }
+
+    /// Makes the next grading run each upload again whose results have skipped a budget that the
+    /// rubrics of `catalog` no longer rule out. Returns whether there is such an upload.
+    pub fn discard_results_without_budgets(&mut self, catalog: &Catalog) -> bool {
+        let mut packages = catalog.packages.values();
+        if packages.all(|it| it.exercise.budgets.is_empty()) {
+            return false;
+        }
+
+        let mut has_discarded = false;
+        for upload in Vec::from_iter(self.uploads().into_iter().cloned()) {
+            // A preview may have stored complete results under a later number.
+            while self.lacks_measurement(&upload, catalog) {
+                *self.state.regrades.entry(upload.key.clone()).or_default() += 1;
+                has_discarded = true;
+            }
+        }
+        has_discarded
+    }
+
+    fn lacks_measurement(&self, upload: &Upload, catalog: &Catalog) -> bool {
+        let Ok(Some(Record::Graded(grading))) = self.read_results(upload) else {
+            return false;
+        };
+
+        catalog.packages.iter().any(|(id, package)| {
+            let run = grading.exercises.get(id);
+            run.is_some_and(|it| skipped_budgets::lack_measurement(&it.results, &package.rubric))
+        })
     }
 
     /// Returns the uploads of the students with these `ids`. Fails if a student is unknown or has

@@ -15,6 +15,7 @@ use moulinette_host::scheduler::Queue;
 use moulinette_model::progress::Event;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
+use moulinette_model::skipped_budgets;
 use moulinette_submission::load::{LoadOutcome, Sources};
 
 /// The results of an exercise, and whether they were reused.
@@ -146,7 +147,10 @@ impl Grader {
         if !self.is_reference_checked(package) {
             return None;
         }
-        cache.get(key)
+
+        // The key leaves out the needs of budgets, so that an edit of the needs keeps most results.
+        let results = cache.get_value(key)?;
+        skipped_budgets::fit(&results, &package.rubric).then_some(results)
     }
 
     /// Checks that the exercise's reference passes its public tests, and then calls `run`, which
@@ -172,6 +176,7 @@ impl Grader {
         let first_hang = FirstHang::default();
         let options = RunOptions {
             first_hang: first_hang.clone(),
+            skips_budgets: true,
             ..self.options.clone()
         };
 

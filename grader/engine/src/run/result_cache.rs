@@ -19,6 +19,7 @@ use walkdir::WalkDir;
 
 use moulinette_host::{cache, owned};
 use moulinette_model::run_results::RunResults;
+use moulinette_model::skipped_budgets;
 
 /// The results of earlier gradings, stored in the cache directory. Only the user who wrote them can
 /// read them.
@@ -61,12 +62,14 @@ impl ResultCache {
         self.refresh = true;
     }
 
-    /// Returns the results that are stored under `key`. A damaged file counts as missing.
+    /// Returns the results that are stored under `key`. A damaged file counts as missing, and so do
+    /// results that have skipped a budget.
     pub fn get(&self, key: Key) -> Option<RunResults> {
-        self.get_value(key)
+        let results = self.get_value(key)?;
+        (!skipped_budgets::has_any(&results)).then_some(results)
     }
 
-    /// Like [`Self::get`], for a value that [`Self::insert_value`] has stored.
+    /// Returns any value that is stored under `key`. A damaged file counts as missing.
     pub fn get_value<T: DeserializeOwned>(&self, key: Key) -> Option<T> {
         if self.refresh {
             return None;

@@ -218,3 +218,38 @@ fn new_limit_is_previewed_applied_and_taken_back() {
     assert_eq!(card["provisional"], true);
     assert_contains(&card.to_string(), "the reference solution measures 1;");
 }
+
+#[test]
+#[ignore = "builds a judge"]
+fn budget_that_hanging_work_skips_is_measured_once_its_need_is_lifted() {
+    let library = |body: &str| format!("pub fn steps() -> u32 {{ 1 }} pub fn stop() {{ {body} }}");
+    let tests = "#[test] fn stops() { lists::stop() }
+        #[test] fn counts() { assert_eq!(lists::steps(), 1) }";
+    let files = [("src/lib.rs", &*library("")), ("tests/all.rs", tests)];
+    let example = course(REQUIREMENTS, &files);
+    let checks = "/// R1: it takes few steps.
+        #[budget(count, unit = \"steps\", size = 1)]
+        fn steps() -> u32 { lists::steps() }";
+    example.write("course/exercises/lists", &[("checks.rs", checks)]);
+    let hanging = library("loop { std::thread::park() }");
+    example.write("uploads/ada/lists", &[("src/lib.rs", &hanging)]);
+
+    let run = |arguments: &str| example.run(arguments).expect(0).stdout;
+    let verdict = || {
+        example.card("uploads/ada").checks()["budget/steps"]
+            .0
+            .to_owned()
+    };
+    let rubric = example.set_limits("steps=5");
+    run("cohort uploads --output class");
+    assert_eq!(verdict(), "not_run");
+
+    let rubric = format!("{rubric}[budget_needs]\n'budget/steps' = ['spec/counts']\n");
+    example.write("course/rubrics", &[("lists.toml", &rubric)]);
+    assert_contains(&run("rescore class"), "Grading 1 upload again");
+
+    let applied = run("rescore class --apply");
+    assert!(!applied.contains("Grading"), "{applied}");
+    assert_contains(&applied, "mean 66.");
+    assert_eq!(verdict(), "passed");
+}
