@@ -24,7 +24,7 @@ use std::time::Instant;
 
 use crate::launcher::Launcher;
 use crate::reason::Reason;
-use crate::timeouts::{Hang, HangReport, Timeouts};
+use crate::timeouts::{HangReport, Timeouts};
 use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};
 
@@ -130,12 +130,7 @@ impl Bench {
             Err(BenchError::SlowSetup) => {
                 Outcome::unmeasured(Status::Inconclusive, SLOW_SETUP.to_owned())
             }
-            Err(BenchError::CpuLimit { .. }) => {
-                let hang = HangReport::new(Hang::Busy, self.candidate.timeouts, false);
-                reason = Some(explain_hang(budget, hang));
-                Outcome::unmeasured(Status::TimedOut, hang.to_string())
-            }
-            Err(BenchError::Hung(hang)) => {
+            Err(BenchError::CpuLimit { hang, .. } | BenchError::Hung(hang)) => {
                 reason = Some(explain_hang(budget, hang));
                 Outcome::unmeasured(Status::TimedOut, hang.to_string())
             }

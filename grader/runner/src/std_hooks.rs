@@ -5,13 +5,18 @@
 //! a runner. `compile/std_hooks.rs.in` has the redirections.
 
 use std::cell::Cell;
+use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 /// The longest sleep that is skipped. A longer sleep stays a wait that a report can name.
 const MAX_SKIPPED_SLEEP: Duration = Duration::from_secs(10);
 
+/// The text on standard error which tells the judge that a workload prints.
+pub const PRINT_NOTICE: &str = "\u{1e}printing\n";
+
 static ARE_PRINTS_DISCARDED: AtomicBool = AtomicBool::new(false);
+static IS_NOTICE_DUE: AtomicBool = AtomicBool::new(false);
 /// The total time of all skipped sleeps, in nanoseconds.
 static SKIPPED_NANOS: AtomicU64 = AtomicU64::new(0);
 
@@ -19,14 +24,26 @@ thread_local! {
     static IS_CLOCK_PAUSED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Sets the answer of [`are_prints_discarded`].
+/// Sets whether `print!`, `eprint!` and their relatives only evaluate their arguments.
 pub fn set_prints_discarded(are_discarded: bool) {
     ARE_PRINTS_DISCARDED.store(are_discarded, Relaxed);
 }
 
-/// Returns whether `print!`, `eprint!` and their relatives only evaluate their arguments.
-pub fn are_prints_discarded() -> bool {
-    ARE_PRINTS_DISCARDED.load(Relaxed)
+/// Makes the next print that is not discarded write [`PRINT_NOTICE`] first.
+pub fn announce_next_print() {
+    IS_NOTICE_DUE.store(true, Relaxed);
+}
+
+/// Starts a print. Returns `false` if the print is to be discarded.
+pub fn begin_print() -> bool {
+    if ARE_PRINTS_DISCARDED.load(Relaxed) {
+        return false;
+    }
+
+    if IS_NOTICE_DUE.swap(false, Relaxed) {
+        let _ = io::stderr().write_all(PRINT_NOTICE.as_bytes());
+    }
+    true
 }
 
 /// Lets `time` pass at once on the standard library's clocks, if this thread runs on a paused clock.

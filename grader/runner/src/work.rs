@@ -65,6 +65,8 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
         return Ok(());
     };
 
+    std_hooks::announce_next_print();
+
     let mut current: Option<Prepared> = None;
     while let Some(request) = wire::receive(&mut channel.requests, MAX_FRAME_BYTES)? {
         // Printing is a cost of the measured operation, but must not hold up the set-up.

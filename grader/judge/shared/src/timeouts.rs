@@ -97,6 +97,7 @@ pub struct HangReport {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Activity {
     Running,
+    Printing,
     Sleeping,
     Waiting,
     Deadlocked,
@@ -115,6 +116,14 @@ impl HangReport {
         };
         Self { activity, limit_ms }
     }
+
+    /// Describes a process that has printed until it reached the limits `timeouts`.
+    pub fn of_printing(timeouts: Timeouts) -> Self {
+        Self {
+            activity: Activity::Printing,
+            limit_ms: timeouts.cpu_ms,
+        }
+    }
 }
 
 impl fmt::Display for HangReport {
@@ -124,6 +133,10 @@ impl fmt::Display for HangReport {
             Activity::Running => write!(
                 f,
                 "still running at the CPU time limit of {limit} ms (look for an endless loop or very slow code)"
+            ),
+            Activity::Printing => write!(
+                f,
+                "it prints, and reaches the CPU time limit of {limit} ms (printing is slow: remove the prints, then try again)"
             ),
             Activity::Sleeping => write!(
                 f,

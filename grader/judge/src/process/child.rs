@@ -131,6 +131,9 @@ impl Process {
     /// Describes the `hang` that ended the last call of [`Self::receive`]. The report names the
     /// limits `timeouts`.
     pub(crate) fn report_hang(&self, hang: Hang, timeouts: Timeouts) -> HangReport {
+        if hang == Hang::Busy && self.pipes.has_print_notice {
+            return HangReport::of_printing(timeouts);
+        }
         HangReport::new(hang, timeouts, self.has_sleeping_thread)
     }
 

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use runner::std_hooks::PRINT_NOTICE;
 use runner::{os_error, wire};
 use serde::Serialize;
 
@@ -36,6 +37,8 @@ pub(super) struct Pipes {
     unsent: Vec<u8>,
     /// The replies that have been read.
     pub frames: Frames,
+    /// Whether the runner has announced that its workload prints.
+    pub has_print_notice: bool,
     stderr_tail: Vec<u8>,
     stderr_limit: usize,
     buffer: Box<[u8]>,
@@ -50,6 +53,7 @@ impl Pipes {
             stderr: child.stderr.take(),
             unsent: Vec::new(),
             frames: Frames::default(),
+            has_print_notice: false,
             stderr_tail: Vec::new(),
             stderr_limit: STDERR_TAIL_BYTES,
             buffer: vec![0; BUFFER_BYTES].into_boxed_slice(),
@@ -136,6 +140,9 @@ impl Pipes {
                 if os_error::is_reported(bytes) {
                     os_error::report();
                 }
+
+                // No print of the submission precedes the notice.
+                self.has_print_notice |= bytes.starts_with(PRINT_NOTICE.as_bytes());
 
                 self.stderr_tail.extend_from_slice(bytes);
                 let surplus = self.stderr_tail.len().saturating_sub(self.stderr_limit);

@@ -50,7 +50,7 @@ impl Batch {
 /// A process that runs workloads, started when it is needed.
 pub(crate) struct BenchProcess {
     launcher: Launcher,
-    pub timeouts: Timeouts,
+    timeouts: Timeouts,
     /// Iterations since the workload was set up.
     pub iterations_since_setup: u64,
     /// Whether each iteration of the workload takes a new input.
@@ -226,11 +226,19 @@ impl BenchProcess {
             Err(termination) => {
                 // The process is not put back, so it is dropped and thereby killed.
                 self.cpu_of_ended_processes += process.cpu();
-                Err(match termination {
-                    Termination::Hung(hang @ (Hang::Idle | Hang::Deadlock)) => {
-                        BenchError::Hung(process.report_hang(hang, self.timeouts))
-                    }
-                    _ => termination_error(termination, request, cpu),
+                let Termination::Hung(hang) = termination else {
+                    return Err(termination_error(termination));
+                };
+
+                let report = process.report_hang(hang, self.timeouts);
+                Err(match (hang, request) {
+                    (Hang::Busy, &WorkRequest::Run { iterations }) => BenchError::CpuLimit {
+                        cpu,
+                        iterations,
+                        hang: report,
+                    },
+                    (Hang::Busy, _) => BenchError::SlowSetup,
+                    (Hang::Idle | Hang::Deadlock, _) => BenchError::Hung(report),
                 })
             }
         }
@@ -253,15 +261,9 @@ fn invalid_reply() -> BenchError {
     BenchError::Crashed(Termination::InvalidReply)
 }
 
-/// Returns the error for a process that ended after spending `cpu` on `request`.
-fn termination_error(termination: Termination, request: &WorkRequest, cpu: Duration) -> BenchError {
+/// Returns the error for a process that ended without hanging.
+fn termination_error(termination: Termination) -> BenchError {
     let status = match termination {
-        Termination::Hung(Hang::Busy) => {
-            return match *request {
-                WorkRequest::Run { iterations } => BenchError::CpuLimit { cpu, iterations },
-                _ => BenchError::SlowSetup,
-            };
-        }
         Termination::OutOfMemory => Status::OutOfMemory,
         Termination::OutOfDisk(_) => Status::OutOfDisk,
         _ => return BenchError::Crashed(termination),

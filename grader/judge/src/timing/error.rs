@@ -29,6 +29,8 @@ pub enum BenchError {
         cpu: Duration,
         /// The iterations requested.
         iterations: u64,
+        /// The limit, and the activity at that limit.
+        hang: HangReport,
     },
 }
 

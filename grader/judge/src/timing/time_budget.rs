@@ -45,7 +45,11 @@ impl Bench {
     ) -> Result<Outcome, BenchError> {
         match self.measure_ratio(workload, size, limit) {
             // Whether very slow code times out depends on the host, so report it as over the limit.
-            Err(BenchError::CpuLimit { cpu, iterations }) => {
+            Err(
+                error @ BenchError::CpuLimit {
+                    cpu, iterations, ..
+                },
+            ) => {
                 let baseline = self
                     .baseline
                     .run(iterations)
@@ -56,7 +60,7 @@ impl Bench {
                         over_limit_message(limit, UNIT),
                     ))
                 } else {
-                    Err(BenchError::CpuLimit { cpu, iterations })
+                    Err(error)
                 }
             }
             other => other,

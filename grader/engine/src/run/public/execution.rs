@@ -238,11 +238,7 @@ impl Execution {
         let printed_bytes = self.outcome.stdout.len() + self.outcome.stderr.len();
         let was_active = hang == Hang::Busy || (hang == Hang::Idle && !self.has_sleeping_thread);
         if was_active && printed_bytes > HEAVY_OUTPUT_KIB << 10 {
-            let limit = timeouts.cpu_ms;
-            return format!(
-                "it printed over {HEAVY_OUTPUT_KIB} KiB, with a CPU time limit of {limit} ms \
-                 (printing is slow: remove the prints that run most often, then try again)"
-            );
+            return HangReport::of_printing(timeouts).to_string();
         }
         HangReport::new(hang, timeouts, self.has_sleeping_thread).to_string()
     }
