@@ -8,7 +8,7 @@ use crate::judge::concurrency::check_concurrent_deletions;
 use crate::judge::generators::{
     any_key, any_write, binary_value, ending_with, get_a, leader_request, read_keys, related_keys, set_a,
 };
-use crate::judge::in_cluster::InCluster;
+use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
 use crate::judge::{LONG_VALUE, check_each_response};
 
@@ -138,7 +138,10 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
     script.extend(requests_without_effect.clone());
     script.extend([isolate(LEADER), rejoin()]);
     script.extend(requests_without_effect);
-    property.every_in_cluster(vec![script], redirects_or_forwards)
+
+    // A success counts as a forwarded request only in a cluster that carries out its requests.
+    let verdict = property.every_in_cluster(vec![script], redirects_or_forwards);
+    property.require_progress(verdict, serves_requests())
 }
 
 /// Requires that a follower names the leader, unless the follower has the request carried out.
