@@ -11,7 +11,7 @@ use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::starters::portable_manifest::PortableManifest;
-use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::CheckId;
@@ -148,11 +148,11 @@ async fn grade_renamed(
     let cargo_tests = tests.filter(|test| test.program.is_some());
     let scope = Scope::Only(cargo_tests.map(|test| test.id.clone()).collect());
 
-    let stage = BuildStage::new(grader, &package);
+    let phase = BuildPhase::new(grader, &package);
     let mut builds = 0;
     loop {
         builds += 1;
-        let built = stage.build(renaming.apply(), BuildMode::Clean(&scope));
+        let built = phase.build(renaming.apply(), BuildMode::Clean(&scope));
         let rejected = match built.await? {
             Ok(build) => return build.run_checks(&scope, &grader.options).await,
             Err(rejected) => rejected,

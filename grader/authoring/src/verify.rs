@@ -1,6 +1,6 @@
 //! Checks that references, templates, mutants and samples get their expected results.
 //!
-//! Verification uses the same stages as grading. A course is valid if verification finds no
+//! Verification uses the same phases as grading. A course is valid if verification finds no
 //! problems. A weakness that an edit of a rubric can cause is a warning, never a problem.
 //!
 //! In these modules, a *case* is a [`VerifyCase`]: a crate together with the results that it must

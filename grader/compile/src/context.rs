@@ -12,7 +12,7 @@ use super::rustc::{BuildError, Builder, Executable, OUT};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_host::permissions;
-use moulinette_host::scheduler::{Queue, ScheduledSandbox, Scheduler, Stage};
+use moulinette_host::scheduler::{Phase, Queue, ScheduledSandbox, Scheduler};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::workdir::{Workdir, WorkdirError};
 use moulinette_model::crates::GeneralCrate;
@@ -113,7 +113,7 @@ impl Context {
         // Validating a built kit waits for a job slot like any other job. A build takes no slot,
         // because cargo schedules its own jobs.
         let kit = if is_built {
-            queue.run(Stage::Kit, validate_or_build).await?
+            queue.run(Phase::Kit, validate_or_build).await?
         } else {
             let exercise = package.exercise.id.clone();
             // Only kits with a judge take long enough to be worth a progress event.
@@ -121,7 +121,7 @@ impl Context {
                 env.observer.on(Event::KitQueued { exercise });
             }
             let _building = env.wait_for_builds(&package.exercise.id).await;
-            queue.run_now(Stage::Kit, validate_or_build).await?
+            queue.run_now(Phase::Kit, validate_or_build).await?
         };
 
         Ok(Self {
@@ -205,7 +205,7 @@ impl Context {
                 kit.inspect(|kit| context.env.share(kit))
             }
         };
-        if let Some(kit) = self.job(Stage::Kit, find).await {
+        if let Some(kit) = self.job(Phase::Kit, find).await {
             return Ok(kit);
         }
 
@@ -225,7 +225,7 @@ impl Context {
             kit.inspect(|kit| env.share(kit))
         };
         let _building = self.env.wait_for_builds(&exercise).await;
-        let built = self.queue.run_now(Stage::Kit, build).await;
+        let built = self.queue.run_now(Phase::Kit, build).await;
         built.map_err(|error| KitError::General {
             exercise,
             crates,
@@ -247,20 +247,20 @@ impl Context {
     /// Runs blocking `work` as a job of this exercise.
     pub async fn job<T: Send + 'static>(
         &self,
-        stage: Stage,
+        phase: Phase,
         work: impl FnOnce(&Self) -> T + Send + 'static,
     ) -> T {
         let context = self.clone();
         let job = move || {
             let exercise = context.package.exercise.id.clone();
-            let _span = tracing::debug_span!("job", %exercise, stage = %stage.name()).entered();
+            let _span = tracing::debug_span!("job", %exercise, phase = %phase.name()).entered();
             context.env.observer.on(Event::Entered {
                 exercise,
-                stage: stage.name(),
+                phase: phase.name(),
             });
             work(&context)
         };
-        self.queue.run(stage, job).await
+        self.queue.run(phase, job).await
     }
 
     /// Returns the sandbox for the current job's processes.

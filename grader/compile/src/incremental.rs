@@ -11,7 +11,7 @@ use judge_shared::disk::remove_tree;
 use super::context::{Context, PrepareError};
 use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir};
 use super::rustc::{BuildError, Builder, OUT};
-use moulinette_host::scheduler::{self, Stage};
+use moulinette_host::scheduler::{self, Phase};
 use moulinette_host::workdir::Workdir;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -68,7 +68,7 @@ impl Incremental {
                 DebugInfo::Without,
             )
         };
-        context.job(Stage::Build, job).await
+        context.job(Phase::Build, job).await
     }
 }
 

@@ -1,6 +1,6 @@
 //! Compiles submissions, and the prebuilt crates and programs that grading needs.
 //!
-//! Start with [`programs`], the build stage. It takes a [`context::Context`], which joins an
+//! Start with [`programs`], the build phase. It takes a [`context::Context`], which joins an
 //! exercise with its part of the [`kit`]: everything that cargo builds once for all submissions.
 //! It then calls [`rustc`] in the sandbox, to build two kinds of programs:
 //!

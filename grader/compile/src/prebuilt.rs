@@ -18,7 +18,7 @@ use super::rustc::{BuildError, Builder, Crates, Program, flags};
 use super::scaffold::{self, Parts};
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_host::{cache, permissions};
 
 /// The purpose of a program that is built from the reference, which decides the compiler flags.
@@ -172,14 +172,14 @@ fn install(built: &Path, path: &Path) -> io::Result<()> {
 /// returned context includes the reference's programs.
 pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Context, PrepareError> {
     let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
-    context.job(Stage::Kit, with_reference_programs).await
+    context.job(Phase::Kit, with_reference_programs).await
 }
 
 /// Builds the reference's runner, and adds its path to the kit of `context`. Only a replay needs
 /// that runner, but a handout has no reference to build the runner from later.
 pub async fn add_runner(context: &mut Context) -> Result<(), PrepareError> {
     if context.kit.judged.is_some() {
-        let program = context.job(Stage::Kit, runner).await?;
+        let program = context.job(Phase::Kit, runner).await?;
         Arc::make_mut(&mut context.kit).reference_runner = program.map(|it| it.path);
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! The build stage: compiles a submission into test programs, for public checks, and a runner, for
+//! The build phase: compiles a submission into test programs, for public checks, and a runner, for
 //! hidden checks and budgets.
 //!
 //! A *budget* is a check on performance, and a *bench* is a runner that has the workloads which
@@ -27,7 +27,7 @@ use crate::rustc::is_test_data;
 use moulinette_course::rust::placeholders;
 use moulinette_course::suite::Suite;
 use moulinette_course::suite::listing::TargetKind;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::ids::CheckKind;
@@ -108,7 +108,7 @@ pub async fn compile(
 ) -> Result<Built<Programs>, PrepareError> {
     let scope = scope.clone();
     let job = move |context: &Context| build_all(context, &admitted, &scope);
-    context.job(Stage::Build, job).await
+    context.job(Phase::Build, job).await
 }
 
 /// Like [`compile`] for public and hidden checks, but backtraces have line numbers.
@@ -119,7 +119,7 @@ pub async fn compile_for_debugging(
 ) -> Result<Built<Programs>, PrepareError> {
     let job =
         move |context: &Context| build_in_new_dir(context, &admitted, &scope, DebugInfo::With);
-    context.job(Stage::Build, job).await
+    context.job(Phase::Build, job).await
 }
 
 /// Returns the policy's findings and the compiler's warnings that [`compile`] would report, without
@@ -135,7 +135,7 @@ pub async fn lint(
             .crates(&admitted, Emit::Metadata)?;
         Ok(built.map(|(_, findings)| findings))
     };
-    context.job(Stage::Build, lint).await
+    context.job(Phase::Build, lint).await
 }
 
 /// Type-checks the code of `admitted`, and returns the file and the line of every error.
@@ -147,7 +147,7 @@ pub async fn locate_errors(
         let workdir = context.build_dir()?;
         Ok(context.builder(&workdir).locate_errors(&admitted)?)
     };
-    context.job(Stage::Build, check).await
+    context.job(Phase::Build, check).await
 }
 
 /// Compiles the submission `admitted`, which has passed the policy, into the programs for the

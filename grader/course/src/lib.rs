@@ -21,7 +21,7 @@
 //!
 //! The compiler's list of tests is kept in `tests.lock`, so that reading a catalog compiles
 //! nothing. If an assignment counts a part of an exercise, the catalog drops the other checks, and
-//! the stages see an ordinary, smaller exercise.
+//! the phases see an ordinary, smaller exercise.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The grading pipeline. [`Grader::grade`] runs the stages in [`Grader::run`], then scores.
+//! The grading pipeline. [`Grader::grade`] runs the phases in [`Grader::run`], then scores.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ mod summary;
 mod temporary_paths;
 mod uncompiled;
 
-pub use build::{Build, BuildMode, BuildStage};
+pub use build::{Build, BuildMode, BuildPhase};
 pub use error::GradeError;
 pub use grading::{ExerciseRun, Grading};
 pub use load::{Loaded, load};
@@ -73,7 +73,7 @@ impl Grader {
         Ok(grading.score(catalog, &catalog.rules))
     }
 
-    /// Runs the four stages before scoring (load, policy, build and run) on the submission that
+    /// Runs the four phases before scoring (load, policy, build and run) on the submission that
     /// `request` names, and returns the raw results of the exercises of `catalog`.
     pub async fn run(
         &self,
@@ -93,11 +93,11 @@ impl Grader {
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
-            let run_stages = |sources, options, queue| {
-                let stage = BuildStage::for_student(self, package, queue);
-                self.run_exercise(stage, sources, &Scope::All, options)
+            let run_phases = |sources, options, queue| {
+                let phase = BuildPhase::for_student(self, package, queue);
+                self.run_exercise(phase, sources, &Scope::All, options)
             };
-            let work = self.load_or_run(package, outcome, request, run_stages);
+            let work = self.load_or_run(package, outcome, request, run_phases);
             exercises.push(work.inspect_ok(|graded| progress.finish(graded)));
         }
         let graded = try_join_all(exercises).await?;
@@ -110,36 +110,36 @@ impl Grader {
     /// an error.
     async fn run_exercise(
         &self,
-        stage: BuildStage<'_>,
+        phase: BuildPhase<'_>,
         sources: Sources,
         scope: &Scope,
         options: RunOptions,
     ) -> Result<RunResults, RunError> {
-        let mut results = self.run_stages(&stage, sources, scope, &options).await?;
+        let mut results = self.run_phases(&phase, sources, scope, &options).await?;
         temporary_paths::remove(&mut results, &self.env.scratch);
         Ok(results)
     }
 
-    async fn run_stages(
+    async fn run_phases(
         &self,
-        stage: &BuildStage<'_>,
+        phase: &BuildPhase<'_>,
         sources: Sources,
         scope: &Scope,
         options: &RunOptions,
     ) -> Result<RunResults, RunError> {
         // 2. Policy: refuse sources that must not be built.
-        let admitted = match stage.admit(sources).await {
+        let admitted = match phase.admit(sources).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(refused),
         };
 
         // 3. Build: compile the sources and link them with the exercise's driver. A function that
         // does not compile becomes a placeholder, if the rubric allows that.
-        let (built, admitted) = stage.compile_deferring_errors(admitted, scope).await?;
+        let (built, admitted) = phase.compile_deferring_errors(admitted, scope).await?;
         let build = match built {
             Ok(build) => build,
             Err(mut rejected) => {
-                uncompiled::add_notes(&mut rejected, &admitted, stage.package);
+                uncompiled::add_notes(&mut rejected, &admitted, phase.package);
                 return Ok(rejected);
             }
         };
@@ -148,18 +148,18 @@ impl Grader {
         let checks = build.run_checks(scope, options);
         let lints = lints::run(&build.context, admitted.clone(), &build.programs, scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
-        uncompiled::add_notes(&mut results, &admitted, stage.package);
+        uncompiled::add_notes(&mut results, &admitted, phase.package);
 
         // Lints earn points only if the other checks show that the submission does more than the
         // starter.
         if let RunResults::Graded { checks, .. } = &mut results {
-            self.require_progress(stage.package, &mut lints, checks)
+            self.require_progress(phase.package, &mut lints, checks)
                 .await?;
             checks.extend(lints);
 
             // Like shrinking, the search for the line of a panic only serves the report.
             if options.shrink {
-                panic_lines::add(stage, admitted, checks, options).await?;
+                panic_lines::add(phase, admitted, checks, options).await?;
             }
         }
         Ok(results)
@@ -173,8 +173,8 @@ impl Grader {
         sources: Sources,
         scope: &Scope,
     ) -> Result<RunResults, RunError> {
-        let stage = BuildStage::new(self, package);
-        self.run_exercise(stage, sources, scope, self.options.clone())
+        let phase = BuildPhase::new(self, package);
+        self.run_exercise(phase, sources, scope, self.options.clone())
             .await
     }
 

@@ -1,4 +1,4 @@
-//! The run stage: public checks, hidden checks and performance budgets of a compiled submission.
+//! The run phase: public checks, hidden checks and performance budgets of a compiled submission.
 
 use std::ffi::OsString;
 
@@ -6,7 +6,7 @@ use futures_util::future::try_join_all;
 
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -186,7 +186,7 @@ async fn run_budgets(
             let job = move |context: &Context| {
                 performance::measure(context, &bench, &ids, &env, &own_files)
             };
-            context.job(Stage::Budgets, job).await
+            context.job(Phase::Budgets, job).await
         }
     }
 }

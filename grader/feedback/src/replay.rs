@@ -8,7 +8,7 @@ use moulinette_compile::programs::Built;
 use moulinette_compile::rustc::{Executable, TestRejected};
 use moulinette_course::catalog::Package;
 use moulinette_course::manifest::Manifest;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
 pub use moulinette_engine::run::replay::Replayed;
 use moulinette_engine::run::{self, RunError};
 use moulinette_model::check::CheckInfo;
@@ -104,12 +104,12 @@ impl Replay {
             CheckKind::Budget => BuildMode::Clean(&scope),
             _ => BuildMode::Debug(&scope),
         };
-        let stage = BuildStage::new(grader, package);
-        let admitted = match stage.admit(sources.clone()).await {
+        let phase = BuildPhase::new(grader, package);
+        let admitted = match phase.admit(sources.clone()).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(Err(refused)),
         };
-        let Build { context, programs } = match stage.compile(admitted, mode).await? {
+        let Build { context, programs } = match phase.compile(admitted, mode).await? {
             Ok(build) => build,
             Err(rejected) => return Ok(Err(rejected)),
         };

@@ -69,7 +69,7 @@ pub fn available_cpus() -> usize {
 
 /// The kind of work that a job does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Stage {
+pub enum Phase {
     /// Reading a submission.
     Load,
     /// Applying the policy.
@@ -84,7 +84,7 @@ pub enum Stage {
     Budgets,
 }
 
-impl Stage {
+impl Phase {
     /// Returns the name used in progress messages and in the scorecard's `stages_ms`.
     pub fn name(self) -> &'static str {
         match self {
@@ -154,10 +154,10 @@ pub struct Queue {
 
 impl Queue {
     /// Waits for a job slot, then runs `work` on a blocking thread. The time that `work` takes is
-    /// added to the total of `stage`.
+    /// added to the total of `phase`.
     pub async fn run<T: Send + 'static>(
         &self,
-        stage: Stage,
+        phase: Phase,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
         let slot = self.dispatcher.acquire(Some(self.rank)).await;
@@ -166,8 +166,8 @@ impl Queue {
         // The slot is released when the work is done.
         tokio::select! {
             biased;
-            result = self.execute(stage, job.clone(), work) => result,
-            never = self.hold_until_dropped(slot, stage, &job) => never,
+            result = self.execute(phase, job.clone(), work) => result,
+            never = self.hold_until_dropped(slot, phase, &job) => never,
         }
     }
 
@@ -175,11 +175,11 @@ impl Queue {
     /// and for reading files.
     pub async fn run_now<T: Send + 'static>(
         &self,
-        stage: Stage,
+        phase: Phase,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
         let job = CurrentJob::new(&self.dispatcher);
-        self.execute(stage, job, work).await
+        self.execute(phase, job, work).await
     }
 
     /// Returns the milliseconds since the first job started.
@@ -190,7 +190,7 @@ impl Queue {
         }
     }
 
-    /// Returns the wall time of finished jobs in milliseconds, summed by stage.
+    /// Returns the wall time of finished jobs in milliseconds, summed by phase.
     pub fn stages_ms(&self) -> BTreeMap<&'static str, f64> {
         lock(&self.stages_ms).clone()
     }
@@ -206,10 +206,10 @@ impl Queue {
     }
 
     /// Runs `work` as `job` on a blocking thread, and adds the time that it takes to the total of
-    /// `stage`. Dropping the future cancels `job`.
+    /// `phase`. Dropping the future cancels `job`.
     async fn execute<T: Send + 'static>(
         &self,
-        stage: Stage,
+        phase: Phase,
         job: CurrentJob,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
@@ -227,14 +227,14 @@ impl Queue {
             Err(error) => resume_unwind(error.into_panic()),
         };
 
-        *lock(&self.stages_ms).entry(stage.name()).or_default() += milliseconds_since(started);
+        *lock(&self.stages_ms).entry(phase.name()).or_default() += milliseconds_since(started);
         *result.downcast().expect("`work` returns a `T`")
     }
 
     /// Holds `slot` for a running job, and never returns. A job that runs checks gives up the slot
     /// while its processes sleep, and takes a new slot when they wake up.
-    async fn hold_until_dropped<T>(&self, mut slot: Slot, stage: Stage, job: &CurrentJob) -> T {
-        if stage != Stage::Checks {
+    async fn hold_until_dropped<T>(&self, mut slot: Slot, phase: Phase, job: &CurrentJob) -> T {
+        if phase != Phase::Checks {
             return std::future::pending().await;
         }
 

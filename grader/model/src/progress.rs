@@ -1,4 +1,4 @@
-//! Progress events. The stages emit them and the command line displays them; no stage prints.
+//! Progress events. The phases emit them and the command line displays them; no phase prints.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -49,12 +49,12 @@ pub enum Event {
         /// The exercise.
         exercise: ExerciseId,
     },
-    /// Grading of an exercise entered a stage.
+    /// Grading of an exercise entered a phase.
     Entered {
         /// The exercise.
         exercise: ExerciseId,
-        /// The stage's name: `build`, `checks`, `budgets`.
-        stage: &'static str,
+        /// The phase's name: `build`, `checks`, `budgets`.
+        phase: &'static str,
     },
     /// The command `verify` has finished one more of its tasks for an exercise, such as checking a
     /// mutant.

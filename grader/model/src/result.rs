@@ -71,7 +71,7 @@ pub struct Session {
     pub wall_ms: f64,
     /// The number of parallel jobs.
     pub jobs: u32,
-    /// The total wall time of each stage, in milliseconds.
+    /// The total wall time of each phase, in milliseconds.
     pub stages_ms: BTreeMap<String, f64>,
     /// The compiler calls that were repeated, for the exercises that have any.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

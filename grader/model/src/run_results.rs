@@ -12,7 +12,7 @@ use super::repetition::Repetition;
 use super::timeouts::PeakTime;
 use super::verdict::{BROKEN_PROGRAM, Finding, Resource, Verdict};
 
-/// The results for one exercise, by the stage that grading reached.
+/// The results for one exercise, by the phase that grading reached.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "state")]
 pub enum RunResults {

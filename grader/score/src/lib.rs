@@ -1,6 +1,6 @@
 //! Turns the results of checks into points and marks.
 //!
-//! Scoring is the last stage of grading. It is a pure function from rubrics and run results to a
+//! Scoring is the last phase of grading. It is a pure function from rubrics and run results to a
 //! scorecard, so a class can be scored again under a new rubric without running anything.
 //!
 //! # Where to start

@@ -186,7 +186,7 @@ pub struct ExerciseScore {
     pub folder: String,
     /// The root file of the library.
     pub entry: String,
-    /// The stage that grading reached.
+    /// The phase that grading reached.
     pub state: State,
     /// Why the exercise was not graded, and the remedy. Present in the state `unfinished`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -301,7 +301,7 @@ pub struct CapScore {
     pub checks: Vec<CheckId>,
 }
 
-/// The stage that grading reached.
+/// The phase that grading reached.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]

@@ -12,8 +12,8 @@ const MAX_MAGNITUDE: f64 = 1e12;
 /// Returns the timings of a grading and of each of its exercises, rounded.
 pub(crate) fn of_session(session: &Session, results: &[&ExerciseResult<'_>]) -> Timing {
     let mut stages_ms = BTreeMap::new();
-    for (stage, ms) in &session.stages_ms {
-        stages_ms.insert(stage.clone(), rounded(*ms));
+    for (phase, ms) in &session.stages_ms {
+        stages_ms.insert(phase.clone(), rounded(*ms));
     }
 
     let mut exercises = BTreeMap::new();

@@ -1,6 +1,6 @@
 //! Turns a student's upload into sources that are ready to be compiled.
 //!
-//! These are the first two stages of grading. Everything that this crate reads is untrusted, so it
+//! These are the first two phases of grading. Everything that this crate reads is untrusted, so it
 //! bounds sizes, counts and nesting, and runs none of the code. A problem with the upload's
 //! contents becomes a finding or a note. Only a fault of the host is an error.
 //!

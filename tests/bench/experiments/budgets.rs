@@ -9,7 +9,7 @@ use moulinette_authoring::verify::case::VerifyCase;
 use moulinette_authoring::verify::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -212,8 +212,8 @@ pub(super) async fn compile(
     ids: &[CheckId],
 ) -> Result<Option<Build>> {
     let scope = Scope::Only(ids.to_vec());
-    let stage = BuildStage::new(grader, package);
-    Ok(stage.build(sources, BuildMode::Clean(&scope)).await?.ok())
+    let phase = BuildPhase::new(grader, package);
+    Ok(phase.build(sources, BuildMode::Clean(&scope)).await?.ok())
 }
 
 /// Measures the budgets `ids` once.

@@ -12,7 +12,7 @@ use tempfile::TempDir;
 
 use crate::support::{command, moulinette, repository, scratch};
 
-/// Delays before the signal, in milliseconds, spread over the stages of a grading.
+/// Delays before the signal, in milliseconds, spread over the phases of a grading.
 const DELAYS_MS: [u64; 8] = [0, 10, 60, 200, 500, 900, 1500, 3000];
 /// The time allowed for shutting down, even on a busy host.
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -65,7 +65,7 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
 
 #[test]
 #[ignore = "slow"]
-fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
+fn verbose_logs_each_command_and_the_scorecard_times_each_phase() {
     let outcome = grade(&fresh_submission(""), "-e ex26 -f json -v")
         .run()
         .expect(0);
@@ -76,10 +76,10 @@ fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
             outcome.stderr
         );
     }
-    for stage in ["load", "policy", "kit", "build", "checks"] {
+    for phase in ["load", "policy", "kit", "build", "checks"] {
         assert!(
-            outcome.json()["timing"]["stages_ms"][stage].is_number(),
-            "{stage}"
+            outcome.json()["timing"]["stages_ms"][phase].is_number(),
+            "{phase}"
         );
     }
 }

@@ -28,7 +28,7 @@ use moulinette_compile::kit::{CargoVerdict, Original};
 use moulinette_course::catalog::Package;
 
 use moulinette_engine::run::{RunError, RunOptions};
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -308,7 +308,7 @@ impl Failures {
             )
         };
         let queue = solution.grader.env.scheduler.queue();
-        let verdicts = queue.run_now(Stage::Kit, job).await?;
+        let verdicts = queue.run_now(Phase::Kit, job).await?;
         self.under_cargo.extend(verdicts);
         Ok(())
     }

@@ -12,7 +12,7 @@ use super::settings::{Need, Needs, Settings};
 use moulinette_compile::context::Context;
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase};
 use moulinette_model::ids::CheckId;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -95,8 +95,8 @@ impl<'a> Search<'a> {
         // fewer.
         let sources = reference::sources(course, &widest);
         let scope = Scope::Only(failures.iter().map(|check| check.id.clone()).collect());
-        let stage = BuildStage::new(grader, &widest);
-        let build = match stage.build(sources, BuildMode::Clean(&scope)).await? {
+        let phase = BuildPhase::new(grader, &widest);
+        let build = match phase.build(sources, BuildMode::Clean(&scope)).await? {
             Ok(build) => build,
             Err(rejected) => return Err(AdoptError::for_rejected_solution(rejected)),
         };

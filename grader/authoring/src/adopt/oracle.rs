@@ -8,7 +8,7 @@ use moulinette_compile::kit::{CargoBuild, Original};
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::ExerciseId;
 
 /// The codes of the compiler's errors for a use of an unstable feature.
@@ -28,7 +28,7 @@ pub(super) async fn build(
         env.kit
             .build_original(&env.course, &package, &env.toolchain, &original)
     };
-    let built = grader.env.scheduler.queue().run_now(Stage::Kit, job).await;
+    let built = grader.env.scheduler.queue().run_now(Phase::Kit, job).await;
     Ok(built.map_err(RunError::from)?)
 }
 

@@ -16,7 +16,7 @@ use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::Listing;
-use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listing};
+use moulinette_engine::grade::{self, Build, BuildMode, BuildPhase, Grader, listing};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -156,10 +156,10 @@ async fn add_listing(grader: &Grader, exercise: &mut NewExercise) -> Result<Cour
     let mut course = grader.env.course.clone();
     let unlisted = Package::unlisted(&course, id).map_err(TrialError::InvalidExercise)?;
 
-    let stage = BuildStage::new(grader, &unlisted);
-    let listed = listing::list_with_stage(grader, &unlisted, &stage).await;
+    let phase = BuildPhase::new(grader, &unlisted);
+    let listed = listing::list_with_phase(grader, &unlisted, &phase).await;
     if listed.is_err() {
-        let reached_limits = stage.reached_compiler_limits();
+        let reached_limits = phase.reached_compiler_limits();
         exercise.settings.raise_compiler_limits(&reached_limits);
     }
     let listing = listed?;
@@ -235,10 +235,10 @@ async fn build_solution(
     exercise: &mut NewExercise,
 ) -> Result<Build, AdoptError> {
     let sources = reference::sources(course, package);
-    let stage = BuildStage::new(grader, package);
-    let built = stage.build(sources, BuildMode::Clean(&Scope::All)).await;
+    let phase = BuildPhase::new(grader, package);
+    let built = phase.build(sources, BuildMode::Clean(&Scope::All)).await;
 
-    let reached_limits = stage.reached_compiler_limits();
+    let reached_limits = phase.reached_compiler_limits();
     exercise.settings.raise_compiler_limits(&reached_limits);
 
     match built? {

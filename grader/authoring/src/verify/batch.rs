@@ -10,7 +10,7 @@ use super::metamutant::{self, Metamutant};
 use moulinette_compile::programs::find_placeholders;
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::RunResults;
@@ -151,7 +151,7 @@ struct Batch<'a> {
 /// The binary into which the similar crates of one batch were compiled together.
 struct Binary<'a> {
     versions: Metamutant<'a>,
-    stage: BuildStage<'a>,
+    phase: BuildPhase<'a>,
     build: Build,
 }
 
@@ -211,20 +211,20 @@ impl<'a> Batch<'a> {
     /// binary. Leaves out members until the rest compile. Returns `None` if too few are left, or if
     /// no member is to blame for the failure.
     async fn build(&self) -> Result<Option<Binary<'a>>, RunError> {
-        let stage = BuildStage::new(self.grader, self.package);
+        let phase = BuildPhase::new(self.grader, self.package);
         let scope = self.scope();
 
         let mut versions = combine_variants(self.base, &self.members);
 
         while versions.len() >= MIN_MEMBERS {
-            match stage
+            match phase
                 .build(versions.sources(), BuildMode::Clean(&scope))
                 .await?
             {
                 Ok(build) => {
                     return Ok(Some(Binary {
                         versions,
-                        stage,
+                        phase,
                         build,
                     }));
                 }
@@ -263,7 +263,7 @@ impl Binary<'_> {
         if member.checks.is_some() {
             return Ok(Some(Vec::new()));
         }
-        let linted = self.stage.lint(member.sources.clone()).await?;
+        let linted = self.phase.lint(member.sources.clone()).await?;
         Ok(linted.ok())
     }
 }

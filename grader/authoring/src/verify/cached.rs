@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use moulinette_compile::context::Context;
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::{BuildPhase, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_model::scope::Scope;
@@ -29,8 +29,8 @@ pub(super) async fn with_kit<T: Serialize + DeserializeOwned>(
         return Ok(value);
     }
 
-    let stage = BuildStage::new(grader, package);
-    let value = compute(stage.context().await?).await?;
+    let phase = BuildPhase::new(grader, package);
+    let value = compute(phase.context().await?).await?;
     if let Some(cache) = &grader.cache {
         cache.insert_value(key, &value);
     }

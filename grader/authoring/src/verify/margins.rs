@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::Problem;
 use super::case::{Outcome, VerifyCase};
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -33,9 +33,9 @@ pub(super) async fn examine(
         return Ok(Vec::new());
     }
 
-    let stage = BuildStage::new(grader, package);
+    let phase = BuildPhase::new(grader, package);
     let mode = BuildMode::Clean(&Scope::WithoutBudgets);
-    if let Ok(build) = stage.build(case.sources.clone(), mode).await? {
+    if let Ok(build) = phase.build(case.sources.clone(), mode).await? {
         for _ in 0..REPETITIONS {
             let scope = Scope::Only(shortfalls.keys().cloned().collect());
             let results = build.run_checks(&scope, &grader.options).await?;

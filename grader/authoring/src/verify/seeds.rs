@@ -11,7 +11,7 @@ use super::case::{VerifyCase, count_whole_gradings};
 use super::{Problem, Selection, mutants, samples};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::RunResults;
@@ -153,11 +153,11 @@ async fn grade_on_seeds(
     case: &VerifyCase<'_>,
     seeds: u64,
 ) -> Result<Vec<RunResults>, RunError> {
-    let stage = BuildStage::new(grader, package);
+    let phase = BuildPhase::new(grader, package);
     let own_build = OnceCell::new();
 
     let runs = (1..=seeds).map(|seed| {
-        let stage = &stage;
+        let phase = &phase;
         let own_build = &own_build;
         async move {
             // This is `None` if no batch can run the case.
@@ -165,7 +165,7 @@ async fn grade_on_seeds(
                 return Ok(results);
             }
 
-            let compile = || stage.build(case.sources.clone(), BuildMode::Clean(&case.scope));
+            let compile = || phase.build(case.sources.clone(), BuildMode::Clean(&case.scope));
             let options = RunOptions {
                 seed,
                 ..grader.options.clone()

@@ -21,7 +21,7 @@ use moulinette_course::{Course, hash_file};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scope::Scope;
 
@@ -128,7 +128,7 @@ async fn run_cargo(
         }
     };
     let queue = grader.env.scheduler.queue();
-    let messages = queue.run_now(Stage::Kit, job).await?;
+    let messages = queue.run_now(Phase::Kit, job).await?;
 
     if let Some(cache) = &grader.cache
         && messages.is_empty()

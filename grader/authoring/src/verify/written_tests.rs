@@ -13,7 +13,7 @@ use super::case::VerifyCase;
 use moulinette_compile::programs::{Programs, find_placeholders};
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{self, RunError, RunOptions};
 use moulinette_feedback::replay::{TestCrate, TestProgram};
@@ -91,7 +91,7 @@ pub(super) async fn prove(
     let prover = Prover {
         grader,
         package,
-        stage: BuildStage::new(grader, package),
+        phase: BuildPhase::new(grader, package),
     };
     let jobs = mutants
         .iter()
@@ -170,7 +170,7 @@ fn proof_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
 struct Prover<'a> {
     grader: &'a Grader,
     package: &'a Package,
-    stage: BuildStage<'a>,
+    phase: BuildPhase<'a>,
 }
 
 impl Prover<'_> {
@@ -183,7 +183,7 @@ impl Prover<'_> {
 
         let scope = Scope::Only(self.hidden_checks(subject.case));
         let sources = subject.case.sources.clone();
-        let Ok(build) = self.stage.build(sources, BuildMode::Clean(&scope)).await? else {
+        let Ok(build) = self.phase.build(sources, BuildMode::Clean(&scope)).await? else {
             return Ok(None);
         };
         // A separate build has only one version, and ignores the number.
@@ -245,7 +245,7 @@ impl Prover<'_> {
         let Some(version) = self.build(mutant).await? else {
             return Ok(examination);
         };
-        let context = self.stage.context().await?;
+        let context = self.phase.context().await?;
         let (programs, options) = self.prepare(case, &version);
 
         for id in self.hidden_checks(case) {
@@ -320,7 +320,7 @@ impl Prover<'_> {
         // runner, the test appears twice in a row, but must be defined only once.
         tests.dedup();
 
-        let context = self.stage.context().await?;
+        let context = self.phase.context().await?;
         let test_crate = TestCrate::new(context, runner, &tests);
         let edition = "2024".to_owned();
         let program = match test_crate.compile(context, runner, edition).await? {
@@ -351,7 +351,7 @@ impl Prover<'_> {
     ) -> Result<Option<Problem>, RunError> {
         let offer = test_run.offer;
         let environment = test_run.version.environment();
-        let context = self.stage.context().await?;
+        let context = self.phase.context().await?;
         let confirmation = program
             .confirm(context, &offer.name, test_run.verdict, environment)
             .await?;

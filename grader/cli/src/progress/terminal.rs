@@ -121,8 +121,8 @@ impl Work {
             Event::KitFinished { exercise } => {
                 self.set_step(exercise, Urgency::Running, tr!("kit-ready"));
             }
-            Event::Entered { exercise, stage } => {
-                self.set_step(exercise, Urgency::Running, tr!(&format!("stage-{stage}")));
+            Event::Entered { exercise, phase } => {
+                self.set_step(exercise, Urgency::Running, tr!(&format!("phase-{phase}")));
             }
             Event::Verified {
                 exercise,
@@ -240,9 +240,9 @@ mod tests {
         name.parse().unwrap()
     }
 
-    fn enter(work: &mut Work, name: &str, stage: &'static str) {
+    fn enter(work: &mut Work, name: &str, phase: &'static str) {
         let exercise = id(name);
-        assert_eq!(work.update(Event::Entered { exercise, stage }), None);
+        assert_eq!(work.update(Event::Entered { exercise, phase }), None);
     }
 
     #[test]

@@ -131,7 +131,7 @@ pub struct Revision {
 /// The recorded mark of a student, with the attempt and the results that the mark came from.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// The stage that grading reached.
+    /// The phase that grading reached.
     pub status: Status,
     /// The overall mark and the marks of the exercises. Empty if the student has no mark.
     pub marks: Marks,

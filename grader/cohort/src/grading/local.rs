@@ -11,7 +11,7 @@ use crate::class::ClassError;
 use crate::disk::storage;
 use crate::{Class, CohortError, Record, Upload};
 use moulinette_course::catalog::Catalog;
-use moulinette_engine::grade::{BuildStage, Grader, Request};
+use moulinette_engine::grade::{BuildPhase, Grader, Request};
 use moulinette_engine::run::RunError;
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
@@ -154,10 +154,10 @@ impl Class {
         grader: &Grader,
         catalog: &Catalog,
     ) -> Result<(), RunError> {
-        let mut stages = BTreeMap::new();
+        let mut phases = BTreeMap::new();
         for (id, package) in &catalog.packages {
             if !package.exercise.general_crates.is_empty() {
-                stages.insert(id, BuildStage::new(grader, package));
+                phases.insert(id, BuildPhase::new(grader, package));
             }
         }
 
@@ -168,9 +168,9 @@ impl Class {
             };
             for (id, outcome) in submission.exercises {
                 if let LoadOutcome::Received(sources) = outcome
-                    && let Some(stage) = stages.get(&id)
+                    && let Some(phase) = phases.get(&id)
                 {
-                    stage.build_crates(sources).await?;
+                    phase.build_crates(sources).await?;
                 }
             }
         }

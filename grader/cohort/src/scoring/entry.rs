@@ -38,7 +38,7 @@ pub(crate) struct Entry<'a> {
 pub struct Row<'a> {
     /// The student.
     pub student: &'a Student,
-    /// The stage that grading reached.
+    /// The phase that grading reached.
     pub(crate) status: Status,
     /// The explanation of the status, which is empty for the status `graded`.
     pub(crate) reason: String,

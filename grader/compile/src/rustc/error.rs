@@ -85,7 +85,7 @@ pub enum BuildError {
     /// A tool that lints need, such as clippy, does not answer.
     #[error(transparent)]
     Tool(#[from] ToolchainError),
-    /// Code that only unit tests compile is against the policy. The build stage turns this error
+    /// Code that only unit tests compile is against the policy. The build phase turns this error
     /// into a refusal of the submission.
     #[error("the policy refuses code under `cfg(test)`")]
     Refused(Vec<Finding>),

@@ -209,7 +209,7 @@ impl Builder<'_> {
     }
 
     /// Like [`Self::submission`], but returns the compiled crates with all findings, including the
-    /// findings of the policy stage. The inner error is the final result of a submission that is
+    /// findings of the policy phase. The inner error is the final result of a submission that is
     /// refused or does not compile.
     pub(crate) fn crates(
         &self,

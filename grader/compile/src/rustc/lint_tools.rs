@@ -191,7 +191,7 @@ impl Builder<'_> {
         output: &Path,
         options: &ClippyOptions,
     ) -> Result<Checked, BuildError> {
-        // The build stage has already reported the compiler's own warnings.
+        // The build phase has already reported the compiler's own warnings.
         job.args.retain(|argument| argument != flags::MISSING_DOCS);
         job.args
             .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));

@@ -1,6 +1,6 @@
-//! The policy and build stages, which turn sources into programs that checks can run.
+//! The policy and build phases, which turn sources into programs that checks can run.
 //!
-//! Grading, watching, replaying and verifying all build through [`BuildStage`].
+//! Grading, watching, replaying and verifying all build through [`BuildPhase`].
 
 use sandbox::Termination;
 use tokio::sync::OnceCell;
@@ -16,17 +16,17 @@ use moulinette_compile::programs::{self, Built, Programs};
 use moulinette_compile::rustc::NotCompiled;
 use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
-use moulinette_host::scheduler::{Queue, Stage};
+use moulinette_host::scheduler::{Phase, Queue};
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
 
-/// The policy and build stages of one exercise, which can build any number of submissions.
+/// The policy and build phases of one exercise, which can build any number of submissions.
 ///
 /// The exercise's kit is prepared once, when it is first needed, so refused sources build no kit.
-pub struct BuildStage<'a> {
+pub struct BuildPhase<'a> {
     grader: &'a Grader,
     pub(super) package: &'a Package,
     pub(super) queue: Queue,
@@ -55,14 +55,14 @@ pub struct Build {
     pub programs: Programs,
 }
 
-impl<'a> BuildStage<'a> {
-    /// Creates the build stage of an exercise. Its jobs have a lower priority than the jobs of all
-    /// stages that were created earlier.
+impl<'a> BuildPhase<'a> {
+    /// Creates the build phase of an exercise. Its jobs have a lower priority than the jobs of all
+    /// phases that were created earlier.
     pub fn new(grader: &'a Grader, package: &'a Package) -> Self {
         Self::with_queue(grader, package, grader.env.scheduler.queue())
     }
 
-    /// Creates the build stage for work that gets a mark, whose jobs go through `queue`.
+    /// Creates the build phase for work that gets a mark, whose jobs go through `queue`.
     pub(super) fn for_student(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
         Self {
             defers_errors: package.rubric.verdict_rules().defers_errors,
@@ -134,7 +134,7 @@ impl<'a> BuildStage<'a> {
     pub async fn admit(&self, sources: Sources) -> Built<Admitted> {
         let exercise = self.package.exercise.clone();
         let scan = move || policy::scan(sources, &exercise);
-        let admitted = match self.queue.run(Stage::Policy, scan).await {
+        let admitted = match self.queue.run(Phase::Policy, scan).await {
             Admission::Admitted(admitted) => admitted,
             Admission::Refused(findings) => return Err(RunResults::Refused { findings }),
         };
@@ -240,7 +240,7 @@ impl<'a> BuildStage<'a> {
         Ok(())
     }
 
-    /// Returns the limits that have ended a compiler call of this stage so far.
+    /// Returns the limits that have ended a compiler call of this phase so far.
     pub fn reached_compiler_limits(&self) -> Vec<Termination> {
         let Some(context) = self.context.get() else {
             return Vec::new();

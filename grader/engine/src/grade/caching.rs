@@ -1,4 +1,4 @@
-//! Skips the stages of an exercise whose results are cached, or are being computed already.
+//! Skips the phases of an exercise whose results are cached, or are being computed already.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -78,7 +78,7 @@ impl Grader {
     }
 
     /// Returns the cached results of the exercise `package` for one submission. If there are none,
-    /// calls `stages` to build the exercise's sources and run the checks, and caches the results.
+    /// calls `phases` to build the exercise's sources and run the checks, and caches the results.
     ///
     /// If the request is cancelled or reaches its deadline first, the results are `Unfinished` and
     /// are not cached.
@@ -90,7 +90,7 @@ impl Grader {
         package: &'a Package,
         outcome: Option<&LoadOutcome>,
         request: &Request,
-        stages: impl FnOnce(Sources, RunOptions, Queue) -> F,
+        phases: impl FnOnce(Sources, RunOptions, Queue) -> F,
     ) -> Result<Graded<'a>, RunError> {
         // The exercise's jobs go through this queue, which measures their time for `Graded::timed`.
         let queue = self.env.scheduler.queue();
@@ -116,7 +116,7 @@ impl Grader {
             None => {
                 // Concurrent requests with the same key share one run. The results count as
                 // `cached` for the requests that only waited for that run.
-                let run = |options| stages(sources.clone(), options, queue.clone());
+                let run = |options| phases(sources.clone(), options, queue.clone());
                 self.run_once(package, key, request, run).await?
             }
         };

@@ -4,14 +4,14 @@
 //! [`moulinette_compile::deferral`] for the edits.
 
 use super::build::{findings_of, shorten_errors};
-use super::{Build, BuildMode, BuildStage};
+use super::{Build, BuildMode, BuildPhase};
 use crate::run::RunError;
 use moulinette_compile::deferral::remove_broken_code;
 use moulinette_compile::diagnostics::MAX_SHOWN_ERRORS;
 use moulinette_compile::programs::Built;
 use moulinette_compile::{program_stand_in, reference};
 use moulinette_course::suite::COMPILES;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
@@ -22,9 +22,9 @@ use moulinette_submission::policy::{Admitted, RemovedCode, RemovedPart};
 /// The most times that work is edited and compiled again.
 const MAX_ROUNDS: usize = 16;
 
-impl BuildStage<'_> {
+impl BuildPhase<'_> {
     /// Like [`Self::compile`], but removes the functions, imports and `mod` lines that do not
-    /// compile, if this stage defers errors. Also returns the sources that the result belongs to.
+    /// compile, if this phase defers errors. Also returns the sources that the result belongs to.
     pub(super) async fn compile_deferring_errors(
         &self,
         submitted: Admitted,
@@ -107,7 +107,7 @@ impl BuildStage<'_> {
     /// Returns `admitted` without the code that has `errors`, or `None` if no code can be removed.
     async fn edit(&self, mut admitted: Admitted, errors: Vec<CompileError>) -> Option<Admitted> {
         let job = move || remove_broken_code(&mut admitted, &errors).then_some(admitted);
-        self.queue.run(Stage::Build, job).await
+        self.queue.run(Phase::Build, job).await
     }
 }
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use futures_util::future::try_join_all;
 
-use super::{BuildStage, Grader};
+use super::{BuildPhase, Grader};
 use crate::run::{RunError, answers};
 use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::Kit;
@@ -14,7 +14,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::suite::listing::Listing;
 use moulinette_host::cache;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::ExerciseId;
 
 mod file_use;
@@ -64,24 +64,24 @@ pub async fn complete(
 /// Returns the text of `tests.lock` for an exercise whose tests are not listed yet, from
 /// [`Package::unlisted`]. The text is cached in the kit.
 async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
-    let stage = BuildStage::new(grader, package);
-    list_with_stage(grader, package, &stage).await
+    let phase = BuildPhase::new(grader, package);
+    list_with_phase(grader, package, &phase).await
 }
 
 /// Returns the text of the exercise's `tests.lock`, from the copy cached in the kit or else by
 /// building and running the reference's tests. This is like [`list`], but compiles with the
-/// caller's `stage`, which must be a stage for `package`.
-pub async fn list_with_stage(
+/// caller's `phase`, which must be a phase for `package`.
+pub async fn list_with_phase(
     grader: &Grader,
     package: &Package,
-    stage: &BuildStage<'_>,
+    phase: &BuildPhase<'_>,
 ) -> Result<String, RunError> {
     let env = &grader.env;
     if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {
         return Ok(text);
     }
 
-    let context = stage.context().await?;
+    let context = phase.context().await?;
 
     // If the tests do not compile, the reference is broken, since no submission is involved.
     let text = match list_tests_and_files(context).await {
@@ -114,7 +114,7 @@ pub async fn list_with_stage(
 /// Builds an exercise's listing: asks the compiler for the reference's tests, observes which files
 /// the tests use, and records the reference's output for the cases that state no expected result.
 async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
-    let mut listing = context.job(Stage::Build, suite::list).await?;
+    let mut listing = context.job(Phase::Build, suite::list).await?;
     listing.files = file_use::observe(context, &mut listing).await?;
     answers::record(context, &mut listing).await?;
     Ok(listing)

@@ -1,4 +1,4 @@
-//! The load stage: reads a submission and decides which exercises its scorecard lists.
+//! The load phase: reads a submission and decides which exercises its scorecard lists.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use super::error::GradeError;
 use super::request::Request;
 use moulinette_course::catalog::Catalog;
-use moulinette_host::scheduler::{Queue, Stage};
+use moulinette_host::scheduler::{Phase, Queue};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
@@ -21,7 +21,7 @@ pub struct Loaded {
     pub(super) submission: Submission,
 }
 
-/// Runs the load stage: reads the submission that `request` names. Returns the submission with a
+/// Runs the load phase: reads the submission that `request` names. Returns the submission with a
 /// copy of `catalog` that has only the exercises which the scorecard will list.
 pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeError> {
     let mut submission = match &request.loaded {
@@ -114,6 +114,6 @@ pub(super) async fn in_job(
     let catalog = Arc::clone(catalog);
     let request = request.clone();
     queue
-        .run_now(Stage::Load, move || load(&catalog, &request))
+        .run_now(Phase::Load, move || load(&catalog, &request))
         .await
 }

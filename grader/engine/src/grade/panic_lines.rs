@@ -11,7 +11,7 @@
 
 use futures_util::future::try_join_all;
 
-use super::build::{Build, BuildMode, BuildStage};
+use super::build::{Build, BuildMode, BuildPhase};
 use crate::run::reasons::{self, OwnFiles};
 use crate::run::{RunError, RunOptions, replay};
 use moulinette_model::ids::CheckKind;
@@ -27,14 +27,14 @@ const MAX_CHECKS: usize = 32;
 /// The line that the standard library prints before it aborts for a panic.
 const ABORT_NOTICE: &str = "thread caused non-unwinding panic";
 
-/// Adds the student's line to the `checks` whose panic lacks it. `stage` has built the submission
+/// Adds the student's line to the `checks` whose panic lacks it. `phase` has built the submission
 /// `admitted`, on which the checks ran with `options`.
 ///
 /// # Errors
 ///
 /// Fails on a fault of the host, so that results without their lines are not cached.
 pub(super) async fn add(
-    stage: &BuildStage<'_>,
+    phase: &BuildPhase<'_>,
     admitted: Admitted,
     checks: &mut [CheckRecord],
     options: &RunOptions,
@@ -42,7 +42,7 @@ pub(super) async fn add(
     let mut sources = admitted.sources().all_files().into_values();
     let can_abort = sources.any(|text| text.contains("extern") || text.contains("Drop"));
 
-    let suite = &stage.context().await?.package.suite;
+    let suite = &phase.context().await?.package.suite;
     let may_have_aborted = |check: &CheckRecord| {
         let is_cargo_test = check.id.kind() == CheckKind::Spec;
         can_abort && is_cargo_test && check.verdict == Verdict::Crashed
@@ -59,7 +59,7 @@ pub(super) async fn add(
     }
 
     let scope = Scope::Only(lacking.iter().map(|check| check.id.clone()).collect());
-    let Ok(build) = stage.compile(admitted, BuildMode::Debug(&scope)).await? else {
+    let Ok(build) = phase.compile(admitted, BuildMode::Debug(&scope)).await? else {
         return Ok(());
     };
 

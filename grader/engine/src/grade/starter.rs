@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tokio::sync::OnceCell;
 
-use super::{BuildMode, BuildStage, Grader};
+use super::{BuildMode, BuildPhase, Grader};
 use crate::run::{RunError, lints};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
@@ -118,12 +118,12 @@ impl Grader {
             return Ok(RunResults::Missing);
         }
 
-        let stage = BuildStage::new(self, package);
-        let admitted = match stage.admit(sources).await {
+        let phase = BuildPhase::new(self, package);
+        let admitted = match phase.admit(sources).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(refused),
         };
-        match stage.compile(admitted, BuildMode::Clean(scope)).await? {
+        match phase.compile(admitted, BuildMode::Clean(scope)).await? {
             Ok(build) => build.run_checks(scope, &self.options).await,
             Err(rejected) => Ok(rejected),
         }

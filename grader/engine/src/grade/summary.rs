@@ -1,4 +1,4 @@
-//! Collects the input of the score stage: results, digests, timings and the state of the sandbox.
+//! Collects the input of the score phase: results, digests, timings and the state of the sandbox.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,7 +65,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Ends a grading: combines the results of all exercises, `graded`, into the input of the score
-    /// stage. Adds the session, which holds the facts about the whole grading, such as the
+    /// phase. Adds the session, which holds the facts about the whole grading, such as the
     /// toolchain, the seed, the digests and the timing.
     pub(super) fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
         let stages_ms = self.total_stages_ms(&graded);
@@ -123,15 +123,15 @@ impl<'a> Summary<'a> {
         versions
     }
 
-    /// Returns the total time of each stage in milliseconds, over the jobs of all `exercises` and
+    /// Returns the total time of each phase in milliseconds, over the jobs of all `exercises` and
     /// the jobs that concern the whole submission.
     fn total_stages_ms(&self, exercises: &[Graded<'_>]) -> BTreeMap<String, f64> {
         let shared = self.queue.stages_ms();
         let of_exercises = exercises.iter().flat_map(|graded| &graded.stages_ms);
 
         let mut totals = BTreeMap::new();
-        for (stage, ms) in of_exercises.chain(&shared) {
-            *totals.entry((*stage).to_owned()).or_default() += ms;
+        for (phase, ms) in of_exercises.chain(&shared) {
+            *totals.entry((*phase).to_owned()).or_default() += ms;
         }
         totals
     }

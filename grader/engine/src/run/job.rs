@@ -10,7 +10,7 @@ use super::{RunError, RunOptions, repeat};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
 use moulinette_host::isolation;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 
@@ -38,7 +38,7 @@ pub(super) async fn run_in_slot<T: Send + 'static>(
             options: &options,
         })
     };
-    context.job(Stage::Checks, job).await
+    context.job(Phase::Checks, job).await
 }
 
 impl CheckJob<'_> {

@@ -8,7 +8,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::lints::{self, Linted};
 use moulinette_compile::programs::Programs;
 use moulinette_course::catalog::Package;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::lint::{Lint, LintFinding, UNTOUCHED};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -58,7 +58,7 @@ pub async fn run(
         }
         Ok(records)
     };
-    context.job(Stage::Build, job).await
+    context.job(Phase::Build, job).await
 }
 
 /// Leaves a lint undecided, because the student has code in the path crate `name`. Lints read only

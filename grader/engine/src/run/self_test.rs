@@ -13,7 +13,7 @@ use super::{RunError, control};
 use moulinette_compile::context::Context;
 use moulinette_compile::harness;
 use moulinette_compile::rustc::{KnownTest, build_known_tests, known_tests, known_tests_digest};
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::ProcessLimits;
@@ -39,7 +39,7 @@ pub(crate) async fn require_pass(context: &Context) -> Result<(), RunError> {
         toolchain.self_test_once(&known_tests_digest(), || test_with_control(&owned))
     };
     PASSED
-        .get_or_try_init(|| context.queue.run(Stage::Kit, job))
+        .get_or_try_init(|| context.queue.run(Phase::Kit, job))
         .await?;
     Ok(())
 }

@@ -6,7 +6,7 @@ use super::error::{JudgeError, RunError};
 use super::judging;
 pub use judge_shared::wire::{Answers, StepUse, Study, Survey};
 use moulinette_compile::context::Context;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 
 /// Runs each of the hidden checks `names` on the reference, with many more inputs than a grading
 /// has, and returns a study of each check's answers. One judge process does all the work.
@@ -52,7 +52,7 @@ async fn ask_judge(
     count: usize,
 ) -> Result<Vec<Event>, RunError> {
     let job = move |context: &Context| run_judge(context, &request, count);
-    context.job(Stage::Checks, job).await
+    context.job(Phase::Checks, job).await
 }
 
 fn run_judge(context: &Context, request: &Request, count: usize) -> Result<Vec<Event>, RunError> {

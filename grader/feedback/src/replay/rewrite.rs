@@ -12,7 +12,7 @@ use moulinette_course::rust::source_edit::{Patch, bytes, patch};
 use moulinette_submission::sources::words;
 
 /// The name of the helper module of a test that `replay` writes, and of that module's folder in
-/// `tests/`. A student's library does not mention this name, so the load stage never reads the
+/// `tests/`. A student's library does not mention this name, so the load phase never reads the
 /// folder.
 pub(super) const SUPPORT_MODULE: &str = "replay_support";
 

@@ -15,7 +15,7 @@ use super::{starter_manifest, support};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{Executable, TestRejected};
 use moulinette_engine::run::RunError;
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::text::plain;
 use moulinette_model::verdict::Verdict;
@@ -112,7 +112,7 @@ impl TestCrate {
             let workdir = Arc::new(workdir);
             Ok(Ok(TestProgram(Arc::new(Executable { program, workdir }))))
         };
-        context.job(Stage::Build, job).await
+        context.job(Phase::Build, job).await
     }
 }
 
@@ -170,7 +170,7 @@ impl TestProgram {
         let tests = Arc::clone(&self.0);
         let name = name.to_owned();
         let job = move |context: &Context| run_test(context, &tests, &name, env);
-        let outcome = context.job(Stage::Checks, job).await?;
+        let outcome = context.job(Phase::Checks, job).await?;
 
         let printed = [outcome.stdout, outcome.stderr].concat();
         let output = String::from_utf8_lossy(&printed).into_owned();

@@ -8,7 +8,7 @@ use tokio::sync::Notify;
 
 use moulinette_compile::incremental::Incremental;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::streaming::Streaming;
 use moulinette_engine::run::{self, RunError, replay};
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -29,7 +29,7 @@ pub(super) struct Watched<'a> {
     grader: &'a Grader,
     package: &'a Package,
     show: &'a dyn Fn(Update<'_>),
-    stage: BuildStage<'a>,
+    phase: BuildPhase<'a>,
     incremental: Incremental,
     /// The last conclusive result of each check, even from a run that was cancelled later.
     history: RefCell<BTreeMap<CheckId, CheckRecord>>,
@@ -48,7 +48,7 @@ impl<'a> Watched<'a> {
             grader,
             package,
             show,
-            stage: BuildStage::new(grader, package),
+            phase: BuildPhase::new(grader, package),
             incremental: Incremental::default(),
             history: RefCell::default(),
             current_results: RefCell::default(),
@@ -87,12 +87,12 @@ impl<'a> Watched<'a> {
         started: Instant,
         show_failure: &dyn Fn(RunResults),
     ) -> Result<RunResults, RunError> {
-        let admitted = match self.stage.admit(sources).await {
+        let admitted = match self.phase.admit(sources).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(refused),
         };
         let mode = BuildMode::Incremental(&self.incremental);
-        let build = match self.stage.compile(admitted.clone(), mode).await? {
+        let build = match self.phase.compile(admitted.clone(), mode).await? {
             Ok(build) => build,
             Err(rejected) => return Ok(rejected),
         };
@@ -196,7 +196,7 @@ impl<'a> Watched<'a> {
     async fn run_budgets(&self, admitted: Admitted) -> Result<(), RunError> {
         let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
         let Ok(build) = self
-            .stage
+            .phase
             .compile(admitted, BuildMode::Clean(&budgets))
             .await?
         else {

@@ -63,7 +63,7 @@ fn older_queues_go_first() {
             queues
                 .iter()
                 .rev()
-                .map(|queue| queue.run(Stage::Build, Instant::now)),
+                .map(|queue| queue.run(Phase::Build, Instant::now)),
         );
         let (starts, ()) = tokio::join!(biased; jobs, async { drop(held) });
         assert!(starts.iter().rev().is_sorted());
@@ -73,20 +73,20 @@ fn older_queues_go_first() {
 #[test]
 fn only_a_sleeping_check_gives_up_its_slot_and_dropping_a_job_cancels_it() {
     let brief = Duration::from_millis(500);
-    for (stage, script, wait) in [
-        (Stage::Checks, "read line", TIMEOUT),
-        (Stage::Checks, "while :; do :; done", brief),
-        (Stage::Budgets, "read line", brief),
+    for (phase, script, wait) in [
+        (Phase::Checks, "read line", TIMEOUT),
+        (Phase::Checks, "while :; do :; done", brief),
+        (Phase::Budgets, "read line", brief),
     ] {
         with_one_slot(async |scheduler| {
             let queue = scheduler.queue();
             let second_ran = tokio::select! {
                 biased;
-                () = queue.run(stage, || run_until_cancelled(script)) => panic!("the first job ended"),
-                second = timeout(wait, queue.run(Stage::Build, || ())) => second.is_ok(),
+                () = queue.run(phase, || run_until_cancelled(script)) => panic!("the first job ended"),
+                second = timeout(wait, queue.run(Phase::Build, || ())) => second.is_ok(),
             };
             scheduler.drain().await;
-            assert_eq!(second_ran, wait == TIMEOUT, "{stage:?}: {script}");
+            assert_eq!(second_ran, wait == TIMEOUT, "{phase:?}: {script}");
             assert!(!scheduler.dispatcher.has_running_jobs());
         });
     }
@@ -103,7 +103,7 @@ fn joins_on_two_threads(slots: usize, enter: fn(fn() -> bool) -> bool) -> bool {
 
     let directory = tempfile::tempdir().unwrap();
     let scheduler = Scheduler::new(Some(slots), HostSlots::new(directory.path(), 0..slots));
-    block_on(scheduler.queue().run(Stage::Build, move || enter(join)))
+    block_on(scheduler.queue().run(Phase::Build, move || enter(join)))
 }
 
 #[test]

@@ -744,12 +744,12 @@ waiting-lock-process = waiting for another grader (process { $pid }), which hold
 waiting-lock-suspended = waiting for a suspended grader (process { $pid }), which holds `{ $path }`; resume it with `fg`, end it, or use another --cache-dir
 graded = graded
 graded-from-cache = unchanged, from the cache
-stage-load = load
-stage-policy = policy
-stage-kit = preparing the checks
-stage-build = build
-stage-checks = checks
-stage-budgets = budgets
+phase-load = load
+phase-policy = policy
+phase-kit = preparing the checks
+phase-build = build
+phase-checks = checks
+phase-budgets = budgets
 
 ## Watch
 

@@ -769,12 +769,12 @@ waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qu
 waiting-lock-suspended = en attente d'un correcteur suspendu (processus { $pid }), qui détient `{ $path }` ; relancez-le avec `fg`, arrêtez-le, ou utilisez un autre --cache-dir
 graded = noté
 graded-from-cache = inchangé, repris du cache
-stage-load = lecture
-stage-policy = règles
-stage-kit = préparation des vérifications
-stage-build = compilation
-stage-checks = vérifications
-stage-budgets = budgets
+phase-load = lecture
+phase-policy = règles
+phase-kit = préparation des vérifications
+phase-build = compilation
+phase-checks = vérifications
+phase-budgets = budgets
 
 ## Watch
 

@@ -75,7 +75,7 @@ fn every_message_is_defined_and_used() {
 
     let between_quotes = BTreeSet::from_iter(code.split('"'));
     for (id, _) in outline(Language::English) {
-        let is_computed = id.starts_with('.') || id.starts_with("stage-");
+        let is_computed = id.starts_with('.') || id.starts_with("phase-");
         assert!(
             is_computed || between_quotes.contains(id),
             "`{id}` is not used"

@@ -34,7 +34,7 @@ pub(super) struct ExerciseStats {
 /// The way in which the students of a group fail.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct FailurePattern {
-    /// The stage that grading reached.
+    /// The phase that grading reached.
     pub(super) state: State,
     /// The positions of the failed checks in [`ExerciseStats::checks`].
     pub(super) failed: Vec<usize>,

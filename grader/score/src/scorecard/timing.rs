@@ -18,7 +18,7 @@ pub struct Timing {
     pub wall_ms: f64,
     /// The number of parallel jobs.
     pub(crate) jobs: u32,
-    /// Durations of single stages, milliseconds.
+    /// Durations of single phases, milliseconds.
     pub(crate) stages_ms: BTreeMap<String, f64>,
     /// The timings of each exercise, by its ID.
     pub exercises: BTreeMap<ExerciseId, ExerciseTiming>,

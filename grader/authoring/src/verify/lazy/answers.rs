@@ -18,7 +18,7 @@ use super::types::Types;
 use crate::verify::function_bodies::Output;
 use moulinette_course::cases::{Case, Status};
 use moulinette_course::checks;
-use moulinette_engine::grade::BuildStage;
+use moulinette_engine::grade::BuildPhase;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::trace::STAMP_PREFIX;
 use moulinette_model::ids::CheckKind;
@@ -71,8 +71,8 @@ async fn record(subject: &Subject<'_>) -> Result<Vec<Run>, RunError> {
     let Subject {
         grader, package, ..
     } = subject;
-    let stage = BuildStage::new(grader, package);
-    let Ok(program) = Program::build(&stage, &subject.reference, &recorders).await? else {
+    let phase = BuildPhase::new(grader, package);
+    let Ok(program) = Program::build(&phase, &subject.reference, &recorders).await? else {
         return Ok(Vec::new());
     };
 

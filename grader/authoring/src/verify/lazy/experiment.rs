@@ -12,7 +12,7 @@ use super::solution::{self, Solution};
 use crate::verify::results::score_results;
 use moulinette_compile::programs::Built;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::{BuildPhase, Grader};
 use moulinette_engine::run::checks::record;
 use moulinette_engine::run::{JudgeError, RunError};
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -133,8 +133,8 @@ impl<'a> Experiment<'a> {
     /// Compiles the lazy bodies of `subject`. If they do not compile together, the inner error has
     /// the results of the failed build.
     pub(super) async fn prepare(subject: &'a Subject<'a>) -> Result<Built<Self>, RunError> {
-        let stage = BuildStage::new(subject.grader, subject.package);
-        let built = Program::build(&stage, &subject.reference, &subject.functions).await?;
+        let phase = BuildPhase::new(subject.grader, subject.package);
+        let built = Program::build(&phase, &subject.reference, &subject.functions).await?;
         let program = match built {
             Ok(program) => program,
             Err(failure) => return Ok(Err(failure)),
@@ -143,7 +143,7 @@ impl<'a> Experiment<'a> {
         let mut separate = BTreeMap::new();
         for index in 0..subject.functions.len() {
             if !program.bodies.contains_key(&index) {
-                separate.insert(index, compiling_bodies(subject, &stage, index).await?);
+                separate.insert(index, compiling_bodies(subject, &phase, index).await?);
             }
         }
 
@@ -269,13 +269,13 @@ fn passes_among(records: &[CheckRecord]) -> Passes {
 /// Returns the indices of the first few bodies of the function `index` that compile on their own.
 async fn compiling_bodies(
     subject: &Subject<'_>,
-    stage: &BuildStage<'_>,
+    phase: &BuildPhase<'_>,
     index: usize,
 ) -> Result<Vec<usize>, RunError> {
     let mut bodies = Vec::new();
     for body in 0..subject.functions[index].bodies.len() {
         let sources = subject.paste(&Solution::from([(index, body)]));
-        if stage.locate_errors(sources).await?.is_empty() {
+        if phase.locate_errors(sources).await?.is_empty() {
             bodies.push(body);
         }
         if bodies.len() == MAX_SEPARATE_BODIES {

@@ -10,7 +10,7 @@ use moulinette_compile::programs::Built;
 use moulinette_course::catalog::Package;
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::items;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::{BuildPhase, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::CheckId;
 use moulinette_model::rules::CourseRules;
@@ -40,8 +40,8 @@ impl Gap {
         grader: &Grader,
         package: &Package,
     ) -> Result<bool, RunError> {
-        let stage = BuildStage::new(grader, package);
-        let errors = stage.locate_errors(self.removed.clone()).await?;
+        let phase = BuildPhase::new(grader, package);
+        let errors = phase.locate_errors(self.removed.clone()).await?;
         Ok(!errors.is_empty())
     }
 }

@@ -10,7 +10,7 @@ use super::solution::Solution;
 use crate::verify::metamutant::{self, Change, Metamutant};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Built;
-use moulinette_engine::grade::{Build, BuildMode, BuildStage};
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase};
 use moulinette_engine::run::trace::Trace;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckId;
@@ -61,21 +61,21 @@ impl Program {
     /// Compiles the bodies of `functions` into the `reference`. If that fails, the inner error has
     /// the results of the failed build.
     pub(super) async fn build(
-        stage: &BuildStage<'_>,
+        phase: &BuildPhase<'_>,
         reference: &Sources,
         functions: &[Function],
     ) -> Result<Built<Self>, RunError> {
         // Drop the bodies that do not compile. Repeat, since some errors hide others.
         let mut versions = Metamutant::traced(reference, changes(functions));
         loop {
-            let errors = stage.locate_errors(versions.sources()).await?;
+            let errors = phase.locate_errors(versions.sources()).await?;
             if errors.is_empty() || !versions.leave_out(&errors) {
                 break;
             }
         }
 
         let mode = BuildMode::Clean(&Scope::WithoutBudgets);
-        let build = match stage.build(versions.sources(), mode).await? {
+        let build = match phase.build(versions.sources(), mode).await? {
             Ok(build) => build,
             Err(failure) => return Ok(Err(failure)),
         };

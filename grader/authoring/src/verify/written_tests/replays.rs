@@ -34,7 +34,7 @@ impl Prover<'_> {
             return Ok(None);
         }
 
-        let context = self.stage.context().await?;
+        let context = self.phase.context().await?;
         let (programs, options) = self.prepare(failure.case, mutant);
         let replayed = replay::with_output(context, &programs, id, Some(script), &options).await?;
 
@@ -80,7 +80,7 @@ impl Prover<'_> {
         let Some(version) = self.build(correct).await? else {
             return Ok(Vec::new());
         };
-        let context = self.stage.context().await?;
+        let context = self.phase.context().await?;
         let (programs, options) = self.prepare(correct.case, &version);
 
         let mut problems = Vec::new();

@@ -19,7 +19,7 @@ use moulinette_course::catalog::exercise_key;
 use moulinette_course::suite::Suite;
 use moulinette_course::suite::file_use::{FileUse, is_kept_by_test_crate};
 use moulinette_course::suite::listing::{Listed, Listing};
-use moulinette_host::scheduler::Stage;
+use moulinette_host::scheduler::Phase;
 use moulinette_model::ids::CheckId;
 
 /// Builds and runs the tests in `listing` on the reference, and returns which of the reference's
@@ -68,7 +68,7 @@ async fn observe_once(
         package: Arc::new(package),
         ..unlisted.clone()
     };
-    let built = context.job(Stage::Build, includes::of_reference).await?;
+    let built = context.job(Phase::Build, includes::of_reference).await?;
 
     // The public tests come first, because a file that they use is not secret.
     let observation = Observation::new(&context, &built);
@@ -312,7 +312,7 @@ impl<'a> Observation<'a> {
         let Built {
             public, solution, ..
         } = self.built;
-        let starter = self.context.job(Stage::Build, includes::of_starter).await?;
+        let starter = self.context.job(Phase::Build, includes::of_starter).await?;
 
         // Students need the outputs that the tests or the starter use. If the solution uses an
         // output too, only a string literal in the public tests shows that the tests use it.
