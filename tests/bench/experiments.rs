@@ -28,6 +28,7 @@ use crate::Result;
 
 pub mod added_faults;
 pub mod budgets;
+pub mod first_failure;
 pub mod gaps;
 pub mod guarantees;
 mod marks;

@@ -57,6 +57,8 @@ enum Command {
     Gaps(experiments::gaps::Gaps),
     /// Check that mutants which break a guarantee without a cap lose at least 5 points
     Guarantees(experiments::guarantees::Guarantees),
+    /// Check that the reports on 9 in 10 mutants start with a failure of the broken requirement
+    FirstFailure(experiments::first_failure::FirstFailure),
     /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
     Budgets(experiments::budgets::Budgets),
     /// Check that the mark of each reference never rises as it is slowed down
@@ -79,6 +81,7 @@ fn main() -> ExitCode {
         Command::AddedFaults(faults) => faults.run(),
         Command::Gaps(gaps) => gaps.run(),
         Command::Guarantees(guarantees) => guarantees.run(),
+        Command::FirstFailure(experiment) => experiment.run(),
         Command::Budgets(budgets) => budgets.run(),
         Command::Slowdown(slowdown) => slowdown.run(),
     };

@@ -43,6 +43,8 @@ pub struct Message {
     pub related: Vec<Span>,
     /// The texts of the message's `help:` lines.
     pub(crate) help: Vec<String>,
+    /// The texts of the message's `note:` lines.
+    pub(crate) notes: Vec<String>,
     /// The changes to the code that the compiler suggests.
     pub(crate) suggestions: Vec<Suggestion>,
 }

@@ -155,7 +155,7 @@ impl Grader {
 
             // Like shrinking, the search for the line of a panic only serves the report.
             if options.shrink {
-                panic_lines::add(stage, admitted, checks, options).await?;
+                stage.add_panic_lines(admitted, checks, options).await?;
             }
         }
         Ok(results)

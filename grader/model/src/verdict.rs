@@ -39,6 +39,12 @@ pub const REPLACED_FUNCTION: &str = "replaced-function";
 /// item as its argument `name`.
 pub const REMOVED_ITEM: &str = "removed-item";
 
+/// The rule of the compiler's warning that a future, a `Result` or a similar value is not used.
+pub const UNUSED_VALUE: &str = "unused_must_use";
+
+/// The ID of the message of such a warning about a future.
+pub const UNUSED_FUTURE: &str = "unused-future";
+
 /// The outcome of one check.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,

@@ -45,7 +45,10 @@ pub(crate) fn disarm(report: &str) -> String {
     let mut shown = String::with_capacity(report.len());
     for line in report.split_inclusive('\n') {
         let text = line.trim_start();
-        if text.starts_with("::") {
+
+        // With this mark the compiler names a second file. No command has a colon as its name.
+        let names_file = text.starts_with("::: ");
+        if text.starts_with("::") && !names_file {
             let indent = &line[..line.len() - text.len()];
             shown.push_str(indent);
             shown.push_str(": ");
@@ -193,6 +196,11 @@ mod tests {
             disarm(report),
             "a ::b\n  : :error title=x::y\n\t# #[group]z\n"
         );
+    }
+
+    #[test]
+    fn the_second_file_of_a_compiler_error_keeps_its_mark() {
+        assert_eq!(disarm("  ::: src/store.rs:2:1"), "  ::: src/store.rs:2:1");
     }
 
     #[test]

@@ -54,6 +54,7 @@ mod stages;
 mod terminal;
 mod values;
 mod view;
+mod warnings;
 pub mod watch;
 
 #[cfg(test)]

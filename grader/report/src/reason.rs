@@ -38,6 +38,8 @@ pub(crate) enum Label {
     Location,
     /// The line in the test.
     Test,
+    /// A warning of the compiler that may explain the failure.
+    Warning,
     /// The row continues the previous row.
     Continued,
     /// The row describes a turn that a thread took in a race, and shows no label.
@@ -80,6 +82,7 @@ impl Label {
             Self::Measured => tr!("label-measured"),
             Self::Location => tr!("label-location"),
             Self::Test => tr!("label-test"),
+            Self::Warning => tr!("label-warning"),
             Self::Continued | Self::Turn | Self::Remark => String::new(),
         }
     }

@@ -231,6 +231,11 @@ impl Mutant {
         &self.declared.name
     }
 
+    /// Returns the checks that the mutant must fail.
+    pub fn caught_by(&self) -> &[CheckId] {
+        &self.declared.caught_by
+    }
+
     /// Returns whether the mistake must violate an invariant.
     pub fn breaks_safety(&self) -> bool {
         self.declared.safety

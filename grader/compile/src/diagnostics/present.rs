@@ -7,7 +7,7 @@ use super::{Level, Message, Span, plain};
 use moulinette_model::locale::msg;
 use moulinette_model::message;
 use moulinette_model::run_results::CompileError;
-use moulinette_model::verdict::{Finding, FindingKind};
+use moulinette_model::verdict::{Finding, FindingKind, UNUSED_VALUE};
 
 /// Maximum number of errors shown. Later errors often follow from the first ones.
 pub const MAX_SHOWN_ERRORS: usize = 8;
@@ -30,6 +30,9 @@ const AWAIT_LABEL: &str = "await occurs here";
 
 /// The code of the error that a type has two methods with one name.
 const DUPLICATE_METHOD: &str = "E0592";
+
+/// The phrases of a `help:` line that only silences its warning.
+const SILENCING_PHRASES: [&str; 3] = ["let _ =", "#[allow(", "underscore"];
 
 /// Returns the errors among the compiler's `messages`, with their source excerpts. Paths
 /// are made relative to `directory`, which holds the student's files.
@@ -127,19 +130,23 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
 }
 
 /// Returns the text of a compiler warning with advice on how to fix it: our own advice for common
-/// lints, or else the compiler's first `help:` line, or else a general hint.
+/// lints, or else the compiler's first `help:` line, or else a general hint. No advice only silences
+/// the warning, because the warning may point at a bug.
 fn describe(warning: &Message) -> message::Message {
     let text = plain(&warning.text, MAX_FINDING_CHARS);
-    let remedy = match (warning.code.as_str(), warning.help.first()) {
+    let is_silencing = |help: &str| SILENCING_PHRASES.iter().any(|it| help.contains(it));
+    let help = warning.help.iter().find(|help| !is_silencing(help));
+
+    let remedy = match (warning.code.as_str(), help) {
         ("missing_docs", _) if text == UNDOCUMENTED_CRATE => return msg!("docs-of-crate"),
         ("missing_docs", _) => return msg!("docs-of-item", text = text),
+        (UNUSED_VALUE, _) => return describe_unused_value(warning),
         ("dead_code", _) => msg!("remedy-dead-code"),
         ("deprecated", _) => msg!("remedy-deprecated"),
         ("unreachable_code", _) => msg!("remedy-unreachable-code"),
         ("unreachable_patterns", _) => msg!("remedy-unreachable-pattern"),
         ("unused_assignments", _) => msg!("remedy-unused-assignment"),
         ("unused_imports", _) => msg!("remedy-unused-import"),
-        ("unused_must_use", _) => msg!("remedy-unused-result"),
         ("unused_mut", _) => msg!("remedy-unused-mut"),
         ("unused_variables", _) => msg!("remedy-unused-variable"),
         (_, Some(help)) => plain(help, MAX_FINDING_CHARS).into(),
@@ -147,6 +154,26 @@ fn describe(warning: &Message) -> message::Message {
         (name, None) => msg!("remedy-lint", name = name),
     };
     msg!("labelled", label = text, text = remedy)
+}
+
+/// Returns the text of a warning about a value that must be used, with the compiler's note on that
+/// value, and with advice.
+fn describe_unused_value(warning: &Message) -> message::Message {
+    let mut text = plain(&warning.text, MAX_FINDING_CHARS);
+
+    // Another note says where the lint is enabled.
+    let is_about_lint = |note: &str| note.contains("#[warn(") || note.contains("lint level");
+    if let Some(note) = warning.notes.iter().find(|note| !is_about_lint(note)) {
+        text = format!("{text}: {}", plain(note, MAX_FINDING_CHARS));
+    }
+
+    if text.contains("`.await`") {
+        msg!("unused-future", text = text)
+    } else if text.contains("`Result`") {
+        msg!("unused-result", text = text)
+    } else {
+        msg!("unused-value", text = text)
+    }
 }
 
 /// Returns the file, line and column of the most relevant location of a compiler `message` in the

@@ -245,6 +245,35 @@ fn errors_name_the_students_file() {
 }
 
 #[test]
+fn an_unused_value_gets_the_compilers_note_and_no_advice_to_silence_it() {
+    let lint_note = "`#[warn(unused_must_use)]` on by default";
+    let rows = [
+        (
+            "unused_must_use",
+            "needs `.await`",
+            "w: needs `.await`; add `.await`",
+        ),
+        (
+            "unused_must_use",
+            "this `Result`",
+            "w: this `Result`; handle the error",
+        ),
+        ("unused_must_use", lint_note, "w; use the value"),
+        ("dropping_references", lint_note, "w: see the documentation"),
+    ];
+
+    for (lint, note, start) in rows {
+        let message = Message {
+            help: vec!["use `let _ = ...` to ignore the resulting value".to_owned()],
+            notes: vec![note.to_owned()],
+            ..warning(lint, "w", "src/lib.rs")
+        };
+        let text = &findings(&[message], Path::new("/sub"))[0].message.text;
+        assert!(text.starts_with(start), "{text}");
+    }
+}
+
+#[test]
 fn warnings_become_findings_that_say_what_to_do() {
     let messages = [
         warning(

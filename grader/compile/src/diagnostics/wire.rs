@@ -13,7 +13,7 @@ pub const MAX_LINE_BYTES: usize = 1 << 20;
 /// Maximum length of the rendered text, in bytes.
 const MAX_RENDERED_BYTES: usize = 64 << 10;
 
-/// Maximum number of `help:` lines per message.
+/// Maximum number of `help:` lines, and of `note:` lines, per message.
 const MAX_HELPS: usize = 8;
 
 /// Texts that identify the notes about the file to which rustc writes a long type, and about the
@@ -157,11 +157,15 @@ impl<E: Expansion> RawMessage<E> {
 
         // The children are the `note:` and `help:` lines below the message.
         let mut help = Vec::new();
+        let mut notes = Vec::new();
         let mut related = Vec::new();
         let mut suggestions = Vec::new();
         for mut child in self.children {
             if child.level == "help" && help.len() < MAX_HELPS {
                 help.push(plain(&child.message, MAX_TEXT));
+            }
+            if child.level == "note" && notes.len() < MAX_HELPS {
+                notes.push(plain(&child.message, MAX_TEXT));
             }
 
             let is_machine_applicable = child
@@ -195,6 +199,7 @@ impl<E: Expansion> RawMessage<E> {
             spans: build_spans(self.spans, MAX_SPANS),
             related,
             help,
+            notes,
             suggestions,
         })
     }

@@ -28,6 +28,7 @@ fn error(code: &str, text: &str, bytes: Range<usize>) -> Message {
         spans: vec![span],
         related: vec![],
         help: vec![],
+        notes: vec![],
         suggestions: Vec::new(),
     }
 }

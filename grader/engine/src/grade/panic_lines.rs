@@ -27,45 +27,47 @@ const MAX_CHECKS: usize = 32;
 /// The line that the standard library prints before it aborts for a panic.
 const ABORT_NOTICE: &str = "thread caused non-unwinding panic";
 
-/// Adds the student's line to the `checks` whose panic lacks it. `stage` has built the submission
-/// `admitted`, on which the checks ran with `options`.
-///
-/// # Errors
-///
-/// Fails on a fault of the host, so that results without their lines are not cached.
-pub(super) async fn add(
-    stage: &BuildStage<'_>,
-    admitted: Admitted,
-    checks: &mut [CheckRecord],
-    options: &RunOptions,
-) -> Result<(), RunError> {
-    let mut sources = admitted.sources().all_files().into_values();
-    let can_abort = sources.any(|text| text.contains("extern") || text.contains("Drop"));
+impl BuildStage<'_> {
+    /// Adds the student's line to the `checks` whose panic lacks it. This stage has built the
+    /// submission `admitted`, on which the checks ran with `options`.
+    ///
+    /// # Errors
+    ///
+    /// Fails on a fault of the host, so that results without their lines are not cached.
+    pub async fn add_panic_lines(
+        &self,
+        admitted: Admitted,
+        checks: &mut [CheckRecord],
+        options: &RunOptions,
+    ) -> Result<(), RunError> {
+        let mut sources = admitted.sources().all_files().into_values();
+        let can_abort = sources.any(|text| text.contains("extern") || text.contains("Drop"));
 
-    let suite = &stage.context().await?.package.suite;
-    let may_have_aborted = |check: &CheckRecord| {
-        let is_cargo_test = check.id.kind() == CheckKind::Spec;
-        can_abort && is_cargo_test && check.verdict == Verdict::Crashed
-    };
+        let suite = &self.context().await?.package.suite;
+        let may_have_aborted = |check: &CheckRecord| {
+            let is_cargo_test = check.id.kind() == CheckKind::Spec;
+            can_abort && is_cargo_test && check.verdict == Verdict::Crashed
+        };
 
-    let mut lacking = Vec::from_iter(checks);
-    lacking.retain(|it| needs_backtrace(it) || may_have_aborted(it));
+        let mut lacking = Vec::from_iter(checks);
+        lacking.retain(|it| needs_backtrace(it) || may_have_aborted(it));
 
-    // Secret tests come last, so that their panics cannot change the report on another check.
-    lacking.sort_by_key(|it| suite.test(&it.id).is_some_and(|test| test.is_secret));
-    lacking.truncate(MAX_CHECKS);
-    if lacking.is_empty() {
-        return Ok(());
+        // Secret tests come last, so that their panics cannot change the report on another check.
+        lacking.sort_by_key(|it| suite.test(&it.id).is_some_and(|test| test.is_secret));
+        lacking.truncate(MAX_CHECKS);
+        if lacking.is_empty() {
+            return Ok(());
+        }
+
+        let scope = Scope::Only(lacking.iter().map(|check| check.id.clone()).collect());
+        let Ok(build) = self.compile(admitted, BuildMode::Debug(&scope)).await? else {
+            return Ok(());
+        };
+
+        let replays = lacking.into_iter().map(|it| add_line(&build, it, options));
+        try_join_all(replays).await?;
+        Ok(())
     }
-
-    let scope = Scope::Only(lacking.iter().map(|check| check.id.clone()).collect());
-    let Ok(build) = stage.compile(admitted, BuildMode::Debug(&scope)).await? else {
-        return Ok(());
-    };
-
-    let replays = lacking.into_iter().map(|it| add_line(&build, it, options));
-    try_join_all(replays).await?;
-    Ok(())
 }
 
 /// Runs `check` again with a `build` that has line numbers, and records the student's line.

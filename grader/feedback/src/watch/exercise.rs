@@ -103,6 +103,8 @@ impl<'a> Watched<'a> {
             finished = self.run_functional(&build, started, &too_slow) => finished?,
             () = too_slow.notified() => {}
         }
+        self.add_panic_lines(admitted.clone()).await?;
+
         if self.must_stop_early() {
             self.skip_remaining_checks();
         } else {
@@ -116,6 +118,18 @@ impl<'a> Watched<'a> {
         }
 
         Ok(self.to_results(&build, self.current_results.take()))
+    }
+
+    /// Adds the student's line to each result of the current run whose panic lacks that line.
+    async fn add_panic_lines(&self, admitted: Admitted) -> Result<(), RunError> {
+        let options = &self.grader.options;
+        let mut records = self.current_results.take();
+        self.stage
+            .add_panic_lines(admitted, &mut records, options)
+            .await?;
+
+        self.current_results.replace(records);
+        Ok(())
     }
 
     /// Returns the results so far, with a pass for each budget.

@@ -199,6 +199,7 @@ label-right = right:
 label-measured = measured:
 label-location = at:
 label-test = test:
+label-warning = warning:
 expected-working-code = working code, since only that earns a budget
 actual-needed-check-fails = this budget needs `{ $check }`, which did not pass
 actual-needed-check-undecided = this budget needs `{ $check }`, which is inconclusive
@@ -289,6 +290,7 @@ runtime-phrases =
     .equal-because = assertion `left != right` failed: { $message }
     .panic = panicked: { $text }
     .unwritten = `{ $function }` is not written yet
+    .broken = `{ $function }` does not compile
     .unavailable = unavailable: { $text }
     .not-equal = assertion `left == right` failed{ $text }
     .equal = assertion `left != right` failed{ $text }
@@ -798,11 +800,13 @@ remedy-unreachable-code = remove it, or fix the control flow before it
 remedy-unreachable-pattern = remove the arm, or move it before the one that covers it
 remedy-unused-assignment = remove the assignment, or read the value
 remedy-unused-import = remove the import
-remedy-unused-result = handle the value, or ignore it explicitly with `let _ =`
 remedy-unused-mut = remove `mut`
-remedy-unused-variable = use it, or let its name start with `_`
+remedy-unused-variable = check whether your code should use its value
 remedy-warning = fix this warning
 remedy-lint = see the documentation of the lint `{ $name }`
+unused-future = { $text }; add `.await`
+unused-result = { $text }; handle the error, or pass it on with `?`
+unused-value = { $text }; use the value
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }
 sandbox-incomplete = the sandbox was not complete: { $layers }

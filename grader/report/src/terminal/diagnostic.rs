@@ -137,7 +137,7 @@ impl<'c> Diagnostic<'c> {
         let mut draft = page.draft();
         for field in &fields {
             let max_rows = match field.label {
-                Label::Turn | Label::Remark => rows + 2,
+                Label::Turn | Label::Remark | Label::Warning => rows + 2,
                 Label::Rule => rows + 1,
                 _ => rows,
             };
@@ -160,7 +160,7 @@ impl<'c> Diagnostic<'c> {
         let style = match (field.label, self.verdict) {
             (_, Verdict::Passed) => PLAIN,
             (Label::Expected, _) => PASSED,
-            (Label::Actual, Verdict::Inconclusive) => WARNING,
+            (Label::Actual, Verdict::Inconclusive) | (Label::Warning, _) => WARNING,
             (Label::Actual | Label::Left | Label::Right, _) => FAILED,
             _ => PLAIN,
         };

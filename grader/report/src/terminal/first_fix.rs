@@ -9,7 +9,7 @@ use crate::failures::{self, Failure};
 use crate::next_step::{self, NextStep};
 use crate::page::{BOLD, DIM, PLAIN, Page, WARNING};
 use crate::reason::Facts;
-use crate::{completion, lints, stages, view};
+use crate::{completion, lints, stages, view, warnings};
 
 /// The most rows of a heading.
 const MAX_HEADING_ROWS: usize = 2;
@@ -198,7 +198,10 @@ fn write_problem(
     } else if let Some(NextStep::Fix(failure)) = &next_step {
         let check = failure.first();
         let rule = view::rule(exercise, check);
-        let rows = Facts::of_score(check, &rule, view::measurement(card, exercise, check)).rows();
+        let measurement = view::measurement(card, exercise, check);
+
+        let mut rows = Facts::of_score(check, &rule, measurement).rows();
+        warnings::add_rows(&mut rows, exercise, check);
         Diagnostic::of_score(check, &rows).write_within(&mut draft, 2, max_rows);
     } else if let Some(finding) = view::findings(exercise).first() {
         draft.text(2, PLAIN, &view::finding(finding));

@@ -8,7 +8,7 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, S
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, likely_requirements, possible_requirements, shares_panic};
 use crate::reason::{self, Facts, Row};
-use crate::{escape, lints, stages};
+use crate::{escape, lints, stages, warnings};
 
 /// The most requirements whose hints are shown for one failure. A failure that may be about more
 /// requirements gets no hint, because most of the hints would mislead.
@@ -152,7 +152,9 @@ pub fn hint(
 /// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
     let rule = sentence(exercise, check).unwrap_or_default();
-    Facts::of_score(check, rule, measurement(card, exercise, check)).rows()
+    let mut rows = Facts::of_score(check, rule, measurement(card, exercise, check)).rows();
+    warnings::add_rows(&mut rows, exercise, check);
+    rows
 }
 
 /// Returns the rule that `check` tests: the sentence of its author, or else its only requirement.

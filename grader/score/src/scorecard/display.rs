@@ -9,13 +9,21 @@ use moulinette_model::scale::Scale;
 impl Scorecard {
     /// Returns the scorecard as reports show it. The course's text is in `language`, and the points
     /// of criteria, checks, caps and deductions are on the course's scale. The `percentage` of an
-    /// exercise stays a percentage.
+    /// exercise stays a percentage. A function that was graded as a placeholder counts as code that
+    /// does not compile, and not as unwritten.
     ///
     /// The result is for rendering only, and must not be stored or converted again.
     pub fn for_display(&self, language: Language) -> Cow<'_, Self> {
         let mut card = self.in_language(language);
         if self.scale != Scale::default() {
             convert_card(card.to_mut());
+        }
+
+        let has_errors = |exercise: &ExerciseScore| !exercise.errors.is_empty();
+        if card.exercises.iter().any(has_errors) {
+            for exercise in &mut card.to_mut().exercises {
+                exercise.blame_broken_functions();
+            }
         }
         card
     }
