@@ -11,7 +11,19 @@ const HOUR_MS: u64 = 3_600_000;
 /// lock.
 #[check(cases = 96, (max_ms, requested_ms) = around(vec![60_000, 90_500, 300_000]))]
 fn a_lease_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> String {
-    let mut service = service_with_maximum(max_ms);
+    try_acquire_for_ms(service_with_maximum_ms(max_ms), requested_ms)
+}
+
+/// R4: `renew` refuses or shortens a duration above `max_lease_duration`.
+#[check(cases = 96, hours = 3..100_u64)]
+fn an_extension_beyond_the_maximum_is_refused(hours: u64) -> String {
+    renew_for_hours(service_with_maximum_ms(3_600_000), hours)
+}
+
+// Reports quote the body of a check, so the two functions below hold all other statements.
+
+/// Requests a free lock, and describes the answer.
+fn try_acquire_for_ms(mut service: LockService, requested_ms: u64) -> String {
     let lease = Some(Duration::from_millis(requested_ms));
 
     let Err(error) = service.try_acquire("orders".into(), "A".into(), lease, HashMap::new()) else {
@@ -21,10 +33,8 @@ fn a_lease_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> Stri
     format!("Err({}) /* the lock is still free: {is_free} */", describe(&error))
 }
 
-/// R4: `renew` refuses or shortens a duration above `max_lease_duration`.
-#[check(cases = 96, hours = 3..100_u64)]
-fn an_extension_beyond_the_maximum_is_refused(hours: u64) -> String {
-    let mut service = service_with_maximum(HOUR_MS);
+/// Takes a free lock and renews its lease, in a `service` whose maximum is one hour.
+fn renew_for_hours(mut service: LockService, hours: u64) -> String {
     let Some(token) = acquire(&mut service, "A") else {
         return "try_acquire(..) /* the free lock is refused */".to_owned();
     };
@@ -46,7 +56,7 @@ fn around(maxima: Vec<u64>) -> impl Strategy<Value = (u64, u64)> {
     })
 }
 
-fn service_with_maximum(max_ms: u64) -> LockService {
+fn service_with_maximum_ms(max_ms: u64) -> LockService {
     LockService::new(LockServiceConfig {
         default_lease_duration: max_ms / 2,
         max_lease_duration: max_ms,

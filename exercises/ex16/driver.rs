@@ -3,6 +3,7 @@
 mod calls;
 mod clients;
 mod servers;
+mod statuses;
 mod users;
 
 use std::mem;
@@ -10,8 +11,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use calls::Ids;
-use ex16::{MetadataMap, UserServiceClient, UserServiceServer};
-use ex16_protocol::{Call, Grpc, Port, Returned, UserNumber};
+use ex16::{MetadataMap, Request, Response, UserServiceClient, UserServiceServer};
+use ex16_protocol::{Call, CodeName, Constructor, Grpc, Port, Returned, UserNumber};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
@@ -91,6 +92,31 @@ async fn let_tasks_run() {
 }
 
 impl Grpc for Driver {
+    fn request_get_ref(&mut self, message: String) -> String {
+        Request::new(message).get_ref().clone()
+    }
+
+    fn request_into_inner(&mut self, message: String) -> String {
+        Request::new(message).into_inner()
+    }
+
+    fn response_get_ref(&mut self, message: String) -> String {
+        Response::new(message).get_ref().clone()
+    }
+
+    fn response_into_inner(&mut self, message: String) -> String {
+        Response::new(message).into_inner()
+    }
+
+    fn code_number(&mut self, code: CodeName) -> i32 {
+        statuses::number_of(code)
+    }
+
+    fn status(&mut self, constructor: Constructor, message: String) -> (i32, String) {
+        let status = statuses::create(constructor, &message);
+        (status.code() as i32, status.message().to_owned())
+    }
+
     fn insert(&mut self, key: String, value: String) {
         self.metadata().insert(&key, &value);
     }

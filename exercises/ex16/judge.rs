@@ -1,4 +1,4 @@
-//! The hidden checks of EX16 that need scripts. `checks.rs` has the others.
+//! The hidden checks of EX16.
 //!
 //! The critical checks use the model in `model`, and the other checks compare with the reference.
 //! `notes.md` lists the designs that must pass.
@@ -6,6 +6,7 @@
 mod clients;
 mod metadata;
 mod model;
+mod types;
 mod users;
 
 use ex16_protocol::{Response, Script, steps::*};

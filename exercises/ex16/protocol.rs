@@ -1,4 +1,4 @@
-//! The protocol of EX16: metadata, the user service, servers and clients.
+//! The protocol of EX16: envelopes, statuses, metadata, the user service, servers and clients.
 //!
 //! Scripts identify a user by a number, because the form of IDs is open. In a trace, `u3.id` is the
 //! ID of the user that was last created as `u3`, or else an ID that no user has.
@@ -67,6 +67,72 @@ pub enum ErrorCode {
     Other(ErrorVariant),
     /// No error status: the call returned `Ok` with `user: None`.
     ResponseWithoutUser,
+}
+
+/// A variant of `Code`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the variants are those of the API")]
+pub enum CodeName {
+    Ok,
+    Cancelled,
+    Unknown,
+    InvalidArgument,
+    DeadlineExceeded,
+    NotFound,
+    AlreadyExists,
+    PermissionDenied,
+    Unimplemented,
+    Internal,
+    Unavailable,
+    Unauthenticated,
+}
+
+impl CodeName {
+    /// The variants that the API lists.
+    pub const ALL: [Self; 12] = [
+        Self::Ok,
+        Self::Cancelled,
+        Self::Unknown,
+        Self::InvalidArgument,
+        Self::DeadlineExceeded,
+        Self::NotFound,
+        Self::AlreadyExists,
+        Self::PermissionDenied,
+        Self::Unimplemented,
+        Self::Internal,
+        Self::Unavailable,
+        Self::Unauthenticated,
+    ];
+}
+
+/// A way to create a `Status` from a message: `Status::new` with some code, or a named constructor.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "`call` shows each variant")]
+pub enum Constructor {
+    NewOk,
+    NewUnknown,
+    NewUnavailable,
+    NotFound,
+    InvalidArgument,
+    Internal,
+    AlreadyExists,
+    Unauthenticated,
+}
+
+impl Constructor {
+    /// Returns the call of this constructor as Rust code.
+    fn call(self, message: &str) -> String {
+        match self {
+            Self::NewOk => format!("Status::new(Code::Ok, {message:?})"),
+            Self::NewUnknown => format!("Status::new(Code::Unknown, {message:?})"),
+            Self::NewUnavailable => format!("Status::new(Code::Unavailable, {message:?})"),
+            Self::NotFound => format!("Status::not_found({message:?})"),
+            Self::InvalidArgument => format!("Status::invalid_argument({message:?})"),
+            Self::Internal => format!("Status::internal({message:?})"),
+            Self::AlreadyExists => format!("Status::already_exists({message:?})"),
+            Self::Unauthenticated => format!("Status::unauthenticated({message:?})"),
+        }
+    }
 }
 
 /// The result of a call.
@@ -141,6 +207,22 @@ fn describe_unknown_users(script: &[Step]) -> Vec<String> {
 runner::protocol! {
     /// Operations on a metadata map, a service, and one client per port.
     pub trait Grpc {
+        /// Wraps a message in a request, and borrows the message.
+        fn request_get_ref(message: String) -> String => "Request::new({message:?}).get_ref()";
+        /// Wraps a message in a request, and unwraps the message.
+        fn request_into_inner(message: String) -> String => "Request::new({message:?}).into_inner()";
+        /// Wraps a message in a response, and borrows the message.
+        fn response_get_ref(message: String) -> String => "Response::new({message:?}).get_ref()";
+        /// Wraps a message in a response, and unwraps the message.
+        fn response_into_inner(message: String) -> String => "Response::new({message:?}).into_inner()";
+
+        /// Returns the number of a code.
+        fn code_number(code: CodeName) -> i32 => "Code::{code:?} as i32";
+        /// Creates a status, and returns the number of its code, and its message.
+        fn status(constructor: Constructor, message: String) -> (i32, String) => {
+            format!("let status = {}; (status.code() as i32, status.message())", constructor.call(message))
+        };
+
         /// Gives a key of the map this single value.
         fn insert(key: String, value: String) => "metadata.insert({key:?}, {value:?});";
         /// Adds a value to a key of the map.
