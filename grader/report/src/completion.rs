@@ -8,22 +8,21 @@ use moulinette_score::scorecard::{ExerciseScore, MissingCompletion};
 use super::page::{PLAIN, Page, WARNING};
 use super::{escape, markup};
 
-/// Writes the explanation and the declarations of a missing completion to a terminal report.
+/// Writes the cause, the declarations and the explanation of a missing completion to a terminal
+/// report. A short report may have no room for the end.
 pub(crate) fn write(page: &mut Page, completion: &MissingCompletion) {
+    page.text(2, WARNING, &describe_cause(completion));
+    for line in escape::lines(&completion.declarations) {
+        if !line.is_empty() && !line.starts_with("```") {
+            page.code(4, PLAIN, &line);
+        }
+    }
+
     // Each item of a list becomes a paragraph.
     let text = completion.text.replace("\n- ", "\n\n- ");
     for paragraph in text.split("\n\n") {
         page.text(2, PLAIN, &unwrap_lines(paragraph));
     }
-
-    for line in escape::lines(&completion.declarations) {
-        if line.is_empty() || line.starts_with("```") {
-            page.blank();
-        } else {
-            page.code(4, PLAIN, &line);
-        }
-    }
-    page.text(2, WARNING, &describe_cause(completion));
 }
 
 fn describe_cause(completion: &MissingCompletion) -> String {
@@ -44,7 +43,7 @@ pub(crate) fn markdown(exercise: &ExerciseScore) -> String {
     let text = completion.text.trim();
     let declarations = completion.declarations.trim();
     let cause = escape::markdown_prose(&describe_cause(completion));
-    format!("**{heading}**\n\n{text}\n\n{declarations}\n\n{cause}\n")
+    format!("**{heading}**\n\n{cause}\n\n{declarations}\n\n{text}\n")
 }
 
 /// Returns the missing completion of `exercise` as HTML, or nothing if no completion is missing.

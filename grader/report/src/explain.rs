@@ -10,6 +10,7 @@ use super::failures::{self, Failure, Section};
 use super::next_step::{self, NextStep};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
+use super::unwritten::DueFunctions;
 use super::{Options, completion, gates, hand_marks, overall, replay_advice, stages, view};
 
 /// The most rows of calls in each failure of an exercise but the first.
@@ -165,8 +166,8 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     // The stage and the list of functions stand for the failures that only further work can mend.
     let mut sections = failures::sections(exercise);
-    let functions = next_step::list_unfinished(exercise);
-    if !functions.is_empty() || stages::find_current(exercise).is_some() {
+    let due = DueFunctions::find(exercise);
+    if !due.functions.is_empty() || stages::find_current(exercise).is_some() {
         let shown = next_step::find_shown_check(exercise).map(|it| &it.id);
         for section in &mut sections {
             section.failures.retain(|failure| {
@@ -180,14 +181,14 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
 
     if let Some(NextStep::Write(_)) = next_step::choose(exercise) {
-        write_unfinished(page, exercise, &functions);
+        write_unfinished(page, exercise, &due);
         for line in view::stage_requirements(exercise) {
             page.text(2, PLAIN, &line);
         }
         write_sections(page, card, exercise, &sections, options);
     } else {
         write_sections(page, card, exercise, &sections, options);
-        write_unfinished(page, exercise, &functions);
+        write_unfinished(page, exercise, &due);
     }
 
     page.blank();
@@ -207,8 +208,8 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
 }
 
-fn write_unfinished(page: &mut Page, exercise: &ExerciseScore, functions: &[String]) {
-    if functions.is_empty() {
+fn write_unfinished(page: &mut Page, exercise: &ExerciseScore, due: &DueFunctions<'_>) {
+    if due.functions.is_empty() {
         return;
     }
 
@@ -219,7 +220,7 @@ fn write_unfinished(page: &mut Page, exercise: &ExerciseScore, functions: &[Stri
     );
     page.blank();
     page.text(0, BOLD, &heading);
-    write_functions(page, exercise, functions, usize::MAX);
+    write_functions(page, exercise, due, usize::MAX);
 }
 
 /// Writes one failure for each broken requirement, with the whole requirement and its hint, and

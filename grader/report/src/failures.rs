@@ -16,7 +16,7 @@ use super::stages;
 mod order;
 mod requirements;
 
-pub(crate) use order::{Section, by_priority, sections};
+pub(crate) use order::{Ranking, Section, Urgency, by_priority, sections};
 pub(crate) use requirements::{likely_requirements, possible_requirements};
 
 /// The start of the message with which `todo!()` panics.
@@ -48,13 +48,6 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
             Some(failure) => failure.checks.push(check),
             None => failures.push(Failure::from_check(check)),
         }
-    }
-
-    // The first check represents its group in reports.
-    for failure in &mut failures {
-        failure
-            .checks
-            .sort_by_cached_key(|check| order::rank(exercise, check));
     }
     failures
 }
@@ -122,7 +115,7 @@ pub(crate) fn lacks_code(exercise: &ExerciseScore, check: &CheckScore) -> bool {
 }
 
 /// Returns whether `check` shows a mistake in written code, which the student can mend now.
-pub(crate) fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     let shows_mistake = match check.verdict {
         Verdict::Failed | Verdict::TimedOut | Verdict::Crashed | Verdict::Exhausted => true,
         // A wrong signature has a place, and an absent function has none.
@@ -130,11 +123,7 @@ pub(crate) fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> b
         Verdict::Passed | Verdict::Unwritten | Verdict::NotRun | Verdict::Inconclusive => false,
     };
     let is_urgent = check.id.kind().is_functional() || check.triggers_cap();
-    shows_mistake
-        && is_urgent
-        && !check.secret
-        && !must_wait(exercise, check)
-        && !requirements::awaits_requirement(exercise, check)
+    shows_mistake && is_urgent && !check.secret && !must_wait(exercise, check)
 }
 
 /// Returns whether other work comes before the failure of `check`.

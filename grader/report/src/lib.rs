@@ -52,9 +52,9 @@ mod replay_advice;
 pub mod results;
 mod stages;
 mod terminal;
+mod unwritten;
 mod values;
 mod view;
-mod warnings;
 pub mod watch;
 
 #[cfg(test)]

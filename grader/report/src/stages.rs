@@ -9,9 +9,22 @@ pub(crate) fn find_current(exercise: &ExerciseScore) -> Option<usize> {
     stages.position(|stage| tests_of(exercise, stage).any(|it| !it.verdict.is_pass()))
 }
 
-/// Returns the tests of the current stage that do not pass.
-pub(crate) fn list_open_tests(exercise: &ExerciseScore) -> Vec<&CheckScore> {
-    let Some(index) = find_current(exercise) else {
+/// Returns the index of the last stage that the student can have come to: the current stage, or
+/// else the stage after the last finished stage. Students may skip a test that fails.
+pub(crate) fn find_furthest(exercise: &ExerciseScore) -> usize {
+    let is_finished = |stage: &WorkStage| {
+        let mut tests = tests_of(exercise, stage).peekable();
+        tests.peek().is_some() && tests.all(|it| it.verdict.is_pass())
+    };
+    let last_finished = exercise.stages.iter().rposition(is_finished);
+
+    let current = find_current(exercise).unwrap_or(exercise.stages.len());
+    current.max(last_finished.map_or(0, |index| index + 1))
+}
+
+/// Returns the tests of the stage `index` that do not pass. Without a stage, there are none.
+pub(crate) fn list_open_tests(exercise: &ExerciseScore, index: Option<usize>) -> Vec<&CheckScore> {
+    let Some(index) = index else {
         return Vec::new();
     };
     let tests = tests_of(exercise, &exercise.stages[index]);
@@ -29,12 +42,19 @@ pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usiz
     })
 }
 
-/// Returns the index of the last stage that `check` is about, unless all stages are finished.
-pub(crate) fn find_last_stage(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
-    find_current(exercise)?;
+/// Returns the index of the stage of `check`, unless that stage is unknown or follows the current
+/// stage. Of several such stages, the result is the last.
+pub(crate) fn find_stage_of_check(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
+    let mut stages = exercise.stages[..=find_current(exercise)?].iter();
+    if check.id.kind().is_test() {
+        return stages.rposition(|stage| stage.has_test(&check.id));
+    }
 
-    let mut stages = exercise.stages.iter();
-    stages.rposition(|stage| is_about(exercise, check, stage))
+    // Later requirements are often laws that the code of every stage must obey.
+    let mut requirements = exercise.requirements.iter();
+    let first =
+        requirements.find(|it| !it.only_lists_api && check.requirements.contains(&it.id))?;
+    stages.rposition(|stage| list_subjects(exercise, stage).any(|id| *id == first.id))
 }
 
 /// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.
@@ -59,14 +79,20 @@ pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool
 }
 
 /// Returns whether `check` is a test of `stage`, or a hidden check of such a test's requirement.
-pub(crate) fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
+fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
     if check.id.kind().is_test() {
         return stage.has_test(&check.id);
     }
 
-    // A test's first requirement is its subject. The test only uses the other requirements.
-    let mut requirements = tests_of(exercise, stage).filter_map(|it| it.requirements.first());
-    requirements.any(|id| check.requirements.contains(id))
+    list_subjects(exercise, stage).any(|id| check.requirements.contains(id))
+}
+
+/// Returns the first requirement of each test of `stage`. A test only uses its other requirements.
+fn list_subjects<'c>(
+    exercise: &'c ExerciseScore,
+    stage: &'c WorkStage,
+) -> impl Iterator<Item = &'c String> {
+    tests_of(exercise, stage).filter_map(|it| it.requirements.first())
 }
 
 /// Returns whether the student has worked on the stage `index`. Students may skip ahead.

@@ -15,6 +15,7 @@ use crate::next_step::{self, NextStep};
 
 mod check;
 mod deductions;
+mod warning;
 
 pub use check::{
     failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
@@ -25,8 +26,9 @@ pub use deductions::{
     cap, compile_error, compiler_note, costs_points, deductions, finding, findings, lateness,
     lost_points, penalty_cause,
 };
+pub(crate) use warning::add_warning;
 
-/// Maximum number of checks that are named in a sentence.
+/// Maximum number of checks, functions or lines that are named in a sentence.
 const MAX_NAMED: usize = 3;
 /// The most characters of a value or name that is shown inline. Longer values are shown as a diff,
 /// and longer names are truncated.
@@ -138,14 +140,12 @@ pub(crate) fn has_details(exercise: &ExerciseScore) -> bool {
             || exercise.late.is_some())
 }
 
-/// Returns the current stage, and the functions to write if they are the next step.
+/// Returns the stage of the next step, and the functions to write if they are the next step.
 pub(crate) fn stage_lines(exercise: &ExerciseScore) -> Vec<String> {
     let mut lines = Vec::from_iter(next_step::describe_stage(exercise));
-    if let Some(NextStep::Write(functions)) = next_step::choose(exercise) {
-        lines.push(tr!(
-            "stage-unfinished-functions",
-            names = functions.join(", ")
-        ));
+    if let Some(NextStep::Write(due)) = next_step::choose(exercise) {
+        let names = due.describe().join(", ");
+        lines.push(tr!("stage-unfinished-functions", names = names));
     }
     lines
 }
@@ -175,13 +175,14 @@ pub(crate) fn repository_path(directory: &str, exercise: &ExerciseScore, file: &
 }
 
 /// Returns a phrase that names the first few of the checks `ids`, and counts the others.
-pub(crate) fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
-    let names: Vec<String> = ids
-        .by_ref()
-        .take(MAX_NAMED)
-        .map(ToString::to_string)
-        .collect();
-    match ids.count() {
+pub(crate) fn first_checks<'c>(ids: impl Iterator<Item = &'c CheckId>) -> String {
+    first_names(ids.map(ToString::to_string))
+}
+
+/// Returns a phrase that has the first few of `all`, and counts the others.
+pub(crate) fn first_names(mut all: impl Iterator<Item = String>) -> String {
+    let names: Vec<String> = all.by_ref().take(MAX_NAMED).collect();
+    match all.count() {
         0 => names.join(", "),
         others => tr!("and-more", names = names.join(", "), count = others),
     }

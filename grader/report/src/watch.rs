@@ -10,7 +10,9 @@ use anstyle::Style;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
 use super::terminal::{self, Diagnostic};
-use super::{Format, Options, failures, find_shown_check, html, replay_advice, stages, view};
+use super::{
+    Format, Options, failures, find_shown_check, html, next_step, replay_advice, stages, view,
+};
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
@@ -179,7 +181,7 @@ impl Log {
                     self.hint = prompt::hint(&card, exercise);
                     if exercise.state == State::Graded {
                         let total = exercise.stages.len();
-                        let current = stages::find_current(exercise).unwrap_or(total);
+                        let current = find_unfinished_stage(exercise).unwrap_or(total);
                         self.earlier_stages.insert(id.clone(), current..total);
                     }
                 }
@@ -337,9 +339,15 @@ impl Log {
     /// Returns the number of the last finished stage, if this grading has finished any stage.
     fn find_finished_stage(&self, exercise: &ExerciseScore) -> Option<usize> {
         let earlier = self.earlier_stages.get(&exercise.id)?;
-        let finished = stages::find_current(exercise).unwrap_or(earlier.end);
+        let finished = find_unfinished_stage(exercise).unwrap_or(earlier.end);
         (finished > earlier.start && exercise.state == State::Graded).then_some(finished)
     }
+}
+
+/// Returns the index of the first stage that has a failed test, or that has the next step.
+fn find_unfinished_stage(exercise: &ExerciseScore) -> Option<usize> {
+    let current = stages::find_current(exercise)?;
+    Some(next_step::find_stage(exercise).map_or(current, |stage| stage.min(current)))
 }
 
 /// Writes the mark of `exercise`, with its cap and the number of passed checks.

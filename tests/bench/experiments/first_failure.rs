@@ -140,9 +140,11 @@ async fn grade(setup: &Setup, package: &Package, mutant: &Mutant) -> Result<Scor
 /// mutant's `caught_by`.
 fn describe_miss(package: &Package, mutant: &Mutant, card: &Scorecard) -> Option<String> {
     let name = mutant.name();
-    let exercise = card.exercise(&package.exercise.id);
-    let Some(shown) = exercise.and_then(moulinette_report::find_shown_check) else {
-        return Some(format!("{name} shows no failure"));
+    let exercise = &card.exercises[0];
+    let Some(shown) = moulinette_report::find_shown_check(exercise) else {
+        // If the mutant's fault is a `todo!()`, the report names that line in place of a failure.
+        let has_placeholder = !exercise.unwritten.is_empty();
+        return (!has_placeholder).then(|| format!("{name} shows no failure"));
     };
 
     let mut broken = BTreeSet::new();

@@ -4,12 +4,16 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use moulinette_model::ids::CheckKind;
-use moulinette_model::run_results::Counterexample;
+use moulinette_model::points::Points;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
-use super::{Failure, group, is_wrong_result, lacks_code, possible_requirements};
+use super::requirements::awaits_requirement;
+use super::{Failure, group, is_wrong_result, possible_requirements};
 use crate::stages;
+
+/// The most characters of a counterexample that still fits a screen beside its reason.
+const MAX_SHORT_CHARS: usize = 1000;
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -20,128 +24,167 @@ pub struct Section<'c> {
     pub(crate) failures: Vec<Failure<'c>>,
 }
 
-/// The sort key that orders failures in a report. Each field is a reason to show a failure later,
-/// and the fields are ordered from the strongest reason to the weakest.
+/// The kinds of failures, from the most urgent to the least urgent.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Urgency {
+    /// A wrong result that caps the mark, or that breaks a requirement behind such a result.
+    CappingBug,
+    /// Any other wrong result of written code.
+    Bug,
+    /// A test of the current stage that lacks code.
+    StageTest,
+    /// A check that waits for unwritten code, for a later stage or for another requirement.
+    Waiting,
+    Budget,
+    Lint,
+    /// A check about whose failure the report may say nothing.
+    Secret,
+    NotRun,
+    Inconclusive,
+}
+
+/// The ways in which a check fails, from the best clue to the worst clue.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Rank {
-    is_no_wrong_result: bool,
-    /// Whether the check is neither a wrong result nor a test of the current stage.
-    is_outside_stage: bool,
-    is_inconclusive: bool,
-    is_not_run: bool,
-    /// Whether the check is secret, so that the report can say nothing about the failure.
-    is_secret: bool,
-    /// Whether the check is about a stage after the current stage.
-    is_ahead: bool,
-    /// Whether the check is not [about the main subject](is_about_main_subject).
-    is_side_part: bool,
-    is_lint: bool,
-    /// Whether the check is a budget. Wrong results should be fixed before performance.
-    is_budget: bool,
-    /// Whether the check needs an unwritten function, which is no news to the student.
-    is_unwritten: bool,
-    /// Whether the code ran out of time or of another resource. A wrong answer is a better clue.
-    gives_no_answer: bool,
-    /// Whether the counterexample has threads, although it fails with no preemption. A sequential
-    /// counterexample then shows the same bug more simply.
-    has_needless_threads: bool,
-    is_race: bool,
-    /// The number of requirements that the failure can be about. The fewer requirements and the
-    /// smaller the extent, the more *local* the failure is.
-    requirements: usize,
-    /// In unfinished work, the place of the failure's requirement in the statement. A fault often
-    /// shows in the checks of later requirements too.
-    position: Option<usize>,
-    /// The [`extent`] of the counterexample. A failure without a counterexample sorts last.
-    extent: (usize, usize),
+enum Clue {
+    WrongAnswer,
+    Race,
+    /// The counterexample has threads, although it fails with no preemption.
+    NeedlessThreads,
+    /// The code ran out of time or of another resource.
+    NoAnswer,
 }
 
-/// Returns the sort key of the failed `check`.
-pub(super) fn rank(exercise: &ExerciseScore, check: &CheckScore) -> Rank {
-    let reason = check.reason.as_ref();
-    let has_threads = reason.is_some_and(|it| !it.turns.is_empty());
-    let is_race = reason.is_some_and(|it| it.is_race);
-
-    let is_wrong = is_wrong_result(exercise, check);
-    let is_of_stage = stages::list_open_tests(exercise)
-        .iter()
-        .any(|it| it.id == check.id);
-
-    let current_stage = stages::find_current(exercise);
-    let requirements = possible_requirements(exercise, check);
-    let mut stated = exercise.requirements.iter();
-    let position = stated.position(|it| requirements.contains(&it));
-
-    Rank {
-        is_no_wrong_result: !is_wrong,
-        is_outside_stage: !is_wrong && !is_of_stage,
-        is_inconclusive: check.verdict == Verdict::Inconclusive,
-        is_not_run: check.verdict == Verdict::NotRun,
-        is_secret: check.secret,
-        is_ahead: stages::find_last_stage(exercise, check) > current_stage,
-        is_side_part: !is_about_main_subject(exercise, check),
-        is_lint: check.id.kind() == CheckKind::Lint,
-        is_budget: check.id.kind() == CheckKind::Budget,
-        is_unwritten: lacks_code(exercise, check),
-        gives_no_answer: matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted),
-        has_needless_threads: has_threads && !is_race,
-        is_race,
-        requirements: requirements.len().max(1),
-        position: current_stage.map(|_| position.unwrap_or(usize::MAX)),
-        extent: check
-            .counterexample
-            .as_ref()
-            .map_or((usize::MAX, 0), extent),
-    }
+/// The sort key of a failed check. The first field is the strongest reason to show a check later.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    urgency: Urgency,
+    /// Whether the counterexample does not fit a screen.
+    is_long: bool,
+    /// The points that the check's criterion has lost. The cap counts as all points.
+    loss: Reverse<Points>,
+    clue: Clue,
+    is_not_critical: bool,
+    /// The characters of the counterexample. A failure without a counterexample sorts last.
+    size: usize,
 }
 
-/// Returns whether `check` caps the mark. In unfinished work, it is enough to share a requirement
-/// with a wrong result that caps the mark or fails a stage.
-fn is_about_main_subject(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    if check.triggers_cap() || stages::find_current(exercise).is_none() {
-        return check.triggers_cap();
-    }
-
-    let requirements = possible_requirements(exercise, check);
-    let shares_requirement = |other: &CheckScore| {
-        let of_other = possible_requirements(exercise, other);
-        of_other.iter().any(|it| requirements.contains(it))
-    };
-
-    let is_in_stage = |it: &CheckScore| exercise.stages.iter().any(|stage| stage.has_test(&it.id));
-    let mut main_failures = exercise
-        .open()
-        .filter(|it| it.triggers_cap() || is_in_stage(it))
-        .filter(|it| !lacks_code(exercise, it));
-    main_failures.any(shares_requirement)
+/// Ranks the failed checks of one exercise.
+pub(crate) struct Ranking<'c> {
+    exercise: &'c ExerciseScore,
+    /// The IDs of the requirements of the wrong results that cap the mark.
+    capping: BTreeSet<&'c String>,
+    /// The IDs of the requirements that the `capping` requirements build on.
+    underlying: BTreeSet<&'c String>,
 }
 
-/// Counts the things that the reader of `example` must examine: its steps and the different
-/// functions that they call. The number of functions follows, to break a tie.
-///
-/// Either count alone would favour a cluster over a single node. One step of a cluster can call
-/// many functions, and many steps that set up a cluster can call the same function.
-fn extent(example: &Counterexample) -> (usize, usize) {
-    let mut functions = BTreeSet::new();
-    for step in &example.steps {
-        for (bracket, _) in step.call.match_indices('(') {
-            let mut words = step.call[..bracket].rsplit(|c: char| !c.is_alphanumeric() && c != '_');
-            functions.extend(
-                words
-                    .next()
-                    .filter(|name| name.starts_with(char::is_lowercase)),
-            );
+impl<'c> Ranking<'c> {
+    pub(crate) fn new(exercise: &'c ExerciseScore) -> Self {
+        let mut capping = BTreeSet::new();
+        let mut underlying = BTreeSet::new();
+        for check in exercise.open() {
+            if !check.triggers_cap() || !is_wrong_result(exercise, check) {
+                continue;
+            }
+
+            for requirement in possible_requirements(exercise, check) {
+                capping.insert(&requirement.id);
+                underlying.extend(&requirement.builds_on);
+            }
+        }
+
+        Self {
+            exercise,
+            capping,
+            underlying,
         }
     }
-    (example.steps.len() + functions.len(), functions.len())
+
+    /// Returns the kind of the failure of `check`.
+    pub(crate) fn urgency(&self, check: &CheckScore) -> Urgency {
+        let exercise = self.exercise;
+        if is_wrong_result(exercise, check) && !awaits_requirement(exercise, check) {
+            let is_behind_cap = self.is_about_cap(check) || self.tests(check, &self.underlying);
+            return if is_behind_cap {
+                Urgency::CappingBug
+            } else {
+                Urgency::Bug
+            };
+        }
+
+        let stage = stages::find_current(exercise).map(|index| &exercise.stages[index]);
+        match (check.verdict, check.id.kind()) {
+            (Verdict::Inconclusive, _) => Urgency::Inconclusive,
+            (Verdict::NotRun, _) => Urgency::NotRun,
+            _ if check.secret => Urgency::Secret,
+            _ if stage.is_some_and(|stage| stage.has_test(&check.id)) => Urgency::StageTest,
+            (_, CheckKind::Budget) => Urgency::Budget,
+            (_, CheckKind::Lint) => Urgency::Lint,
+            _ => Urgency::Waiting,
+        }
+    }
+
+    /// Returns the points that the criterion of `check` has lost. The cap counts as all points.
+    pub(crate) fn loss(&self, check: &CheckScore) -> Points {
+        if self.is_about_cap(check) {
+            return Points::FULL;
+        }
+
+        let mut criteria = self.exercise.criteria.iter();
+        match criteria.find(|it| Some(&it.id) == check.criterion.as_ref()) {
+            Some(it) => it.points.possible.saturating_sub(it.points.earned),
+            None => Points::ZERO,
+        }
+    }
+
+    /// Returns whether `check` caps the mark, or shares a requirement with a wrong result that caps.
+    fn is_about_cap(&self, check: &CheckScore) -> bool {
+        check.triggers_cap() || self.tests(check, &self.capping)
+    }
+
+    /// Returns whether the failure of `check` can be about one of the requirements `ids`.
+    fn tests(&self, check: &CheckScore, ids: &BTreeSet<&String>) -> bool {
+        let requirements = possible_requirements(self.exercise, check);
+        requirements.iter().any(|it| ids.contains(&it.id))
+    }
+
+    fn rank(&self, check: &CheckScore) -> Rank {
+        let size = count_characters(check);
+        Rank {
+            urgency: self.urgency(check),
+            is_long: size.is_some_and(|size| size > MAX_SHORT_CHARS),
+            loss: Reverse(self.loss(check)),
+            clue: find_clue(check),
+            is_not_critical: !check.triggers_cap(),
+            size: size.unwrap_or(usize::MAX),
+        }
+    }
+}
+
+fn find_clue(check: &CheckScore) -> Clue {
+    match (check.verdict, check.reason.as_deref()) {
+        (Verdict::TimedOut | Verdict::Exhausted, _) => Clue::NoAnswer,
+        (_, Some(reason)) if reason.is_race => Clue::Race,
+        (_, Some(reason)) if !reason.turns.is_empty() => Clue::NeedlessThreads,
+        _ => Clue::WrongAnswer,
+    }
+}
+
+/// Counts the characters of the calls and the responses in the counterexample of `check`.
+fn count_characters(check: &CheckScore) -> Option<usize> {
+    let steps = check.counterexample.as_ref()?.steps.iter();
+    Some(steps.map(|it| it.call.len() + it.actual.len()).sum())
 }
 
 /// Returns the failures of `exercise` in the order in which to fix them. A failure is a group of
-/// checks with the same cause. Failures are sorted by [`Rank`], then by their number of checks,
-/// most first.
+/// checks with the same cause. Failures and their checks are sorted by [`Rank`].
 pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
+    let ranking = Ranking::new(exercise);
+
     let mut failures = group(exercise);
-    failures.sort_by_cached_key(|it| (rank(exercise, it.first()), Reverse(it.checks.len())));
+    for failure in &mut failures {
+        failure.checks.sort_by_cached_key(|it| ranking.rank(it));
+    }
+    failures.sort_by_cached_key(|it| ranking.rank(it.first()));
     failures
 }
 

@@ -4,6 +4,8 @@
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
+use super::lacks_code;
+
 /// Returns the requirements that the outcome of `check` can be about, in the statement's order.
 /// These are the requirements that the check tests, narrowed to one if the failure message
 /// identifies it.
@@ -75,13 +77,13 @@ pub(crate) fn likely_requirements<'c>(
 }
 
 /// Returns whether the failure of `check` may follow from another failure: its requirement builds on
-/// a requirement that is not met.
+/// a requirement that written code does not meet.
 pub(super) fn awaits_requirement(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     let tested = possible_requirements(exercise, check);
     let awaits_other = |requirement: &&RequirementScore| {
         let others = exercise
             .open()
-            .filter(|it| !it.requirements.contains(&requirement.id));
+            .filter(|it| !it.requirements.contains(&requirement.id) && !lacks_code(exercise, it));
         let mut unmet = others.filter_map(|it| it.requirements.first());
         unmet.any(|id| requirement.builds_on.contains(id))
     };

@@ -9,7 +9,8 @@ use crate::failures::{self, Failure};
 use crate::next_step::{self, NextStep};
 use crate::page::{BOLD, DIM, PLAIN, Page, WARNING};
 use crate::reason::Facts;
-use crate::{completion, lints, stages, view, warnings};
+use crate::unwritten::DueFunctions;
+use crate::{completion, lints, stages, view};
 
 /// The most rows of a heading.
 const MAX_HEADING_ROWS: usize = 2;
@@ -45,13 +46,7 @@ fn heading(exercise: &ExerciseScore) -> String {
     }
     match next_step::choose(exercise) {
         Some(NextStep::Write(_)) => return tr!("unwritten-heading"),
-        Some(NextStep::Fix(failure)) => {
-            return tr!(
-                "failure-title",
-                checks = failure.first().id,
-                outcome = failure.outcome()
-            );
-        }
+        Some(NextStep::Fix(failure)) => return name_failure(&failure),
         None => {}
     }
     if exercise.penalties.is_empty() {
@@ -193,15 +188,15 @@ fn write_problem(
 ) {
     let mut draft = page.draft();
     let next_step = next_step::choose(exercise);
-    if let Some(NextStep::Write(functions)) = &next_step {
-        write_functions(&mut draft, exercise, functions, max_rows);
+    if let Some(NextStep::Write(due)) = &next_step {
+        write_functions(&mut draft, exercise, due, max_rows);
     } else if let Some(NextStep::Fix(failure)) = &next_step {
         let check = failure.first();
         let rule = view::rule(exercise, check);
         let measurement = view::measurement(card, exercise, check);
 
         let mut rows = Facts::of_score(check, &rule, measurement).rows();
-        warnings::add_rows(&mut rows, exercise, check);
+        view::add_warning(&mut rows, exercise, check);
         Diagnostic::of_score(check, &rows).write_within(&mut draft, 2, max_rows);
     } else if let Some(finding) = view::findings(exercise).first() {
         draft.text(2, PLAIN, &view::finding(finding));
@@ -221,19 +216,18 @@ fn write_problem(
     page.append_start(&of_lints, max_rows.saturating_sub(draft.height()));
 }
 
-/// Writes the `functions` to write, and the open tests of the current stage, in `max_rows` rows.
+/// Writes the `due` functions, and the open tests of their stage, in `max_rows` rows.
 pub(crate) fn write_functions(
     page: &mut Page,
     exercise: &ExerciseScore,
-    functions: &[String],
+    due: &DueFunctions<'_>,
     max_rows: usize,
 ) {
+    let functions = due.describe();
+    let open_tests = stages::list_open_tests(exercise, due.stage);
+
     let mut tests = page.draft();
-    let names = Vec::from_iter(
-        stages::list_open_tests(exercise)
-            .iter()
-            .map(|it| it.id.name()),
-    );
+    let names = Vec::from_iter(open_tests.iter().map(|it| it.id.name()));
     if !names.is_empty() {
         tests.excerpt(
             2,
@@ -260,10 +254,12 @@ pub(crate) fn write_functions(
 }
 
 /// Returns phrases about the problems of `exercise` that the number of passed checks does not
-/// tell: other findings, and deductions.
+/// tell: other findings, deductions, and the step after the next step.
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
     if !failures.is_empty() {
-        return view::deductions(exercise);
+        let mut remarks = view::deductions(exercise);
+        remarks.extend(next_step::list(exercise).get(1).map(name_step));
+        return remarks;
     }
 
     let findings = exercise.findings.iter();
@@ -280,4 +276,23 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
         remarks.push(view::lateness(late));
     }
     remarks
+}
+
+/// Names `step` in a few words.
+fn name_step(step: &NextStep<'_>) -> String {
+    match step {
+        NextStep::Fix(failure) => name_failure(failure),
+        NextStep::Write(due) => {
+            let names = view::first_names(due.functions.iter().map(|it| it.name.clone()));
+            tr!("labelled", label = tr!("unwritten-heading"), text = names)
+        }
+    }
+}
+
+fn name_failure(failure: &Failure<'_>) -> String {
+    tr!(
+        "failure-title",
+        checks = failure.first().id,
+        outcome = failure.outcome()
+    )
 }

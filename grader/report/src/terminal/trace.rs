@@ -147,7 +147,11 @@ fn find_failing(steps: &[CounterexampleStep], reason: &Reason) -> Option<usize> 
         let step = view::on_one_line(&steps[*index].call);
         // A call may have several statements, and a judge cuts a very long call.
         let start = call.strip_suffix("...");
-        call.ends_with(&step) || start.is_some_and(|start| step.starts_with(start))
+        let is_cut_off = |start: &str| {
+            step.starts_with(start)
+                || (!reason.is_panic && has_actual_outcome(&steps[*index], reason))
+        };
+        call.ends_with(&step) || start.is_some_and(is_cut_off)
     };
 
     let candidates = (0..steps.len()).filter(is_call);

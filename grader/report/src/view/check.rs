@@ -5,10 +5,10 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurement};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
-use super::{MAX_INLINE_CHARS, concept, on_one_line};
+use super::{MAX_INLINE_CHARS, add_warning, concept, on_one_line};
 use crate::failures::{Failure, Section, likely_requirements, possible_requirements, shares_panic};
 use crate::reason::{self, Facts, Row};
-use crate::{escape, lints, stages, warnings};
+use crate::{escape, lints, next_step, stages};
 
 /// The most requirements whose hints are shown for one failure. A failure that may be about more
 /// requirements gets no hint, because most of the hints would mislead.
@@ -97,9 +97,9 @@ pub fn likely_hints(
     hints
 }
 
-/// Formats the requirements of the current stage's open tests.
+/// Formats the requirements of the open tests in the stage of the next step.
 pub(crate) fn stage_requirements(exercise: &ExerciseScore) -> Vec<String> {
-    let tests = stages::list_open_tests(exercise);
+    let tests = stages::list_open_tests(exercise, next_step::find_stage(exercise));
     let is_tested = |it: &&RequirementScore| {
         tests
             .iter()
@@ -153,7 +153,7 @@ pub fn hint(
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
     let rule = sentence(exercise, check).unwrap_or_default();
     let mut rows = Facts::of_score(check, rule, measurement(card, exercise, check)).rows();
-    warnings::add_rows(&mut rows, exercise, check);
+    add_warning(&mut rows, exercise, check);
     rows
 }
 

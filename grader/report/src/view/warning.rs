@@ -7,15 +7,13 @@ use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::verdict::{Finding, UNUSED_FUTURE, UNUSED_VALUE};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
+use super::first_names;
 use crate::next_step::find_shown_check;
 use crate::reason::{self, Label, Row};
 
-/// The most lines that are named for one warning.
-const MAX_PLACES: usize = 3;
-
 /// Adds a warning about an unused value to the `rows` of `check`, if reports start with that check.
 /// The other lines with the same warning are named too.
-pub(crate) fn add_rows(rows: &mut Vec<Row>, exercise: &ExerciseScore, check: &CheckScore) {
+pub(crate) fn add_warning(rows: &mut Vec<Row>, exercise: &ExerciseScore, check: &CheckScore) {
     // An unused future is nearly always a bug, and an unused `Result` only sometimes.
     let findings = exercise.findings.iter();
     let unused = findings.filter(|it| it.rule == UNUSED_VALUE);
@@ -29,22 +27,13 @@ pub(crate) fn add_rows(rows: &mut Vec<Row>, exercise: &ExerciseScore, check: &Ch
     }
 
     let alike = unused.filter(|it| it.message.id == warning.message.id);
-    let places = Vec::from_iter(alike.map(|it| format!("{}:{}", it.file, it.line)));
+    let places = alike.map(|it| format!("{}:{}", it.file, it.line));
     let text = tr!(
         "labelled",
-        label = list_places(&places),
+        label = first_names(places),
         text = translate_stored(&warning.message)
     );
     reason::add(rows, Label::Warning, &text);
-}
-
-/// Names the first few of `places`, and counts the others.
-fn list_places(places: &[String]) -> String {
-    let named = places[..places.len().min(MAX_PLACES)].join(", ");
-    match places.len().saturating_sub(MAX_PLACES) {
-        0 => named,
-        others => tr!("and-more", names = named, count = others),
-    }
 }
 
 fn is_about_future(warning: &Finding) -> bool {

@@ -1,0 +1,122 @@
+//! Chooses the unwritten functions that a student should write now.
+
+use std::collections::BTreeSet;
+
+use moulinette_model::run_results::UnwrittenFunction;
+use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore};
+
+use crate::failures::{lacks_code, location};
+use crate::stages;
+
+/// The functions to write now.
+pub(crate) struct DueFunctions<'c> {
+    /// The functions, each once. A function that no check needs comes last, as it may be optional.
+    pub(crate) functions: Vec<&'c UnwrittenFunction>,
+    /// The index of the stage of these functions, if that stage is known.
+    pub(crate) stage: Option<usize>,
+    /// Whether the current stage needs any of the functions.
+    pub(crate) blocks_stage: bool,
+}
+
+impl<'c> DueFunctions<'c> {
+    /// Returns the functions of the current stage, and the functions that a failed check needs. The
+    /// functions of later stages wait until the current stage is written, and the student has come
+    /// to their stage.
+    pub(crate) fn find(exercise: &'c ExerciseScore) -> Self {
+        let current = stages::find_current(exercise);
+        let stage_of = |it: &UnwrittenFunction| stages::find_stage_of(exercise, &it.name);
+
+        let mut functions = Vec::from_iter(&exercise.unwritten);
+        let blocks_stage = functions.iter().any(|it| is_of_current_stage(exercise, it));
+        let last_stage = match current {
+            Some(current) if blocks_stage => current,
+            _ => stages::find_furthest(exercise),
+        };
+
+        functions.retain(|function| {
+            let is_ahead = stage_of(function).is_some_and(|stage| stage > last_stage);
+            is_of_current_stage(exercise, function) || (!is_ahead && is_missed(exercise, function))
+        });
+        functions.sort_by_cached_key(|it| !is_needed(exercise, it));
+
+        let mut listed = BTreeSet::new();
+        functions.retain(|it| listed.insert((&it.name, &it.location.file)));
+
+        let first_stage = functions.iter().filter_map(|it| stage_of(it)).min();
+        Self {
+            functions,
+            stage: if blocks_stage { current } else { first_stage },
+            blocks_stage,
+        }
+    }
+
+    /// Returns whether `check` has failed for lack of one of the functions.
+    pub(crate) fn are_needed_by(&self, check: &CheckScore) -> bool {
+        self.functions.iter().any(|it| needs(check, it))
+    }
+
+    /// Returns the name and the place of each function.
+    pub(crate) fn describe(&self) -> Vec<String> {
+        let describe = |it: &&UnwrittenFunction| format!("{} ({})", it.name, it.location);
+        self.functions.iter().map(describe).collect()
+    }
+}
+
+/// Returns whether the current stage lists `function`, or has a test that needs `function`.
+fn is_of_current_stage(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    let current = stages::find_current(exercise);
+    let open_tests = stages::list_open_tests(exercise, current);
+    if open_tests.iter().any(|test| needs(test, function)) {
+        return true;
+    }
+
+    let stage = stages::find_stage_of(exercise, &function.name);
+    let is_listed = current.is_some() && stage == current;
+    is_listed && (is_needed(exercise, function) || may_be_needed(exercise, function))
+}
+
+/// Returns whether the lack of `function` seems to cost a check.
+fn is_missed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    if is_needed(exercise, function) {
+        return true;
+    }
+    if !may_be_needed(exercise, function) {
+        return false;
+    }
+    if exercise.stages.is_empty() {
+        return exercise.open().any(|check| lacks_code(exercise, check));
+    }
+
+    // A check stops at its first placeholder, and then misses the other methods of that type. A
+    // stage cannot list the methods of a type that the student has named.
+    let is_unlisted = |it: &UnwrittenFunction| stages::find_stage_of(exercise, &it.name).is_none();
+    let is_needed_sibling = |other: &UnwrittenFunction| {
+        type_of(other) == type_of(function) && is_unlisted(other) && is_needed(exercise, other)
+    };
+    let is_method = type_of(function).is_some();
+    is_method && is_unlisted(function) && exercise.unwritten.iter().any(is_needed_sibling)
+}
+
+fn is_needed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    exercise.open().any(|check| needs(check, function))
+}
+
+/// Returns whether a check that counts may need `function`, although no such check has reached it.
+fn may_be_needed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    let earns_nothing = exercise.voided.iter().any(|it| needs(&it.check, function));
+    !function.is_partial && !earns_nothing
+}
+
+/// Returns whether `check` has failed at this placeholder of `function`, or could not run without
+/// `function`.
+fn needs(check: &CheckScore, function: &UnwrittenFunction) -> bool {
+    if check.verdict == Verdict::Unwritten {
+        return check.detail.contains(&format!("`{}`", function.name));
+    }
+    location(check) == Some(&function.location)
+}
+
+fn type_of(function: &UnwrittenFunction) -> Option<&str> {
+    Some(function.name.rsplit_once("::")?.0)
+}
