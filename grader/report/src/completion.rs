@@ -13,8 +13,15 @@ use super::{escape, markup};
 pub(crate) fn write(page: &mut Page, completion: &MissingCompletion) {
     page.text(2, WARNING, &describe_cause(completion));
     for line in escape::lines(&completion.declarations) {
-        if !line.is_empty() && !line.starts_with("```") {
+        if line.is_empty() || line.starts_with("```") {
+            continue;
+        }
+
+        // Wrapped at a space, a declaration can still be copied. A comment must stay on its line.
+        if line.contains("//") {
             page.code(4, PLAIN, &line);
+        } else {
+            page.excerpt(4, PLAIN, &line, usize::MAX);
         }
     }
 

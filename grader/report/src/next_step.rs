@@ -59,7 +59,12 @@ pub(crate) fn list(exercise: &ExerciseScore) -> Vec<NextStep<'_>> {
 /// Returns the index of the stage of the next step, if that stage is known.
 pub(crate) fn find_stage(exercise: &ExerciseScore) -> Option<usize> {
     match choose(exercise)? {
-        NextStep::Fix(failure) => stages::find_stage_of_check(exercise, failure.first()),
+        NextStep::Fix(failure) => {
+            // Later requirements are often laws that the code of every stage must obey.
+            let requirements = failures::possible_requirements(exercise, failure.first());
+            let subject = requirements.first().map(|it| &it.id);
+            stages::find_stage_of_check(exercise, failure.first(), subject)
+        }
         NextStep::Write(due) => due.stage,
     }
 }

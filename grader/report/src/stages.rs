@@ -42,19 +42,18 @@ pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usiz
     })
 }
 
-/// Returns the index of the stage of `check`, unless that stage is unknown or follows the current
-/// stage. Of several such stages, the result is the last.
-pub(crate) fn find_stage_of_check(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
+/// Returns the index of the stage of `check`, whose failure is about the requirement `subject`. Of
+/// several stages, the result is the last. Stages after the current stage are left out.
+pub(crate) fn find_stage_of_check(
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    subject: Option<&String>,
+) -> Option<usize> {
     let mut stages = exercise.stages[..=find_current(exercise)?].iter();
     if check.id.kind().is_test() {
         return stages.rposition(|stage| stage.has_test(&check.id));
     }
-
-    // Later requirements are often laws that the code of every stage must obey.
-    let mut requirements = exercise.requirements.iter();
-    let first =
-        requirements.find(|it| !it.only_lists_api && check.requirements.contains(&it.id))?;
-    stages.rposition(|stage| list_subjects(exercise, stage).any(|id| *id == first.id))
+    stages.rposition(|stage| list_subjects(exercise, stage).any(|id| Some(id) == subject))
 }
 
 /// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.
@@ -62,13 +61,14 @@ pub(crate) fn find_stage_of_check(exercise: &ExerciseScore, check: &CheckScore) 
 /// A hidden check may be about several stages. Such a check waits if none of these stages has begun,
 /// or if a stage that has not begun is to extend a written function.
 pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let Some(current) = find_current(exercise) else {
+    if find_current(exercise).is_none() {
         return false;
-    };
+    }
 
+    let furthest = find_furthest(exercise);
     let (begun, awaited): (Vec<usize>, Vec<usize>) = (0..exercise.stages.len())
         .filter(|index| is_about(exercise, check, &exercise.stages[*index]))
-        .partition(|index| has_begun(exercise, *index, current));
+        .partition(|index| has_begun(exercise, *index, furthest));
 
     let extends_function = |index: usize| {
         let mut entries = exercise.stages[index].functions.iter();
@@ -96,7 +96,7 @@ fn list_subjects<'c>(
 }
 
 /// Returns whether the student has worked on the stage `index`. Students may skip ahead.
-fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
+fn has_begun(exercise: &ExerciseScore, index: usize, furthest: usize) -> bool {
     let stage = &exercise.stages[index];
     let mut new_entries = Vec::from_iter(&stage.functions);
     new_entries.retain(|entry| find_stage_of(exercise, entry) == Some(index));
@@ -107,7 +107,7 @@ fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
     let is_untouched = !new_entries.is_empty() && new_entries.iter().all(is_stub);
 
     let passes_a_test = tests_of(exercise, stage).any(|it| it.verdict.is_pass());
-    !is_untouched && (index <= current || passes_a_test)
+    !is_untouched && (index <= furthest || passes_a_test)
 }
 
 fn tests_of<'c>(

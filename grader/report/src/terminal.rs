@@ -10,6 +10,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, crates, gates, hand_marks, overall, replay_advice, view};
 
+mod compile_error;
 mod diagnostic;
 mod first_fix;
 mod trace;

@@ -4,6 +4,7 @@ mod class;
 mod comments;
 mod gates;
 mod languages;
+mod next_step;
 mod platforms;
 mod reasons;
 mod requirements;

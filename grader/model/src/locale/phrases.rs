@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 
 use super::{Language, attributes, current};
 use pattern::{Pattern, Role};
-pub use syntax::{find_comments, reads_as_prose, split_requirements};
+pub use syntax::{find_comments, length_without_comments, reads_as_prose, split_requirements};
 
 pub(super) mod pattern;
 mod syntax;

@@ -3,17 +3,23 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use moulinette_model::ids::CheckKind;
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::locale::phrases::length_without_comments;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
-use super::requirements::awaits_requirement;
+use super::requirements::list_causes;
 use super::{Failure, group, is_wrong_result, possible_requirements};
+use crate::reason::message;
 use crate::stages;
 
-/// The most characters of a counterexample that still fits a screen beside its reason.
-const MAX_SHORT_CHARS: usize = 1000;
+/// The characters that the response of a step is taken to have.
+const RESPONSE_CHARS: usize = 40;
+/// The largest [size](measure) of a counterexample that still fits a screen.
+const MAX_SHORT_SIZE: usize = 1200;
+/// The words by which a judge says that the submission does nothing.
+const NO_PROGRESS: &str = "progress, because no fault occurs";
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -50,7 +56,7 @@ enum Clue {
     Race,
     /// The counterexample has threads, although it fails with no preemption.
     NeedlessThreads,
-    /// The code ran out of time or of another resource.
+    /// The code made no progress, or ran out of time or of another resource.
     NoAnswer,
 }
 
@@ -58,14 +64,16 @@ enum Clue {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
     urgency: Urgency,
-    /// Whether the counterexample does not fit a screen.
-    is_long: bool,
+    /// Whether the counterexample exceeds a screen, or there are neither calls nor an answer.
+    is_hard_to_follow: bool,
     /// The points that the check's criterion has lost. The cap counts as all points.
     loss: Reverse<Points>,
     clue: Clue,
     is_not_critical: bool,
-    /// The characters of the counterexample. A failure without a counterexample sorts last.
+    /// The [size](measure) of the counterexample. A failure without a counterexample sorts last.
     size: usize,
+    /// The number of requirements that the failure can be about.
+    requirements: usize,
 }
 
 /// Ranks the failed checks of one exercise.
@@ -73,37 +81,36 @@ pub(crate) struct Ranking<'c> {
     exercise: &'c ExerciseScore,
     /// The IDs of the requirements of the wrong results that cap the mark.
     capping: BTreeSet<&'c String>,
-    /// The IDs of the requirements that the `capping` requirements build on.
-    underlying: BTreeSet<&'c String>,
+    /// The failures from which those wrong results may follow.
+    causes: BTreeSet<&'c CheckId>,
 }
 
 impl<'c> Ranking<'c> {
     pub(crate) fn new(exercise: &'c ExerciseScore) -> Self {
         let mut capping = BTreeSet::new();
-        let mut underlying = BTreeSet::new();
+        let mut causes = BTreeSet::new();
         for check in exercise.open() {
             if !check.triggers_cap() || !is_wrong_result(exercise, check) {
                 continue;
             }
 
-            for requirement in possible_requirements(exercise, check) {
-                capping.insert(&requirement.id);
-                underlying.extend(&requirement.builds_on);
-            }
+            let requirements = possible_requirements(exercise, check);
+            capping.extend(requirements.into_iter().map(|it| &it.id));
+            causes.extend(list_causes(exercise, check).into_iter().map(|it| &it.id));
         }
 
         Self {
             exercise,
             capping,
-            underlying,
+            causes,
         }
     }
 
     /// Returns the kind of the failure of `check`.
     pub(crate) fn urgency(&self, check: &CheckScore) -> Urgency {
         let exercise = self.exercise;
-        if is_wrong_result(exercise, check) && !awaits_requirement(exercise, check) {
-            let is_behind_cap = self.is_about_cap(check) || self.tests(check, &self.underlying);
+        if is_wrong_result(exercise, check) && list_causes(exercise, check).is_empty() {
+            let is_behind_cap = self.is_about_cap(check) || self.causes.contains(&check.id);
             return if is_behind_cap {
                 Urgency::CappingBug
             } else {
@@ -138,24 +145,26 @@ impl<'c> Ranking<'c> {
 
     /// Returns whether `check` caps the mark, or shares a requirement with a wrong result that caps.
     fn is_about_cap(&self, check: &CheckScore) -> bool {
-        check.triggers_cap() || self.tests(check, &self.capping)
-    }
-
-    /// Returns whether the failure of `check` can be about one of the requirements `ids`.
-    fn tests(&self, check: &CheckScore, ids: &BTreeSet<&String>) -> bool {
         let requirements = possible_requirements(self.exercise, check);
-        requirements.iter().any(|it| ids.contains(&it.id))
+        check.triggers_cap() || requirements.iter().any(|it| self.capping.contains(&it.id))
     }
 
     fn rank(&self, check: &CheckScore) -> Rank {
-        let size = count_characters(check);
+        let clue = find_clue(check);
+        let size = measure(check);
+        let is_hard_to_follow = match size {
+            Some(size) => size > MAX_SHORT_SIZE,
+            None => clue == Clue::NoAnswer,
+        };
+
         Rank {
             urgency: self.urgency(check),
-            is_long: size.is_some_and(|size| size > MAX_SHORT_CHARS),
+            is_hard_to_follow,
             loss: Reverse(self.loss(check)),
-            clue: find_clue(check),
+            clue,
             is_not_critical: !check.triggers_cap(),
             size: size.unwrap_or(usize::MAX),
+            requirements: possible_requirements(self.exercise, check).len().max(1),
         }
     }
 }
@@ -163,16 +172,19 @@ impl<'c> Ranking<'c> {
 fn find_clue(check: &CheckScore) -> Clue {
     match (check.verdict, check.reason.as_deref()) {
         (Verdict::TimedOut | Verdict::Exhausted, _) => Clue::NoAnswer,
+        _ if message(check).contains(NO_PROGRESS) => Clue::NoAnswer,
         (_, Some(reason)) if reason.is_race => Clue::Race,
         (_, Some(reason)) if !reason.turns.is_empty() => Clue::NeedlessThreads,
         _ => Clue::WrongAnswer,
     }
 }
 
-/// Counts the characters of the calls and the responses in the counterexample of `check`.
-fn count_characters(check: &CheckScore) -> Option<usize> {
+/// Estimates the characters of the counterexample of `check`. Comments and responses are not
+/// measured, because they are translated, and every language must get the same order.
+fn measure(check: &CheckScore) -> Option<usize> {
     let steps = check.counterexample.as_ref()?.steps.iter();
-    Some(steps.map(|it| it.call.len() + it.actual.len()).sum())
+    let sizes = steps.map(|step| length_without_comments(&step.call) + RESPONSE_CHARS);
+    Some(sizes.sum())
 }
 
 /// Returns the failures of `exercise` in the order in which to fix them. A failure is a group of

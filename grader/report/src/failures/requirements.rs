@@ -76,18 +76,33 @@ pub(crate) fn likely_requirements<'c>(
     if likely.is_empty() { all } else { likely }
 }
 
-/// Returns whether the failure of `check` may follow from another failure: its requirement builds on
-/// a requirement that written code does not meet.
-pub(super) fn awaits_requirement(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let tested = possible_requirements(exercise, check);
-    let awaits_other = |requirement: &&RequirementScore| {
-        let others = exercise
-            .open()
-            .filter(|it| !it.requirements.contains(&requirement.id) && !lacks_code(exercise, it));
-        let mut unmet = others.filter_map(|it| it.requirements.first());
-        unmet.any(|id| requirement.builds_on.contains(id))
-    };
-    tested.iter().any(awaits_other)
+/// Returns the failures of written code from which the failure of `check` may follow, because its
+/// requirement builds on their requirement.
+pub(super) fn list_causes<'c>(
+    exercise: &'c ExerciseScore,
+    check: &CheckScore,
+) -> Vec<&'c CheckScore> {
+    let mut causes = Vec::new();
+    for requirement in possible_requirements(exercise, check) {
+        for other in exercise.open() {
+            let subject = other.requirements.first();
+            let is_base = subject.is_some_and(|id| requirement.builds_on.contains(id))
+                && !other.requirements.contains(&requirement.id);
+
+            if is_base && !lacks_code(exercise, other) && may_explain(exercise, other, check) {
+                causes.push(other);
+            }
+        }
+    }
+    causes
+}
+
+/// Returns whether the failure of `cause` can be serious enough to explain the failure of `check`.
+/// In a requirement that has critical checks, only these checks explain another critical failure.
+fn may_explain(exercise: &ExerciseScore, cause: &CheckScore, check: &CheckScore) -> bool {
+    let mut critical_checks = exercise.checks.iter().filter(|it| it.critical);
+    let has_same_subject = |it: &CheckScore| it.requirements.first() == cause.requirements.first();
+    !check.critical || cause.critical || !critical_checks.any(has_same_subject)
 }
 
 /// Returns whether the judge named `requirement` as the violated rule, as in `R2: keys are

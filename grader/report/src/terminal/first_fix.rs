@@ -4,7 +4,7 @@ use moulinette_model::locale::tr;
 use moulinette_model::verdict::{FindingKind, MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
-use super::Diagnostic;
+use super::{Diagnostic, compile_error};
 use crate::failures::{self, Failure};
 use crate::next_step::{self, NextStep};
 use crate::page::{BOLD, DIM, PLAIN, Page, WARNING};
@@ -147,8 +147,9 @@ fn write_likely_cause(page: &mut Page, exercise: &ExerciseScore) {
 /// Writes the first compiler error of `exercise` in full, and what the errors have cost.
 fn write_compile_error(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
     // The heading already has the first line.
-    for line in view::compile_error(&exercise.errors[0]).iter().skip(1) {
-        page.code(2, PLAIN, line);
+    let lines = view::compile_error(&exercise.errors[0]);
+    for line in compile_error::fit(&lines[1..], page.width - 2) {
+        page.code(2, PLAIN, &line);
     }
     if let Some(note) = view::compiler_note(card, exercise) {
         page.text(2, DIM, &note);

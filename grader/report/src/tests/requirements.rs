@@ -141,7 +141,7 @@ fn a_failure_that_caps_leads_a_more_specific_failure() {
 }
 
 #[test]
-fn the_most_local_failure_that_caps_leads() {
+fn the_shortest_failure_that_caps_leads() {
     let short = student().exercises[0].checks[MERGE].counterexample.clone();
     let mut long = short.clone().unwrap();
     long.steps.extend(long.steps.clone());
@@ -154,9 +154,6 @@ fn the_most_local_failure_that_caps_leads() {
 
     card.exercises[0].checks[MERGE].critical = true;
     assert_leads(&card, MERGE);
-
-    fail(&mut card, MERGE, &["R1", "R2"]);
-    assert_leads(&card, THREADS);
 }
 
 #[test]

@@ -28,12 +28,12 @@ fn one_exercise() -> Scorecard {
     card
 }
 
-fn at_line(line: u32) -> Option<Location> {
+pub(super) fn at_line(line: u32) -> Option<Location> {
     let file = "src/lib.rs".to_owned();
     Some(Location { file, line })
 }
 
-fn trace(calls: &[(&str, &str)]) -> Option<Counterexample> {
+pub(super) fn trace(calls: &[(&str, &str)]) -> Option<Counterexample> {
     let steps = calls.iter().map(|&(call, actual)| CounterexampleStep {
         call: call.to_owned(),
         actual: actual.to_owned(),
@@ -154,7 +154,7 @@ fn a_long_compiler_error_keeps_its_help() {
 
     let help = format!("{:90}help: remove this", "");
     card.exercises[0].errors[0].rendered = "  | a long error\n".repeat(40) + &help;
-    assert!(render(&card, Format::Terminal).contains(&help));
+    assert!(render(&card, Format::Terminal).contains(help.trim()));
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn a_long_completion_fits_and_tells_where_the_rest_is() {
     let mut card = one_exercise();
     fail(&mut card, HIDDEN, &["R2"]);
     card.exercises[0].missing_completion = Some(MissingCompletion {
-        text: String::new(),
+        text: "Prose. ".repeat(200),
         text_translations: Default::default(),
         declarations: "fn open();\n".repeat(40),
         cause: String::new(),
@@ -300,31 +300,6 @@ fn unfinished(requirement: &str) -> Scorecard {
         tests: vec![test],
     });
     card
-}
-
-#[track_caller]
-fn assert_shown(card: &Scorecard, index: usize) {
-    let exercise = &card.exercises[0];
-    let shown = crate::find_shown_check(exercise).map(|it| &it.id);
-    assert_eq!(shown, Some(&exercise.checks[index].id));
-}
-
-#[test]
-fn unfinished_work_starts_with_the_earliest_broken_requirement() {
-    let mut card = unfinished("R1");
-    let later = fail(&mut card, HIDDEN, &["R2"]);
-    later.critical = true;
-    later.counterexample = trace(&[("get()", "0")]);
-
-    assert_shown(&card, 0);
-}
-
-#[test]
-fn a_requirement_with_a_failed_test_precedes_an_earlier_side_part() {
-    let mut card = unfinished("R2");
-    fail(&mut card, HIDDEN, &["R1"]).counterexample = trace(&[("get()", "0")]);
-
-    assert_shown(&card, 0);
 }
 
 #[test]

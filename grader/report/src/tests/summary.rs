@@ -315,6 +315,7 @@ fn a_call_that_must_only_return_has_no_diff() {
 fn the_summary_shows_the_end_of_a_long_trace() {
     let mut card = student();
     for check in &mut card.exercises[0].checks {
+        check.critical = check.id.name() == "nodes_are_listed";
         if let Some(example) = &mut check.counterexample {
             let earlier = example.steps[0].clone();
             example.steps.splice(0..0, vec![earlier; 30]);

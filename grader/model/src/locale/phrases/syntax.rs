@@ -19,6 +19,13 @@ struct Outline {
     top_level: Vec<usize>,
 }
 
+/// Returns the bytes of a `line` of code without the text of its comments, which is the same number
+/// in every language.
+pub fn length_without_comments(line: &str) -> usize {
+    let comments = outline(line).comments;
+    line.len() - comments.iter().map(Range::len).sum::<usize>()
+}
+
 fn outline(line: &str) -> Outline {
     let mut outline = Outline::default();
     let mut open_brackets = 0_usize;
