@@ -5,7 +5,7 @@ use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, MissingCompletion};
 
-use super::page::{PLAIN, Page, WARNING};
+use super::page::{self, PLAIN, Page, WARNING};
 use super::{escape, markup};
 
 /// Writes the cause, the declarations and the explanation of a missing completion to a terminal
@@ -21,7 +21,9 @@ pub(crate) fn write(page: &mut Page, completion: &MissingCompletion) {
         if line.contains("//") {
             page.code(4, PLAIN, &line);
         } else {
-            page.excerpt(4, PLAIN, &line, usize::MAX);
+            for part in page::wrap(&line, page.width - 4, "        ") {
+                page.code(4, PLAIN, &part);
+            }
         }
     }
 

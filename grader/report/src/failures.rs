@@ -131,6 +131,14 @@ pub(crate) fn must_wait(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     lacks_code(exercise, check) || stages::awaits_stage(exercise, check)
 }
 
+/// Returns the indices of the stages that the failure of `check` is about, in order.
+pub(crate) fn list_stages(exercise: &ExerciseScore, check: &CheckScore) -> Vec<usize> {
+    // Later requirements are often laws that the code of every stage must obey.
+    let requirements = possible_requirements(exercise, check);
+    let subject = requirements.first().map(|it| &it.id);
+    stages::list_stages_of(exercise, check, subject)
+}
+
 /// Returns whether a check of unrelated requirements panics at the same line as `check`. The panic
 /// then says nothing about the rule of either check.
 pub(crate) fn shares_panic(exercise: &ExerciseScore, check: &CheckScore) -> bool {

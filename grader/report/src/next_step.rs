@@ -38,10 +38,16 @@ pub(crate) fn list(exercise: &ExerciseScore) -> Vec<NextStep<'_>> {
     let ranking = Ranking::new(exercise);
     let check = failure.first();
     let costs_more = |other: &CheckScore| ranking.loss(other) >= ranking.loss(check);
+
+    // A student who follows the order of work stays in a stage until its code passes.
+    let stage = find_stage_of_failure(exercise, check);
+    let keeps_stage = stage.is_some_and(|stage| stages::has_just_left(exercise, stage));
+
     let is_bug_first = match ranking.urgency(check) {
         Urgency::CappingBug => true,
         // Without stages, the unwritten functions may be all the rest of the exercise.
         Urgency::Bug if exercise.stages.is_empty() => true,
+        Urgency::Bug if keeps_stage => true,
         Urgency::Bug => {
             let mut lacking = exercise.open().filter(|it| due.are_needed_by(it));
             !due.blocks_stage && !lacking.any(costs_more)
@@ -59,14 +65,16 @@ pub(crate) fn list(exercise: &ExerciseScore) -> Vec<NextStep<'_>> {
 /// Returns the index of the stage of the next step, if that stage is known.
 pub(crate) fn find_stage(exercise: &ExerciseScore) -> Option<usize> {
     match choose(exercise)? {
-        NextStep::Fix(failure) => {
-            // Later requirements are often laws that the code of every stage must obey.
-            let requirements = failures::possible_requirements(exercise, failure.first());
-            let subject = requirements.first().map(|it| &it.id);
-            stages::find_stage_of_check(exercise, failure.first(), subject)
-        }
+        NextStep::Fix(failure) => find_stage_of_failure(exercise, failure.first()),
         NextStep::Write(due) => due.stage,
     }
+}
+
+/// Returns the last stage of the failure of `check`, apart from stages after the current stage.
+fn find_stage_of_failure(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
+    let current = stages::find_current(exercise)?;
+    let stages = failures::list_stages(exercise, check);
+    stages.into_iter().rfind(|stage| *stage <= current)
 }
 
 /// Returns the number of the stage of the next step, with the stage's sentence.

@@ -42,18 +42,53 @@ pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usiz
     })
 }
 
-/// Returns the index of the stage of `check`, whose failure is about the requirement `subject`. Of
-/// several stages, the result is the last. Stages after the current stage are left out.
-pub(crate) fn find_stage_of_check(
+/// Returns the indices of the stages of `check`, whose failure is about the requirement `subject`.
+pub(crate) fn list_stages_of(
     exercise: &ExerciseScore,
     check: &CheckScore,
     subject: Option<&String>,
-) -> Option<usize> {
-    let mut stages = exercise.stages[..=find_current(exercise)?].iter();
+) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..exercise.stages.len());
     if check.id.kind().is_test() {
-        return stages.rposition(|stage| stage.has_test(&check.id));
+        indices.retain(|index| exercise.stages[*index].has_test(&check.id));
+        return indices;
     }
-    stages.rposition(|stage| list_subjects(exercise, stage).any(|id| Some(id) == subject))
+
+    let tests_subject = |stage| list_subjects(exercise, stage).any(|id| Some(id) == subject);
+    indices.retain(|index| tests_subject(&exercise.stages[*index]));
+
+    // A requirement may have no public test.
+    if indices.is_empty() {
+        let mut stages = exercise.stages.iter();
+        indices.extend(stages.rposition(|stage| calls_function_of(check, stage)));
+    }
+    indices
+}
+
+/// Returns whether the counterexample of `check` names a function of `stage`, and its type.
+fn calls_function_of(check: &CheckScore, stage: &WorkStage) -> bool {
+    let steps = check.counterexample.iter().flat_map(|it| &it.steps);
+    let calls = String::from_iter(steps.map(|step| step.call.as_str()));
+
+    stage.functions.iter().any(|entry| {
+        let (owner, function) = entry.rsplit_once("::").unwrap_or(("", entry));
+        calls.contains(owner) && calls.contains(&format!("{function}("))
+    })
+}
+
+/// Returns whether the student has just passed the tests of the stage `index`, and has written
+/// nothing of the next stage.
+pub(crate) fn has_just_left(exercise: &ExerciseScore, index: usize) -> bool {
+    let next = index + 1;
+    if find_current(exercise) != Some(next) || find_furthest(exercise) != next {
+        return false;
+    }
+
+    let has_stub = |entry: &String| {
+        let mut stubs = exercise.unwritten.iter().filter(|it| !it.is_partial);
+        stubs.any(|stub| selects_function(entry, &stub.name))
+    };
+    exercise.stages[next].functions.iter().all(has_stub)
 }
 
 /// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.

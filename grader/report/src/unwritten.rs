@@ -43,7 +43,15 @@ impl<'c> DueFunctions<'c> {
         let mut listed = BTreeSet::new();
         functions.retain(|it| listed.insert((&it.name, &it.location.file)));
 
-        let first_stage = functions.iter().filter_map(|it| stage_of(it)).min();
+        // A function may belong to several stages, and then its tests tell the unwritten part.
+        let is_held_up = |index: &usize| {
+            let tests = stages::list_open_tests(exercise, Some(*index));
+            let needs_function = |test: &&CheckScore| functions.iter().any(|it| needs(test, it));
+            tests.iter().any(needs_function)
+        };
+        let held_up = (0..exercise.stages.len()).find(is_held_up);
+        let first_stage = held_up.or(functions.iter().filter_map(|it| stage_of(it)).min());
+
         Self {
             functions,
             stage: if blocks_stage { current } else { first_stage },

@@ -10,7 +10,7 @@ use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
 use super::requirements::list_causes;
-use super::{Failure, group, is_wrong_result, possible_requirements};
+use super::{Failure, group, is_wrong_result, list_stages, possible_requirements};
 use crate::reason::message;
 use crate::stages;
 
@@ -68,6 +68,8 @@ struct Rank {
     is_hard_to_follow: bool,
     /// The points that the check's criterion has lost. The cap counts as all points.
     loss: Reverse<Points>,
+    /// Whether the failure is only about stages after the current stage.
+    is_ahead: bool,
     clue: Clue,
     is_not_critical: bool,
     /// The [size](measure) of the counterexample. A failure without a counterexample sorts last.
@@ -157,10 +159,14 @@ impl<'c> Ranking<'c> {
             None => clue == Clue::NoAnswer,
         };
 
+        let first_stage = list_stages(self.exercise, check).first().copied();
+        let current = stages::find_current(self.exercise);
+
         Rank {
             urgency: self.urgency(check),
             is_hard_to_follow,
             loss: Reverse(self.loss(check)),
+            is_ahead: current.is_some() && first_stage > current,
             clue,
             is_not_critical: !check.triggers_cap(),
             size: size.unwrap_or(usize::MAX),

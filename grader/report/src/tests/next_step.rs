@@ -89,12 +89,31 @@ fn assert_report(card: &Scorecard, parts: &[&str]) {
 #[test]
 fn a_slip_does_not_hide_the_functions_of_the_stage() {
     let mut card = at_second_stage();
+    card.exercises[0].stages[1]
+        .functions
+        .push("written".to_owned());
     let slip = fail(&mut card, HIDDEN[0], &["R1"]).id.to_string();
 
     assert_report(
         &card,
         &["Stage 2 of 2", "f2 (src/lib.rs:2)", "Also:", &slip],
     );
+}
+
+#[test]
+fn a_stage_lasts_until_its_code_passes_or_the_next_stage_is_begun() {
+    let mut card = at_second_stage();
+    let slip = fail(&mut card, HIDDEN[0], &["R1"]).id.to_string();
+
+    assert_report(&card, &["Stage 1 of 2", &slip, "left to write: f2"]);
+}
+
+#[test]
+fn a_failure_without_a_public_test_has_the_stage_of_its_calls() {
+    let mut card = at_second_stage();
+    fail(&mut card, HIDDEN[0], &["R3"]).counterexample = trace(&[("f1()", "0")]);
+
+    assert_report(&card, &["Stage 1 of 2", "> f1()"]);
 }
 
 #[test]
