@@ -159,7 +159,7 @@ impl Grader {
 
             // Like shrinking, the search for the line of a panic only serves the report.
             if options.shrink {
-                panic_lines::add(phase, admitted, checks, options).await?;
+                phase.add_panic_lines(admitted, checks, options).await?;
             }
         }
         Ok(results)

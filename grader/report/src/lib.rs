@@ -53,6 +53,7 @@ mod replay_advice;
 pub mod results;
 mod stages;
 mod terminal;
+mod unwritten;
 mod values;
 mod view;
 pub mod watch;

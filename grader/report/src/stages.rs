@@ -9,9 +9,22 @@ pub(crate) fn find_current(exercise: &ExerciseScore) -> Option<usize> {
     stages.position(|stage| tests_of(exercise, stage).any(|it| !it.verdict.is_pass()))
 }
 
-/// Returns the tests of the current stage that do not pass.
-pub(crate) fn list_open_tests(exercise: &ExerciseScore) -> Vec<&CheckScore> {
-    let Some(index) = find_current(exercise) else {
+/// Returns the index of the last stage that the student can have come to: the current stage, or
+/// else the stage after the last finished stage. Students may skip a test that fails.
+pub(crate) fn find_furthest(exercise: &ExerciseScore) -> usize {
+    let is_finished = |stage: &WorkStage| {
+        let mut tests = tests_of(exercise, stage).peekable();
+        tests.peek().is_some() && tests.all(|it| it.verdict.is_pass())
+    };
+    let last_finished = exercise.stages.iter().rposition(is_finished);
+
+    let current = find_current(exercise).unwrap_or(exercise.stages.len());
+    current.max(last_finished.map_or(0, |index| index + 1))
+}
+
+/// Returns the tests of the stage `index` that do not pass. Without a stage, there are none.
+pub(crate) fn list_open_tests(exercise: &ExerciseScore, index: Option<usize>) -> Vec<&CheckScore> {
+    let Some(index) = index else {
         return Vec::new();
     };
     let tests = tests_of(exercise, &exercise.stages[index]);
@@ -29,12 +42,53 @@ pub(crate) fn find_stage_of(exercise: &ExerciseScore, name: &str) -> Option<usiz
     })
 }
 
-/// Returns the index of the last stage that `check` is about, unless all stages are finished.
-pub(crate) fn find_last_stage(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
-    find_current(exercise)?;
+/// Returns the indices of the stages of `check`, whose failure is about the requirement `subject`.
+pub(crate) fn list_stages_of(
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    subject: Option<&String>,
+) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..exercise.stages.len());
+    if check.id.kind().is_test() {
+        indices.retain(|index| exercise.stages[*index].has_test(&check.id));
+        return indices;
+    }
 
-    let mut stages = exercise.stages.iter();
-    stages.rposition(|stage| is_about(exercise, check, stage))
+    let tests_subject = |stage| list_subjects(exercise, stage).any(|id| Some(id) == subject);
+    indices.retain(|index| tests_subject(&exercise.stages[*index]));
+
+    // A requirement may have no public test.
+    if indices.is_empty() {
+        let mut stages = exercise.stages.iter();
+        indices.extend(stages.rposition(|stage| calls_function_of(check, stage)));
+    }
+    indices
+}
+
+/// Returns whether the counterexample of `check` names a function of `stage`, and its type.
+fn calls_function_of(check: &CheckScore, stage: &WorkStage) -> bool {
+    let steps = check.counterexample.iter().flat_map(|it| &it.steps);
+    let calls = String::from_iter(steps.map(|step| step.call.as_str()));
+
+    stage.functions.iter().any(|entry| {
+        let (owner, function) = entry.rsplit_once("::").unwrap_or(("", entry));
+        calls.contains(owner) && calls.contains(&format!("{function}("))
+    })
+}
+
+/// Returns whether the student has just passed the tests of the stage `index`, and has written
+/// nothing of the next stage.
+pub(crate) fn has_just_left(exercise: &ExerciseScore, index: usize) -> bool {
+    let next = index + 1;
+    if find_current(exercise) != Some(next) || find_furthest(exercise) != next {
+        return false;
+    }
+
+    let has_stub = |entry: &String| {
+        let mut stubs = exercise.unwritten.iter().filter(|it| !it.is_partial);
+        stubs.any(|stub| selects_function(entry, &stub.name))
+    };
+    exercise.stages[next].functions.iter().all(has_stub)
 }
 
 /// Returns whether `check` cannot be expected to pass yet, because its stage has not begun.
@@ -42,13 +96,14 @@ pub(crate) fn find_last_stage(exercise: &ExerciseScore, check: &CheckScore) -> O
 /// A hidden check may be about several stages. Such a check waits if none of these stages has begun,
 /// or if a stage that has not begun is to extend a written function.
 pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let Some(current) = find_current(exercise) else {
+    if find_current(exercise).is_none() {
         return false;
-    };
+    }
 
+    let furthest = find_furthest(exercise);
     let (begun, awaited): (Vec<usize>, Vec<usize>) = (0..exercise.stages.len())
         .filter(|index| is_about(exercise, check, &exercise.stages[*index]))
-        .partition(|index| has_begun(exercise, *index, current));
+        .partition(|index| has_begun(exercise, *index, furthest));
 
     let extends_function = |index: usize| {
         let mut entries = exercise.stages[index].functions.iter();
@@ -59,18 +114,24 @@ pub(crate) fn awaits_stage(exercise: &ExerciseScore, check: &CheckScore) -> bool
 }
 
 /// Returns whether `check` is a test of `stage`, or a hidden check of such a test's requirement.
-pub(crate) fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
+fn is_about(exercise: &ExerciseScore, check: &CheckScore, stage: &WorkStage) -> bool {
     if check.id.kind().is_test() {
         return stage.has_test(&check.id);
     }
 
-    // A test's first requirement is its subject. The test only uses the other requirements.
-    let mut requirements = tests_of(exercise, stage).filter_map(|it| it.requirements.first());
-    requirements.any(|id| check.requirements.contains(id))
+    list_subjects(exercise, stage).any(|id| check.requirements.contains(id))
+}
+
+/// Returns the first requirement of each test of `stage`. A test only uses its other requirements.
+fn list_subjects<'c>(
+    exercise: &'c ExerciseScore,
+    stage: &'c WorkStage,
+) -> impl Iterator<Item = &'c String> {
+    tests_of(exercise, stage).filter_map(|it| it.requirements.first())
 }
 
 /// Returns whether the student has worked on the stage `index`. Students may skip ahead.
-fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
+fn has_begun(exercise: &ExerciseScore, index: usize, furthest: usize) -> bool {
     let stage = &exercise.stages[index];
     let mut new_entries = Vec::from_iter(&stage.functions);
     new_entries.retain(|entry| find_stage_of(exercise, entry) == Some(index));
@@ -81,7 +142,7 @@ fn has_begun(exercise: &ExerciseScore, index: usize, current: usize) -> bool {
     let is_untouched = !new_entries.is_empty() && new_entries.iter().all(is_stub);
 
     let passes_a_test = tests_of(exercise, stage).any(|it| it.verdict.is_pass());
-    !is_untouched && (index <= current || passes_a_test)
+    !is_untouched && (index <= furthest || passes_a_test)
 }
 
 fn tests_of<'c>(

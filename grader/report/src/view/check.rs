@@ -5,10 +5,10 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurement};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
-use super::{MAX_INLINE_CHARS, concept, on_one_line};
+use super::{MAX_INLINE_CHARS, add_warning, concept, on_one_line};
 use crate::failures::{Failure, Section, likely_requirements, possible_requirements, shares_panic};
 use crate::reason::{self, Facts, Row};
-use crate::{escape, lints, stages};
+use crate::{escape, lints, next_step, stages};
 
 /// The most requirements whose hints are shown for one failure. A failure that may be about more
 /// requirements gets no hint, because most of the hints would mislead.
@@ -97,9 +97,9 @@ pub fn likely_hints(
     hints
 }
 
-/// Formats the requirements of the current stage's open tests.
+/// Formats the requirements of the open tests in the stage of the next step.
 pub(crate) fn stage_requirements(exercise: &ExerciseScore) -> Vec<String> {
-    let tests = stages::list_open_tests(exercise);
+    let tests = stages::list_open_tests(exercise, next_step::find_stage(exercise));
     let is_tested = |it: &&RequirementScore| {
         tests
             .iter()
@@ -152,7 +152,9 @@ pub fn hint(
 /// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
     let rule = sentence(exercise, check).unwrap_or_default();
-    Facts::of_score(check, rule, measurement(card, exercise, check)).rows()
+    let mut rows = Facts::of_score(check, rule, measurement(card, exercise, check)).rows();
+    add_warning(&mut rows, exercise, check);
+    rows
 }
 
 /// Returns the rule that `check` tests: the sentence of its author, or else its only requirement.
