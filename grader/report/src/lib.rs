@@ -37,6 +37,7 @@ mod gates;
 mod github;
 mod gradescope;
 mod hand_marks;
+mod hangs;
 mod html;
 mod json;
 mod junit;

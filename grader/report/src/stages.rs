@@ -3,23 +3,39 @@
 use moulinette_model::stage::{WorkStage, selects_function};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
+use crate::hangs;
+
 /// Returns the index of the *current* stage: the first stage whose public tests do not all pass.
+///
+/// The code of a later stage may make an earlier test hang. Such a test does not reopen its stage if
+/// another check names the call that hangs.
 pub(crate) fn find_current(exercise: &ExerciseScore) -> Option<usize> {
-    let mut stages = exercise.stages.iter();
-    stages.position(|stage| tests_of(exercise, stage).any(|it| !it.verdict.is_pass()))
+    let last_finished = find_last_finished(exercise);
+    let is_call_known = exercise.open().any(hangs::names_call);
+
+    (0..exercise.stages.len()).find(|&index| {
+        let excuses_hangs = is_call_known && Some(index) < last_finished;
+        let is_excused = |test| excuses_hangs && hangs::lacks_call(test);
+
+        let mut tests = tests_of(exercise, &exercise.stages[index]);
+        tests.any(|it| !it.verdict.is_pass() && !is_excused(it))
+    })
 }
 
 /// Returns the index of the last stage that the student can have come to: the current stage, or
 /// else the stage after the last finished stage. Students may skip a test that fails.
 pub(crate) fn find_furthest(exercise: &ExerciseScore) -> usize {
+    let current = find_current(exercise).unwrap_or(exercise.stages.len());
+    current.max(find_last_finished(exercise).map_or(0, |index| index + 1))
+}
+
+/// Returns the index of the last stage that has tests and passes all its tests.
+fn find_last_finished(exercise: &ExerciseScore) -> Option<usize> {
     let is_finished = |stage: &WorkStage| {
         let mut tests = tests_of(exercise, stage).peekable();
         tests.peek().is_some() && tests.all(|it| it.verdict.is_pass())
     };
-    let last_finished = exercise.stages.iter().rposition(is_finished);
-
-    let current = find_current(exercise).unwrap_or(exercise.stages.len());
-    current.max(last_finished.map_or(0, |index| index + 1))
+    exercise.stages.iter().rposition(is_finished)
 }
 
 /// Returns the tests of the stage `index` that do not pass. Without a stage, there are none.

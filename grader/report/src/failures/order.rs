@@ -12,7 +12,7 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 use super::requirements::list_causes;
 use super::{Failure, group, is_wrong_result, list_stages, possible_requirements};
 use crate::reason::message;
-use crate::stages;
+use crate::{hangs, stages};
 
 /// The characters that the response of a step is taken to have.
 const RESPONSE_CHARS: usize = 40;
@@ -60,12 +60,21 @@ enum Clue {
     NoAnswer,
 }
 
+/// The efforts that it takes to follow a failure, from the least to the greatest.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Effort {
+    Low,
+    /// The counterexample exceeds a screen, or there is neither a counterexample nor an answer.
+    High,
+    /// A public test timed out, and the student has to search for the call.
+    Search,
+}
+
 /// The sort key of a failed check. The first field is the strongest reason to show a check later.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
     urgency: Urgency,
-    /// Whether the counterexample exceeds a screen, or there are neither calls nor an answer.
-    is_hard_to_follow: bool,
+    effort: Effort,
     /// The points that the check's criterion has lost. The cap counts as all points.
     loss: Reverse<Points>,
     /// Whether the failure is only about stages after the current stage.
@@ -108,8 +117,19 @@ impl<'c> Ranking<'c> {
         }
     }
 
-    /// Returns the kind of the failure of `check`.
+    /// Returns the kind of the failure of `check`. A timeout that names its call stands in for the
+    /// public tests that timed out without a call, and so is as urgent as these tests.
     pub(crate) fn urgency(&self, check: &CheckScore) -> Urgency {
+        let own = self.own_urgency(check);
+        if !hangs::names_call(check) {
+            return own;
+        }
+
+        let tests = self.exercise.open().filter(|it| hangs::lacks_call(it));
+        tests.map(|it| self.own_urgency(it)).fold(own, Urgency::min)
+    }
+
+    fn own_urgency(&self, check: &CheckScore) -> Urgency {
         let exercise = self.exercise;
         if is_wrong_result(exercise, check) && list_causes(exercise, check).is_empty() {
             let is_behind_cap = self.is_about_cap(check) || self.causes.contains(&check.id);
@@ -154,9 +174,11 @@ impl<'c> Ranking<'c> {
     fn rank(&self, check: &CheckScore) -> Rank {
         let clue = find_clue(check);
         let size = measure(check);
-        let is_hard_to_follow = match size {
-            Some(size) => size > MAX_SHORT_SIZE,
-            None => clue == Clue::NoAnswer,
+        let effort = match size {
+            _ if hangs::lacks_call(check) => Effort::Search,
+            Some(size) if size > MAX_SHORT_SIZE => Effort::High,
+            None if clue == Clue::NoAnswer => Effort::High,
+            _ => Effort::Low,
         };
 
         let first_stage = list_stages(self.exercise, check).first().copied();
@@ -164,7 +186,7 @@ impl<'c> Ranking<'c> {
 
         Rank {
             urgency: self.urgency(check),
-            is_hard_to_follow,
+            effort,
             loss: Reverse(self.loss(check)),
             is_ahead: current.is_some() && first_stage > current,
             clue,

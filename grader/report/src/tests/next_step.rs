@@ -67,6 +67,18 @@ fn at_second_stage() -> Scorecard {
     card
 }
 
+/// Lets the check at `index`, which tests `requirement`, time out in `call`. `call` may be empty.
+fn hang(card: &mut Scorecard, index: usize, requirement: &str, call: &str) {
+    let check = fail(card, index, &[requirement]);
+    check.verdict = Verdict::TimedOut;
+    check.detail = format!("still running {call}");
+    check.counterexample = None;
+    check.reason = Some(Box::new(Reason {
+        call: call.to_owned(),
+        ..Reason::default()
+    }));
+}
+
 #[track_caller]
 fn assert_shown(card: &Scorecard, index: usize) {
     let exercise = &card.exercises[0];
@@ -134,6 +146,36 @@ fn a_failed_test_does_not_hide_a_bug_that_caps() {
 
     assert_shown(&card, HIDDEN[0]);
     assert!(!render(&card, Format::Terminal).contains("Stage"));
+}
+
+#[test]
+fn a_timeout_with_a_call_comes_before_a_test_of_the_stage_that_has_none() {
+    let mut card = at_second_stage();
+    card.exercises[0].requirements[1].builds_on = vec!["R1".to_owned()];
+    hang(&mut card, FIRST_TEST, "R1", "");
+    assert_shown(&card, FIRST_TEST);
+
+    // This check builds on the test's requirement, and its stage has not begun.
+    hang(&mut card, HIDDEN[0], "R2", "f1()");
+    assert_shown(&card, HIDDEN[0]);
+
+    card.exercises[0].checks[HIDDEN[0]].counterexample = trace(&[("f1()", "1"); 40]);
+    assert_shown(&card, HIDDEN[0]);
+}
+
+#[test]
+fn a_test_that_hangs_does_not_reopen_its_stage_if_the_call_is_known() {
+    let mut card = staged();
+    hang(&mut card, FIRST_TEST, "R1", "");
+    assert_report(&card, &["Stage 1 of 2"]);
+
+    hang(&mut card, HIDDEN[0], "R1", "f1()");
+    assert_shown(&card, HIDDEN[0]);
+    assert!(!render(&card, Format::Terminal).contains("Stage"));
+
+    // Without a finished stage after it, the first stage has never been left.
+    hang(&mut card, SECOND_TEST, "R2", "");
+    assert_report(&card, &["Stage 1 of 2", "f1()"]);
 }
 
 #[test]
