@@ -107,10 +107,15 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
 
     let started = Instant::now();
     let course = session::course(common)?;
-    selection::refuse_exercise_as_folder("grade", &args.dir, &args.exercises, &course)?;
+    selection::refuse_exercise_as_folder(advise!("grade"), &args.dir, &args.exercises, &course)?;
     let request = args.request(&course, started)?;
     let (catalog, unreleased_note) = read_catalog(args, &course, common)?;
-    selection::refuse_folder_of_other_exercise("grade", &args.dir, &args.exercises, &course)?;
+    selection::refuse_folder_of_other_exercise(
+        advise!("grade"),
+        &args.dir,
+        &args.exercises,
+        &course,
+    )?;
 
     // An option such as `--output` may name the file of `--baseline`, in order to update the
     // baseline. Such outputs are not always written.

@@ -14,6 +14,7 @@ use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::listing;
 use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::message::Message;
@@ -95,7 +96,7 @@ fn refuse_unknown(course: &Course, unknown: &[&str]) -> Result<(), CliError> {
 /// Fails if `dir`, the first argument of `command`, is no file but the name of an exercise. The
 /// error gives the command for the current folder.
 pub(super) fn refuse_exercise_as_folder(
-    command: &str,
+    command: CommandLine,
     dir: &Path,
     others: &Named,
     course: &Course,
@@ -107,7 +108,7 @@ pub(super) fn refuse_exercise_as_folder(
         return Ok(());
     };
 
-    let mut advice = advise!("{} . {}", command, id);
+    let mut advice = command.value(".").value(id);
     for name in others.names() {
         advice = advice.value(name);
     }
@@ -123,7 +124,7 @@ pub(super) fn refuse_exercise_as_folder(
 /// a list of exercises, but would mark the code of ex00 as ex01. `-e` still allows that, for a folder
 /// with the wrong name.
 pub(super) fn refuse_folder_of_other_exercise(
-    command: &str,
+    command: CommandLine,
     dir: &Path,
     named: &Named,
     course: &Course,
@@ -142,7 +143,7 @@ pub(super) fn refuse_folder_of_other_exercise(
                 "`{}` is the folder of {own}, not of {id}\n\
                  Give the student's folder first, as in `{}`. If the folder does hold {id}, use `-e {id}`.",
                 dir.display(),
-                advise!("{} {} {} {}", command, parent.display(), own, id)
+                command.value(parent.display()).value(own).value(&id)
             )));
         }
     }

@@ -16,10 +16,10 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
 use moulinette_feedback::watch::{Notify, Watch, WatchError};
 use moulinette_host::signals;
-use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer};
+use moulinette_model::{advise, command_line};
 use moulinette_report::watch::Log;
 use moulinette_report::watch::Update;
 use moulinette_report::{Options, sanitize};
@@ -57,10 +57,15 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let course = session::course(common)?;
-    selection::refuse_exercise_as_folder("watch", &args.dir, &args.exercises, &course)?;
+    selection::refuse_exercise_as_folder(advise!("watch"), &args.dir, &args.exercises, &course)?;
     let path = canonical_folder(&args.dir)?;
     let named = args.exercises.ids(&course)?;
-    selection::refuse_folder_of_other_exercise("watch", &args.dir, &args.exercises, &course)?;
+    selection::refuse_folder_of_other_exercise(
+        advise!("watch"),
+        &args.dir,
+        &args.exercises,
+        &course,
+    )?;
     let published = select(&course, &named, common)?;
     // Statements give the points of all checks, including those that are withheld for now.
     let mut catalog = published.clone();
