@@ -269,7 +269,10 @@ fn bad_input_is_refused_before_grading() {
             "in -o out --roster twice.csv",
             "line 3: `Ada` is listed twice",
         ),
-        ("in -o out --roster date.csv", "line 2: invalid due"),
+        (
+            "in -o out --roster date.csv",
+            "line 2: the due `01/02/2027` may start with the day or the month",
+        ),
         ("in -o out --sbatch=--time=30", "--tasks"),
         ("in -o out --moodle-feedback", "needs `--moodle-worksheet`"),
         ("in -o mine", "would be overwritten"),
