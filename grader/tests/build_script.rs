@@ -93,6 +93,8 @@ impl Repository {
         let output = Command::new(root.join("script"))
             .env("CARGO_MANIFEST_DIR", root.join("grader"))
             .env("OUT_DIR", root)
+            .env("OPT_LEVEL", "0")
+            .env("CARGO_CFG_TARGET_ENV", "gnu")
             .output()
             .expect("the script runs");
 
