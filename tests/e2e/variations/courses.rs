@@ -9,59 +9,48 @@ use tempfile::TempDir;
 
 use crate::support::{Outcome, command, grade, run, scratch};
 
-mod adoption;
+pub mod adoption;
 mod advice;
-mod budgets;
 mod cargo_config;
 mod checks;
 mod classes;
-mod compile_errors;
 mod corrections;
 mod course_text;
 mod crates;
-mod disk;
 mod doctests;
 mod extra_crates;
-mod gates;
 mod general_crates;
-mod handouts;
-mod independence;
+pub mod handouts;
 mod integration;
 mod interface;
 mod interim;
 mod layouts;
 mod lazy;
 mod leaks;
-mod limits;
-mod lints;
-mod mutants;
-mod out_of_20;
+pub mod mutants;
 mod output;
-mod partial;
 mod path_crates;
 mod programs;
 mod projects;
 mod reasons;
-mod repetitions;
 mod restructuring;
 mod sample_marks;
 mod secrets;
 mod settings;
 mod skipped;
-mod stages;
-mod timeouts;
 mod toolchains;
 mod units;
 mod walk;
 mod weeks;
-mod weight_zero;
 mod work_files;
 
 /// Files by relative path.
 pub type Files<'a> = &'a [(&'a str, &'a str)];
 
-const MANIFEST: &str = "[package]\nname = 'lists'\nversion = '0.1.0'\nedition = '2024'\n";
-const RUBRIC: &str = "exercise = 'lists'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 100\nchecks = ['*']\n";
+/// The manifest of the crate `lists`.
+pub const MANIFEST: &str = "[package]\nname = 'lists'\nversion = '0.1.0'\nedition = '2024'\n";
+/// A rubric of `lists` with one criterion for all checks.
+pub const RUBRIC: &str = "exercise = 'lists'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 100\nchecks = ['*']\n";
 
 /// A folder with a course of one exercise, `lists`, in `course/`.
 pub struct Example(TempDir);

@@ -16,6 +16,7 @@ mod courses; // ordinary cargo courses: their kinds of tests, crates and setting
 mod generated; // code that a build script generates, and the loopback
 mod hangs; // deadlocks and endless loops
 mod kits; // kits that are interrupted, or built by two at once
+mod marks; // the rules of a mark: partial credit, penalties, limits, scales and gates
 mod offline; // grading without cargo and without a network
 mod partial; // a missing public item costs only the checks that need it
 mod policy; // what the policy refuses is not run, and what it only prices is graded

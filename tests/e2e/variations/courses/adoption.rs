@@ -11,7 +11,7 @@ const TESTS: &str = "#[test] fn zero() { assert_eq!(lab::double(0), 0); }
 #[test] fn two() { assert_eq!(lab::double(2), 4); }
 #[test] #[ignore] fn three() { assert_eq!(lab::double(3), 6); }\n";
 
-pub(super) fn write(root: &Path, files: &[(&str, &str)]) {
+pub(crate) fn write(root: &Path, files: &[(&str, &str)]) {
     for (name, text) in files {
         fs::create_dir_all(root.join(name).parent().expect("it is in a folder"))
             .expect("the folder is writable");
@@ -19,7 +19,7 @@ pub(super) fn write(root: &Path, files: &[(&str, &str)]) {
     }
 }
 
-pub(super) fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
+pub(crate) fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
     let manifest = format!("[package]\nname = '{package}'\nedition = '2021'\n");
     write(
         &root.join(folder),
@@ -27,7 +27,7 @@ pub(super) fn write_crate(root: &Path, folder: &str, package: &str, code: &str) 
     );
 }
 
-pub(super) fn adopt(root: &Path, options: &str) -> Outcome {
+pub(crate) fn adopt(root: &Path, options: &str) -> Outcome {
     run(
         root,
         &format!("new course course --starters start --solutions done {options}"),
@@ -60,7 +60,7 @@ fn verify_ignores_the_toolchain_file_of_a_solution() {
 }
 
 /// Returns the folder and the percentage of each exercise.
-pub(super) fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
+pub(crate) fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
     let card = run(
         root,
         &format!("grade {submission} --course course --format json"),
@@ -81,7 +81,7 @@ pub(super) fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
 }
 
 #[track_caller]
-pub(super) fn assert_has(text: &str, parts: &[&str]) {
+pub(crate) fn assert_has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "`{part}` is not in:\n{text}");
     }

@@ -69,7 +69,7 @@ fn generated_mutants_show_the_bugs_that_cargo_tests_miss() {
 
 /// Returns a course with samples. Its reference is not documented, and its
 /// starter passes the test `zero`, but not the test `more`.
-pub(super) fn course_with_samples() -> Example {
+pub(crate) fn course_with_samples() -> Example {
     let right = "pub fn double(n: u8) -> u8 { n * 2 }";
     let wrong = "pub fn double(n: u8) -> u8 { n }";
     let tests = "#[test] fn zero() { assert_eq!(lists::double(0), 0); }\n\

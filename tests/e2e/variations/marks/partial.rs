@@ -1,6 +1,6 @@
 //! A missing item costs only the tests that use it, but never nothing if cargo would fail.
 
-use super::course;
+use crate::courses::course;
 
 const TESTS: &str = "
 mod common;

@@ -4,8 +4,8 @@ use std::fs;
 
 use sandbox::testing::lacks;
 
-use super::adoption::{adopt, write, write_crate};
-use super::{Example, Graded, course};
+use crate::courses::adoption::{adopt, write, write_crate};
+use crate::courses::{Example, Graded, course};
 use crate::support::{cache, scratch};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::lint::Tool;
@@ -454,7 +454,7 @@ fn a_new_lint_in_course_toml_leaves_the_course_valid() {
     if !has_tools {
         return;
     }
-    let course = super::mutants::course_with_samples();
+    let course = crate::courses::mutants::course_with_samples();
     let rules = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n[[lint]]\nid = 'format'\nrustfmt = true";
     course.write("course/rubrics", &[("course.toml", rules)]);
 

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Example, course};
+use crate::courses::{Example, course};
 
 const REFERENCE: &str = "pub fn call() {}";
 

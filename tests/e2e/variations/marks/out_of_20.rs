@@ -1,6 +1,6 @@
 //! Late points, half points, caps and a criterion that is switched off, in a course out of 20.
 
-use super::{Example, RUBRIC, course};
+use crate::courses::{Example, RUBRIC, course};
 use crate::support::assert_contains;
 
 const RULES: &str = "scale = 20\nround_to = 0.5\npass_mark = '11.5/20'

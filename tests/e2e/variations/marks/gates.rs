@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use super::{Example, RUBRIC, course};
+use crate::courses::{Example, RUBRIC, course};
 use crate::support::{assert_contains, cache, finish, run, scratch};
 
 const RIGHT: &str = "pub fn half(n: u32) -> u32 { n / 2 }\n";

@@ -1,6 +1,6 @@
 //! A check of weight 0 runs and is reported, but affects no mark.
 
-use super::{RUBRIC, course};
+use crate::courses::{RUBRIC, course};
 use crate::support::assert_contains;
 
 const TESTS: &str = "#[test] fn even() { assert_eq!(lists::half(8), 4) }

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use super::adoption::{adopt, assert_has, write, write_crate};
-use super::{Graded, course};
+use crate::courses::adoption::{adopt, assert_has, write, write_crate};
+use crate::courses::{Graded, course};
 use crate::support::scratch;
 
 const SETTINGS: &str = "allows = ['std::fs', 'std::process']\nlimits.disk_mib = 2";

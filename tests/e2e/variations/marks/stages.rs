@@ -1,6 +1,6 @@
 //! The order of work, and the next step that reports choose by it.
 
-use super::{Example, course};
+use crate::courses::{Example, course};
 use crate::support::{Watcher, assert_contains, command};
 
 const STAGES: &str = "

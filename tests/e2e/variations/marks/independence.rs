@@ -1,6 +1,6 @@
 //! A fault costs only the checks that meet the fault.
 
-use super::{RUBRIC, course};
+use crate::courses::{RUBRIC, course};
 use crate::support::{Watcher, command};
 
 const TESTS: &str = r#"

@@ -1,6 +1,6 @@
 //! A limit that a test's child process reaches is the verdict of that test.
 
-use super::course;
+use crate::courses::course;
 
 /// Each test expects the program to fail, so it would pass if a limit only killed the program.
 const TESTS: &str = r#"

@@ -1,6 +1,6 @@
 //! Budgets are earned only by working code, and not by remembered answers.
 
-use super::course;
+use crate::courses::course;
 use crate::support::assert_contains;
 
 const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is quick.'\n";

@@ -1,6 +1,6 @@
 //! The table `[timeouts]`, and the report of a hang at the deadline.
 
-use super::{Example, MANIFEST, course};
+use crate::courses::{Example, MANIFEST, course};
 use crate::support::assert_contains;
 
 const TESTS: &str = "#[test] fn a() { lists::work() } #[test] fn b() { lists::work() }";

@@ -1,6 +1,6 @@
 //! Work that does not compile, or that the checks cannot call as it is.
 
-use super::{Example, Graded, MANIFEST, RUBRIC, course};
+use crate::courses::{Example, Graded, MANIFEST, RUBRIC, course};
 use crate::support::assert_contains;
 
 const ONE: &str = "pub fn one() -> u8 { 1 }\n";

@@ -1,0 +1,15 @@
+//! The rules of a mark, on the small courses of `courses.rs`. The default CI runs these tests.
+
+mod budgets;
+mod compile_errors;
+mod disk;
+mod gates;
+mod independence;
+mod limits;
+mod lints;
+mod out_of_20;
+mod partial;
+mod repetitions;
+mod stages;
+mod timeouts;
+mod weight_zero;
