@@ -11,7 +11,7 @@ use crate::{
 /// Help is wrapped at this width on a wider terminal.
 const MAX_HELP_COLUMNS: usize = 110;
 
-/// Grades the submissions of any Rust course.
+/// The grader of a distributed-systems course, which can grade other Rust courses too.
 ///
 /// Exit status: 0 success, 1 a gate like --fail-under failed or `verify` found problems, 2 invalid
 /// arguments, 3 invalid course or rubric, 70 grading failed or was stopped and no mark was given.

@@ -49,7 +49,7 @@ fn grade_prints_the_report_of_the_readme() {
         .stdout;
 
     // The lines with numbers of points depend on the rubric, which instructors edit.
-    let counterexample = report.lines().skip_while(|line| !line.starts_with("  | "));
+    let counterexample = report.lines().skip_while(|line| !line.starts_with("  > "));
     let lines: Vec<_> = counterexample
         .take_while(|line| line.starts_with("  "))
         .collect();
