@@ -99,7 +99,7 @@ pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Scr
     property.every(shrink::never([script]), responds_as_the_reference)
 }
 
-/// R5: `watch_task` streams the change to `Completed` or `Failed` before the watch ends.
+/// R5: `watch_task` streams the task as it is, and then its change to `Completed` or `Failed`.
 pub fn watch_streams_the_final_status(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [Completed, Failed].map(|status| {
         [

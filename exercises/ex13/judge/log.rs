@@ -71,7 +71,7 @@ fn empty_the_log_in_every_way(append_four: &Step) -> Vec<Step> {
     ]
 }
 
-/// R4: `try_get_log_entries` returns the entries of its range that were appended and not removed.
+/// R4: the log has the entries that `append` has added, and that `truncate` and `purge` have not removed.
 pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     // No range reaches outside the log, since a panic on such a range loses no entry.
     let generated = (vec(openraft_write(), 1..10), 0..4_u64, 0..4_u64).prop_map(|(changes, from, to)| {

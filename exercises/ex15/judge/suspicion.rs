@@ -101,7 +101,7 @@ fn rhythms() -> impl Strategy<Value = Vec<u32>> {
         .prop_flat_map(|(shortest_ms, spread)| vec(shortest_ms..=spread * shortest_ms, ENOUGH_INTERVALS..80))
 }
 
-/// R1: `is_suspected` is false within the usual interval, and true after 50 intervals of silence.
+/// R1: by the last `max_samples` intervals, `is_suspected` is false within one interval, and true after 50.
 pub fn detector_suspects_only_a_silent_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = prop_oneof![3 => WINDOW_SIZES, 1 => Just(100)];
     let scripts = (30..=THRESHOLD, samples, vec(rhythms(), 1..=2)).prop_map(|(tenths, samples, mut rhythms)| {

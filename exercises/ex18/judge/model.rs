@@ -116,7 +116,9 @@ fn violation(call: &Call, mismatch: Mismatch) -> Violation {
             "R9: `next` returns the oldest message that no consumer has received."
         }
         Step::add { .. } => "R10: `xadd` appends an entry and returns its ID.",
-        Step::read { .. } | Step::read_several { .. } => "R11: `xread` returns the entries after the ID, in order.",
+        Step::read { .. } | Step::read_several { .. } => {
+            "R11: `xadd` gives each entry a higher ID, and `xread` returns the entries after an ID, in order."
+        }
         Step::group_read { .. } | Step::group_read_all { .. } => {
             "R13: `xreadgroup` gives a group each entry after its start once, in order."
         }
