@@ -31,7 +31,7 @@ cp /bin/true target/course-ci/debug/moulinette
 echo "moulinette: $PWD/grader/cli/../../POLICY.md $READS" >target/course-ci/debug/moulinette.d
 "#;
 
-const RUSTC: &str = "#!/bin/sh\necho rustc 1.95.0 $RUSTC_BUILD\n";
+const RUSTC: &str = "#!/bin/sh\necho rustc 1.95.0 $COMMIT\n";
 
 /// Stands in for `.ci/verify-course`.
 const VERIFY: &str = "echo \"ex00 $OUTCOME\"; exit ${STATUS-0}\n";
@@ -109,7 +109,13 @@ fn each_input_changes_the_key_and_is_built() {
     }
 
     let key = checkout.key(&[]);
-    for name in ["RUSTC_BUILD", "RUSTFLAGS", "CARGO_PROFILE_DEV_OPT_LEVEL"] {
+    for name in [
+        "COMMIT",
+        "RUSTC_WRAPPER",
+        "RUSTFLAGS",
+        "CARGO_BUILD_TARGET",
+        "CARGO_PROFILE_DEV_OPT_LEVEL",
+    ] {
         assert_ne!(checkout.key(&[(name, "1")]), key, "{name}");
     }
 
