@@ -136,12 +136,12 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
             _ => report::count(exercises.len(), "exercise"),
         };
         let outcome = match find_lowest_pass(&catalog.rules, cap) {
-            Some(needed) => format!("needs {needed} of {scale} points to pass"),
+            Some(needed) => format!("passes with {needed} of {scale} points before this cap"),
             None => "cannot pass".to_owned(),
         };
         let cap = scale.threshold(cap);
         lines.push(format!(
-            "Cap of {cap} points in {place}: capped work {outcome}"
+            "In {place}, work that fails a critical check is marked out of {cap}, and {outcome}"
         ));
     }
     lines
@@ -280,7 +280,8 @@ fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
         lines.push(format!("The due date depends on `--assignment` in {ids}"));
     }
     if rules.require_common_due_date(&rules.exercises).is_err() {
-        let line = "The due dates differ, so `deduct_from = \"mark\"` needs `--assignment`";
+        let line = "Grade with `--assignment`: `deduct_from = \"mark\"` needs one due date, and some \
+                    exercises have another date or none";
         lines.push(line.to_owned());
     }
     lines

@@ -205,8 +205,8 @@ fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
     assert_contains_all(
         &checked.stdout,
         &[
-            "in ex00: capped work cannot pass",
-            "in 29 exercises: capped work needs 62.5 of 100",
+            "In ex00, work that fails a critical check is marked out of 40, and cannot pass",
+            "In 29 exercises, work that fails a critical check is marked out of 80, and passes with 62.5 of 100",
         ],
     );
 }
