@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::overall::describe_rounding;
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
@@ -76,6 +77,8 @@ pub struct ClassPage {
     uncounted: uncounted::Checks,
     scale: Scale,
     pass_mark: Points,
+    /// How the overall mark is rounded, if the course has a step.
+    rounding_note: Option<String>,
     rows: Vec<Row>,
     exercises: BTreeMap<ExerciseId, ExerciseStats>,
     concepts: BTreeMap<String, Concept>,
@@ -163,6 +166,7 @@ impl ClassPage {
             let card = &*card.in_language(locale::current());
             self.scale = card.scale;
             self.pass_mark = card.pass_mark;
+            self.rounding_note = describe_rounding(card);
             row.record_mark(card);
             self.add_exercises(&mut row, card);
             if !card.incomplete {

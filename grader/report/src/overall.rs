@@ -151,7 +151,7 @@ fn describe_late_deduction(card: &Scorecard) -> Option<String> {
 }
 
 /// Says how the overall mark is rounded, since the marks of the exercises are not.
-fn describe_rounding(card: &Scorecard) -> Option<String> {
+pub(crate) fn describe_rounding(card: &Scorecard) -> Option<String> {
     let rounding = card.rounding?;
     let message = match rounding.direction {
         Direction::Nearest => "rounding-nearest",

@@ -47,7 +47,10 @@ pub(super) fn render(page: &ClassPage) -> Markup {
                 } }
             }
         }
-        p.footnote { (tr!("class-table-help")) " " (key(page)) }
+        p.footnote {
+            @if let Some(note) = &page.rounding_note { (note) ". " }
+            (tr!("class-table-help")) " " (key(page))
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use super::sample::card;
 use crate::class::{ClassPage, Student};
 use moulinette_model::locale::{self, Language};
 use moulinette_model::points::Points;
+use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{MissingCompletion, Scorecard, State};
 
@@ -60,6 +61,19 @@ fn sections_without_contents_are_left_out() {
     }
     assert!(!section("students", &class).contains("Days late"));
     assert!(!section("uploads", &class).contains("Team"));
+}
+
+#[test]
+fn the_table_says_how_the_overall_mark_is_rounded() {
+    let mut card = with_verdict(Verdict::Passed, &[]);
+    assert!(!section("students", &[(1, Some(card.clone()))]).contains("rounded"));
+
+    card.rounding = Some(Rounding {
+        step: Points::rounded(0.5),
+        direction: Direction::Nearest,
+    });
+    let html = section("students", &[(1, Some(card))]);
+    assert!(html.contains("nearest multiple of 0.5. "), "{html}");
 }
 
 #[test]
