@@ -127,9 +127,9 @@ pub(super) fn show(args: &ShowArgs, common: &Common) -> Result<Exit, CliError> {
     }
 
     if args.named.names().is_empty() && common.assignment.is_none() {
-        return Err(CliError::Usage(format!(
-            "name one of the exercises of `{}`, or pass `--assignment`",
-            advise!("list")
+        return Err(CliError::Usage(tr!(
+            "exercise-not-named",
+            command = advise!("list")
         )));
     }
     let course = session::course(common)?;

@@ -1,5 +1,7 @@
 //! Exit statuses, and the errors that lead to them.
 
+use std::io::ErrorKind;
+
 use moulinette_authoring::adopt::AdoptError;
 use moulinette_cohort::CohortError;
 use moulinette_compile::context::PrepareError;
@@ -9,6 +11,7 @@ use moulinette_course::catalog::Invalid;
 use moulinette_course::files::handout::Damaged;
 use moulinette_engine::grade::GradeError;
 use moulinette_engine::run::RunError;
+use moulinette_model::locale::tr;
 use moulinette_moodle::SyncError;
 use moulinette_submission::load::LoadError;
 
@@ -93,6 +96,11 @@ impl From<GradeError> for CliError {
         match error {
             GradeError::Load(LoadError::Extract(_) | LoadError::Read { .. }) => {
                 Self::Failed(error.to_string())
+            }
+            GradeError::Load(LoadError::Unreadable { path, source })
+                if source.kind() == ErrorKind::NotFound =>
+            {
+                Self::Usage(tr!("submission-not-found", path = path.display()))
             }
             GradeError::Load(LoadError::Unreadable { .. })
             | GradeError::Empty { .. }

@@ -73,11 +73,7 @@ impl Names {
     /// Like [`Self::find`] for the exercises of `card`, but fails if no exercise resembles `name`.
     pub(super) fn require_in_card(card: &Scorecard, name: &str) -> Result<ExerciseId, CliError> {
         let found = Self::of_card(card).find(name)?;
-        found.ok_or_else(|| {
-            CliError::Usage(format!(
-                "the scorecard does not include {name}; grade it first, or give another scorecard"
-            ))
-        })
+        found.ok_or_else(|| CliError::Usage(tr!("exercise-not-in-card", name = name)))
     }
 
     fn ask_to_choose(&self, name: &str, candidates: &[&ExerciseId]) -> CliError {

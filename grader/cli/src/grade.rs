@@ -20,6 +20,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{GradeError, Grader, Request};
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::signals;
+use moulinette_model::locale::tr;
 use moulinette_model::message::Message;
 use moulinette_model::{advise, command_line};
 use moulinette_report::{Format, Options, render, unmet_gates};
@@ -109,6 +110,7 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
     let course = session::course(common)?;
     selection::refuse_exercise_as_folder(advise!("grade"), &args.dir, &args.exercises, &course)?;
     let request = args.request(&course, started)?;
+    refuse_several_exercises_in_one_file(&request)?;
     let (catalog, unreleased_note) = read_catalog(args, &course, common)?;
     selection::refuse_folder_of_other_exercise(
         advise!("grade"),
@@ -206,6 +208,23 @@ fn read_catalog(
     let time = args.submitted_at.unwrap_or_else(Timestamp::now);
     let note = selection::retain_released_tests(&mut catalog, time, &exercises, common)?;
     Ok((Arc::new(catalog), note))
+}
+
+/// Fails if the submission is one Rust file, and several exercises are named.
+fn refuse_several_exercises_in_one_file(request: &Request) -> Result<(), CliError> {
+    let [first, _, ..] = request.exercises.as_slice() else {
+        return Ok(());
+    };
+    if !load::is_rust_file(&request.path) {
+        return Ok(());
+    }
+
+    let path = request.path.display();
+    Err(CliError::Usage(tr!(
+        "submission-is-one-file",
+        path = path,
+        command = advise!("grade").value(&path).value(first)
+    )))
 }
 
 /// Fails if the submission seems to hold the work of several students.

@@ -77,46 +77,57 @@ fn refuse_unknown(course: &Course, unknown: &[&str]) -> Result<(), CliError> {
         return Ok(());
     }
 
-    let source = if course.handout().is_some() {
-        "this handout"
-    } else {
-        "the course"
+    let message = match course.origin() {
+        _ if course.handout().is_some() => "exercise-not-in-handout",
+        Origin::Embedded => "exercise-not-built-in",
+        Origin::Directory(_) | Origin::Handout(_) => "exercise-not-in-course",
     };
-    let remedy = match course.origin() {
-        Origin::Embedded => ". For a course of your own, give `--course`",
-        Origin::Directory(_) | Origin::Handout(_) => "",
-    };
-    Err(CliError::Usage(format!(
-        "{source} has no exercise {}; it has {}{remedy}",
-        unknown.join(", "),
-        course.entries("exercises").join(", ")
+    let known = course.entries("exercises").join(", ");
+    Err(CliError::Usage(tr!(
+        message,
+        names = unknown.join(", "),
+        known = known
     )))
 }
 
-/// Fails if `dir`, the first argument of `command`, is no file but the name of an exercise. The
-/// error gives the command for the current folder.
+/// Fails if `dir`, the first argument of `command`, names an exercise where the work is expected:
+/// there is no such folder, or the work is among the `others`. The error gives the right command.
 pub(super) fn refuse_exercise_as_folder(
     command: CommandLine,
     dir: &Path,
     others: &Named,
     course: &Course,
 ) -> Result<(), CliError> {
-    if dir.exists() {
+    let known = LazyCell::new(|| Names::of_course(course));
+    let folders = course.entries("exercises");
+    let is_work = |name: &&String| {
+        let is_path = Path::new(name).exists() || name.ends_with(".rs");
+        is_path && !folders.contains(name) && !matches!(known.find(name), Ok(Some(_)))
+    };
+
+    let work = others.positional.iter().find(is_work);
+    if dir.exists() && work.is_none() {
         return Ok(());
     }
-    let Ok(Some(id)) = Names::of_course(course).find(&dir.to_string_lossy()) else {
+    let Ok(Some(id)) = known.find(&dir.to_string_lossy()) else {
         return Ok(());
     };
 
-    let mut advice = command.value(".").value(id);
+    let mut advice = command.value(work.map_or(".", String::as_str)).value(id);
     for name in others.names() {
-        advice = advice.value(name);
+        if Some(&name) != work {
+            advice = advice.value(name);
+        }
     }
-    let message = tr!(
-        "exercise-is-no-folder",
-        name = dir.display(),
-        command = advice
-    );
+
+    let message = match work {
+        Some(_) => tr!("exercise-before-work", command = advice),
+        None => tr!(
+            "exercise-is-no-folder",
+            name = dir.display(),
+            command = advice
+        ),
+    };
     Err(CliError::Usage(message))
 }
 
@@ -139,11 +150,12 @@ pub(super) fn refuse_folder_of_other_exercise(
         let is_in_folder = id.as_str() == own.as_str() || folder.join(id.as_str()).is_dir();
         if !is_in_folder {
             let parent = folder.parent().unwrap_or(&folder);
-            return Err(CliError::Usage(format!(
-                "`{}` is the folder of {own}, not of {id}\n\
-                 Give the student's folder first, as in `{}`. If the folder does hold {id}, use `-e {id}`.",
-                dir.display(),
-                command.value(parent.display()).value(own).value(&id)
+            return Err(CliError::Usage(tr!(
+                "exercise-has-other-folder",
+                path = dir.display(),
+                own = own,
+                id = id,
+                command = command.value(parent.display()).value(own).value(&id)
             )));
         }
     }
@@ -172,9 +184,11 @@ pub(super) fn exercises(
     }
 
     if let Some(id) = named.iter().find(|id| !assigned.contains(id)) {
-        return Err(CliError::Usage(format!(
-            "{id} is not part of assignment `{name}`; see `{}`",
-            advise!("list")
+        return Err(CliError::Usage(tr!(
+            "exercise-not-assigned",
+            id = id,
+            name = name,
+            command = advise!("list")
         )));
     }
     Ok(named.to_vec())
@@ -197,21 +211,21 @@ fn assigned_exercises(
             .map(|assignment| assignment.name.as_str())
             .collect();
         // Students get this message too, and have no file of rubrics to look at.
-        let defined = if names.is_empty() {
-            format!("`{file}` defines none")
+        let message = if names.is_empty() {
+            tr!("assignment-undefined", name = name, file = file)
         } else {
-            format!("the course has {}", names.join(", "))
+            tr!("assignment-unknown", name = name, known = names.join(", "))
         };
-        return Err(CliError::Usage(format!(
-            "unknown assignment `{name}`; {defined}"
-        )));
+        return Err(CliError::Usage(message));
     };
 
     // A handout may have only some of the exercises. In a whole course, a missing one is a mistake.
     match unknown_ids(&assignment.exercises, known).first() {
         None => Ok(assignment.exercises.clone()),
-        Some(id) if course.handout().is_some() => Err(CliError::Usage(format!(
-            "this handout lacks {id} of assignment `{name}`; download that assignment's handout"
+        Some(id) if course.handout().is_some() => Err(CliError::Usage(tr!(
+            "assignment-not-in-handout",
+            id = id,
+            name = name
         ))),
         Some(id) => Err(CliError::Invalid(format!(
             "assignment `{name}` lists the unknown exercise {id}; correct `{file}`"

@@ -195,9 +195,9 @@ fn select(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Cata
 fn canonical_folder(dir: &Path) -> Result<PathBuf, CliError> {
     match dir.canonicalize() {
         Ok(path) if path.is_dir() => Ok(path),
-        _ => Err(CliError::Usage(format!(
-            "`{}` is not a folder; give the folder in which you edit the exercises",
-            dir.display()
+        _ => Err(CliError::Usage(tr!(
+            "submission-is-no-folder",
+            path = dir.display()
         ))),
     }
 }

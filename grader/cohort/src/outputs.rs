@@ -13,6 +13,7 @@ use crate::scoring::review;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::command_line;
 use moulinette_model::language::Language;
+use moulinette_model::locale;
 use moulinette_report::class::ClassPage;
 
 pub(crate) mod grades;
@@ -178,7 +179,8 @@ fn write_grades(class: &Class, writer: &Writer, grades: &[u8]) -> io::Result<()>
     writer.write(GRADES, grades)?;
 
     if class.grade_files().contains(&SPREADSHEET) {
-        let copy = spreadsheet::convert(grades, class.exercises().len())?;
+        let convert = || spreadsheet::convert(grades, class.exercises().len());
+        let copy = locale::with(class.state.language, convert)?;
         writer.write(SPREADSHEET, &copy)?;
     }
     Ok(())

@@ -16,7 +16,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{GradeError, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::message::Message;
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::RunResults;
 use moulinette_report::watch::{Overview, Update};
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
@@ -110,14 +110,14 @@ impl<'a> Watch<'a> {
     /// Returns the error for a submission that has no exercise of the catalog.
     fn nothing_to_watch(&self, mut submission: Submission) -> GradeError {
         submission.note_unpublished(&self.catalog.rules.unpublished);
-        let reason = if submission.is_empty {
-            Message::join(&submission.notes, "\n")
+        let reasons = if submission.is_empty {
+            submission.notes
         } else {
-            "it has none of the selected exercises".to_owned()
+            vec![msg!("submission-lacks-selection")]
         };
         GradeError::Empty {
             path: self.path.to_owned(),
-            reason,
+            reasons,
             names_exercise: !self.named.is_empty(),
         }
     }

@@ -79,6 +79,11 @@ impl Submission {
     }
 }
 
+/// Returns whether the submission at `path` is one Rust file.
+pub fn is_rust_file(path: &Path) -> bool {
+    path.is_file() && path.extension().is_some_and(|it| it == "rs")
+}
+
 /// Reads the submission at `path`: a folder or an archive with one or more exercises, or one Rust
 /// file. Such a file counts as a folder that has only that file.
 ///
@@ -95,8 +100,7 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let is_rust_file = path.is_file() && path.extension().is_some_and(|it| it == "rs");
-    if is_rust_file {
+    if is_rust_file(path) {
         let scratch =
             Workdir::create(&env::temp_dir()).map_err(|it| LoadError::Extract(it.into()))?;
         let folder = single_file::copy_into_folder(path, scratch.path(), course, wanted)?;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::ops::Range;
 
 use jiff::tz::TimeZone;
 
@@ -39,11 +40,16 @@ pub(super) enum CellType {
     Count,
 }
 
+/// Returns the columns of this number of `exercises`. Their headings cannot tell, because an
+/// exercise may be named like another column.
+pub(super) fn exercise_columns(exercises: usize) -> Range<usize> {
+    let first = COLUMNS_BEFORE_EXERCISES.len();
+    first..first + exercises
+}
+
 /// Returns the type of each column of `header`, which has columns for this number of `exercises`.
 pub(super) fn list_cell_types(header: &csv::StringRecord, exercises: usize) -> Vec<CellType> {
-    // An exercise may be named like another column.
-    let first_exercise = COLUMNS_BEFORE_EXERCISES.len();
-    let exercise_columns = first_exercise..first_exercise + exercises;
+    let exercise_columns = exercise_columns(exercises);
 
     let mut types = Vec::new();
     for (column, title) in header.iter().enumerate() {

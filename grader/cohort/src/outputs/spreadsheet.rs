@@ -10,7 +10,8 @@ use maud::{Markup, PreEscaped, html};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, ZipWriter};
 
-use super::grades::{CellType, list_cell_types};
+use super::grades::{CellType, exercise_columns, list_cell_types};
+use moulinette_model::locale::{self, tr, translate_remark};
 
 const MEDIA_TYPE: &str = "application/vnd.oasis.opendocument.spreadsheet";
 const DECLARATION: PreEscaped<&str> = PreEscaped(r#"<?xml version="1.0" encoding="UTF-8"?>"#);
@@ -18,12 +19,17 @@ const DECLARATION: PreEscaped<&str> = PreEscaped(r#"<?xml version="1.0" encoding
 const MAX_COLUMN_CHARS: usize = 40;
 
 /// Converts the contents of `grades.csv`, which has columns for this number of `exercises`. The
-/// same contents give the same bytes.
+/// result is in the current language. The same contents give the same bytes.
 pub(super) fn convert(grades: &[u8], exercises: usize) -> io::Result<Vec<u8>> {
     let mut reader = csv::Reader::from_reader(grades);
     let header = reader.headers()?.clone();
-    let lines: Vec<StringRecord> = reader.records().collect::<Result<_, _>>()?;
     let types = list_cell_types(&header, exercises);
+
+    let mut lines = Vec::new();
+    for line in reader.records() {
+        lines.push(translate_line(&line?, &header, &types));
+    }
+    let header = translate_header(&header, exercises);
 
     // The media type must come first, and must not be compressed.
     let files = [
@@ -44,6 +50,36 @@ pub(super) fn convert(grades: &[u8], exercises: usize) -> io::Result<Vec<u8>> {
         zip.write_all(text.as_bytes())?;
     }
     Ok(zip.finish()?.into_inner())
+}
+
+fn translate_header(header: &StringRecord, exercises: usize) -> StringRecord {
+    let mut translated = StringRecord::new();
+    for (column, title) in header.iter().enumerate() {
+        if exercise_columns(exercises).contains(&column) {
+            translated.push_field(title);
+        } else {
+            translated.push_field(&tr!("grades-heading", name = title));
+        }
+    }
+    translated
+}
+
+/// Translates the cells that hold the program's own words. `header` is that of `grades.csv`.
+fn translate_line(line: &StringRecord, header: &StringRecord, types: &[CellType]) -> StringRecord {
+    let mut translated = StringRecord::new();
+    for ((text, title), kind) in line.iter().zip(header).zip(types) {
+        let text = match (kind, title) {
+            (CellType::Text, "status" | "passed") => tr!("grades-value", value = text),
+            (CellType::Text, "attention") => {
+                let concerns = text.split_whitespace();
+                Vec::from_iter(concerns.map(|it| tr!("class-concern", kind = it))).join(", ")
+            }
+            (CellType::Text, "notes") => translate_remark(text, locale::current()),
+            _ => text.to_owned(),
+        };
+        translated.push_field(&text);
+    }
+    translated
 }
 
 fn namespace(name: &str) -> String {
@@ -143,5 +179,26 @@ mod tests {
         assert_eq!(numbers, ["7.50", "7.47", "2", "1", "1"]);
         assert!(xml.contains(">00123<") && xml.contains(">Zoé &lt;Example&gt;<"));
         assert_eq!(bytes, convert(grades.as_bytes(), 1).unwrap());
+    }
+
+    #[test]
+    fn only_the_programs_words_are_translated() {
+        let grades = "id,name,email,team,status,mark,mark_at_most,letter,passed,notes,\
+            submitted_at,days_late,attempt,attempts,upload,attention,notes\n\
+            empty,,,,graded,7.50,,F,false,7.47,,,,1,,capped time,no upload\n";
+
+        let french = locale::Language::French;
+        let bytes = locale::with(french, || convert(grades.as_bytes(), 1)).unwrap();
+
+        let mut archive = zip::ZipArchive::new(Cursor::new(&bytes)).unwrap();
+        let xml = io::read_to_string(archive.by_name("content.xml").unwrap()).unwrap();
+        let cells = xml.split("<text:p>").skip(1);
+        let cells = Vec::from_iter(cells.map(|it| it.split('<').next().unwrap()));
+        assert_eq!(
+            cells.join("|"),
+            "identifiant|nom|courriel|équipe|état|note|note au plus|lettre|validé|notes|rendu le|\
+             jours de retard|tentative|tentatives|dépôt|à examiner|remarques|\
+             empty|noté|7.50|F|non|7.47|1|plafonné, date|aucun dépôt"
+        );
     }
 }

@@ -1,13 +1,13 @@
 //! Failures that leave a submission without a scorecard.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::run::RunError;
 use moulinette_course::catalog::NothingReleased;
 use moulinette_model::dates::AmbiguousDueDate;
+use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::message::Message;
 use moulinette_submission::load::LoadError;
-
-const NAME_THE_EXERCISE: &str = "\nTo grade a single crate, name its exercise with `--exercise`.";
 
 /// The reason why a submission has no scorecard.
 #[derive(Debug, thiserror::Error)]
@@ -16,12 +16,12 @@ pub enum GradeError {
     #[error(transparent)]
     Load(#[from] LoadError),
     /// The submission contains no exercise, and the request treats that as an error.
-    #[error("cannot grade `{path}`: {reason}{}", if *names_exercise { "" } else { NAME_THE_EXERCISE })]
+    #[error("{}", describe_empty(path, reasons, *names_exercise))]
     Empty {
         /// The location of the submission.
         path: PathBuf,
-        /// A description of what was expected and found.
-        reason: String,
+        /// What was expected and found.
+        reasons: Vec<Message>,
         /// Whether the user has named an exercise.
         names_exercise: bool,
     },
@@ -34,4 +34,18 @@ pub enum GradeError {
     /// The host, the course or the grader failed.
     #[error(transparent)]
     Run(#[from] RunError),
+}
+
+/// Returns the text of [`GradeError::Empty`] in the current language.
+fn describe_empty(path: &Path, reasons: &[Message], names_exercise: bool) -> String {
+    let mut lines = Vec::from_iter(reasons.iter().map(translate_stored));
+    if !names_exercise {
+        lines.push(tr!("submission-needs-name"));
+    }
+
+    tr!(
+        "submission-is-empty",
+        path = path.display(),
+        reason = lines.join("\n")
+    )
 }

@@ -9,7 +9,6 @@ use super::request::Request;
 use moulinette_course::catalog::Catalog;
 use moulinette_host::scheduler::{Phase, Queue};
 use moulinette_model::locale::msg;
-use moulinette_model::message::Message;
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 /// A submission that has been read into memory, with the exercises that its scorecard will list.
@@ -48,7 +47,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     if submission.is_empty && request.reject_empty {
         return Err(GradeError::Empty {
             path: request.path.clone(),
-            reason: Message::join(&submission.notes, "\n"),
+            reasons: submission.notes,
             names_exercise: !request.exercises.is_empty(),
         });
     }

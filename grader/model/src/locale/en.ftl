@@ -635,6 +635,9 @@ similarity-shared = { $percent }% of this code also appears on the other side.
 similarity-reference = Reference solution
 # The kind of a remark. English uses the words of `grades.csv`.
 class-concern = { $kind }
+# The headings and cells of `grades.ods`. English uses the words of `grades.csv`.
+grades-heading = { $name }
+grades-value = { $value }
 
 # The remarks that a class stores as English text. The rules of `runtime-phrases` apply.
 class-phrases =
@@ -819,6 +822,25 @@ cap-core = The core operations must be there and make progress, or the work is c
 cap-side = Any other function may be absent or unfinished. Such a function costs only the checks that need it, as long as your other code does not call it. The function caps the work only if its effects break an invariant.
 exercise-candidates = `{ $name }` does not name one exercise; give the ID of one of these:
 exercise-is-no-folder = there is no folder `{ $name }`; give the folder of the work first, as in `{ $command }`
+exercise-before-work = give the work before the exercise, as in `{ $command }`
+exercise-not-named = name one of the exercises of `{ $command }`, or pass `--assignment`
+exercise-not-in-handout = this handout has no exercise { $names }; it has { $known }
+exercise-not-in-course = the course has no exercise { $names }; it has { $known }
+exercise-not-built-in = { exercise-not-in-course }. For a course of your own, give `--course`
+exercise-not-in-card = the scorecard does not include { $name }; grade it first, or give another scorecard
+exercise-not-assigned = { $id } is not part of assignment `{ $name }`; see `{ $command }`
+exercise-has-other-folder =
+    `{ $path }` is the folder of { $own }, not of { $id }
+    Give the student's folder first, as in `{ $command }`. If the folder does hold { $id }, use `-e { $id }`.
+assignment-unknown = unknown assignment `{ $name }`; the course has { $known }
+assignment-undefined = unknown assignment `{ $name }`; `{ $file }` defines none
+assignment-not-in-handout = this handout lacks { $id } of assignment `{ $name }`; download that assignment's handout
+submission-not-found = there is no file or folder `{ $path }`; give the folder, archive or Rust file that has the work
+submission-is-one-file = `{ $path }` is one file, so it holds one exercise; name only that exercise, as in `{ $command }`, or give a folder
+submission-is-no-folder = `{ $path }` is not a folder; give the folder in which you edit the exercises
+submission-is-empty = cannot grade `{ $path }`: { $reason }
+submission-needs-name = To grade a single crate, name its exercise with `--exercise`.
+submission-lacks-selection = it has none of the selected exercises
 list-title = Title
 list-checks = Checks
 list-summary = Summary

@@ -660,6 +660,41 @@ class-concern =
         [ignored] ignoré
        *[other] { $kind }
     }
+grades-heading =
+    { $name ->
+        [id] identifiant
+        [name] nom
+        [email] courriel
+        [team] équipe
+        [status] état
+        [mark] note
+        [mark_at_most] note au plus
+        [letter] lettre
+        [passed] validé
+        [submitted_at] rendu le
+        [days_late] jours de retard
+        [attempt] tentative
+        [attempts] tentatives
+        [upload] dépôt
+        [attention] à examiner
+        [notes] remarques
+        [automatic_part] partie automatique
+       *[other] { $name }
+    }
+grades-value =
+    { $value ->
+        [graded] noté
+        [provisional] provisoire
+        [empty] vide
+        [excused] dispensé
+        [awaiting] à corriger
+        [pending] en attente
+        [failed] incident
+        [conflict] conflit
+        [true] oui
+        [false] non
+       *[other] { $value }
+    }
 
 # The remarks that a class stores as English text. The rules of `runtime-phrases` apply.
 class-phrases =
@@ -713,8 +748,8 @@ class-phrases =
     .new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
     .kept = `{ $file }` contenait vos modifications, qui sont maintenant dans `{ $copy }`
     .no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
-    .no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez `remis le` dans une liste
-    .late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne `remis le`
+    .no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
+    .late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne « rendu le »
     .same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
     .unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; corrigez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
     .early-files = le travail a été enregistré après l'échéance, mais ses fichiers sont plus anciens ; s'il était à l'heure, accordez une prolongation dans Moodle
@@ -844,6 +879,25 @@ cap-core = Les opérations de base doivent exister et progresser, sinon le trava
 cap-side = Toute autre fonction peut être absente ou inachevée. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. La fonction ne plafonne le travail que si ses effets violent un invariant.
 exercise-candidates = `{ $name }` ne suffit pas à désigner un exercice ; donnez l'un de ces identifiants :
 exercise-is-no-folder = le dossier `{ $name }` n'existe pas ; donnez d'abord le dossier du travail, comme dans `{ $command }`
+exercise-before-work = donnez le travail avant l'exercice, comme dans `{ $command }`
+exercise-not-named = nommez l'un des exercices de `{ $command }`, ou passez `--assignment`
+exercise-not-in-handout = cette archive du cours n'a pas d'exercice { $names } ; elle contient { $known }
+exercise-not-in-course = le cours n'a pas d'exercice { $names } ; il contient { $known }
+exercise-not-built-in = { exercise-not-in-course }. Pour votre propre cours, passez `--course`
+exercise-not-in-card = le relevé ne contient pas { $name } ; corrigez d'abord cet exercice, ou donnez un autre relevé
+exercise-not-assigned = { $id } ne fait pas partie du devoir `{ $name }` ; voyez `{ $command }`
+exercise-has-other-folder =
+    `{ $path }` est le dossier de { $own }, et non de { $id }
+    Donnez d'abord le dossier qui contient les exercices, comme dans `{ $command }`. Si ce dossier contient bien { $id }, utilisez `-e { $id }`.
+assignment-unknown = le devoir `{ $name }` n'existe pas ; le cours contient { $known }
+assignment-undefined = le devoir `{ $name }` n'existe pas ; `{ $file }` n'en définit aucun
+assignment-not-in-handout = cette archive du cours ne contient pas { $id }, du devoir `{ $name }` ; téléchargez l'archive de ce devoir
+submission-not-found = le fichier ou dossier `{ $path }` n'existe pas ; donnez le dossier, l'archive ou le fichier Rust qui contient le travail
+submission-is-one-file = `{ $path }` est un seul fichier, donc un seul exercice ; ne nommez que cet exercice, comme dans `{ $command }`, ou donnez un dossier
+submission-is-no-folder = `{ $path }` n'est pas un dossier ; donnez le dossier dans lequel vous modifiez les exercices
+submission-is-empty = impossible de corriger `{ $path }` : { $reason }
+submission-needs-name = Pour corriger une crate seule, nommez son exercice avec `--exercise`.
+submission-lacks-selection = aucun des exercices choisis ne s'y trouve
 list-title = Titre
 list-checks = Vérif.
 list-summary = Résumé

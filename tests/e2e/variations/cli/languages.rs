@@ -30,6 +30,35 @@ fn the_option_wins_over_the_locale_variables_in_their_order() {
 }
 
 #[test]
+fn a_slip_in_the_arguments_is_explained_in_french() {
+    let work = scratch();
+    fs::write(work.path().join("lib.rs"), "").unwrap();
+    fs::create_dir(work.path().join("ex01")).unwrap();
+    fs::create_dir(work.path().join("empty")).unwrap();
+
+    for (arguments, expected) in [
+        ("show", "nommez l'un des exercices"),
+        ("show 99", "n'a pas d'exercice 99 ; il contient ex00"),
+        ("show --assignment x", "le devoir `x` n'existe pas"),
+        ("grade absent.rs ex00", "`absent.rs` n'existe pas"),
+        ("grade ex00", "le dossier `ex00` n'existe pas"),
+        ("grade empty ex00", "corriger `empty` : aucun exercice"),
+        ("grade ex01 ex00", "le dossier de ex01, et non de ex00"),
+        ("grade ex00 lib.rs", "`moulinette grade lib.rs ex00`"),
+        ("grade ex01 lib.rs", "`moulinette grade lib.rs ex01`"),
+        (
+            "grade ex00 ex01 empty",
+            "`moulinette grade empty ex00 ex01`",
+        ),
+        ("grade lib.rs ex00 ex01", "donc un seul exercice"),
+        ("watch lib.rs ex00", "`lib.rs` n'est pas un dossier"),
+    ] {
+        let outcome = run(work.path(), &format!("{arguments} --lang fr")).expect(2);
+        assert!(outcome.stderr.contains(expected), "{}", outcome.stderr);
+    }
+}
+
+#[test]
 fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
     let work = scratch();
     let run = |arguments: &str| run(work.path(), arguments).expect(0);

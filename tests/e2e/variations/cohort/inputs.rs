@@ -271,7 +271,7 @@ fn bad_input_is_refused_before_grading() {
         ),
         (
             "in -o out --roster date.csv",
-            "line 2: the due `01/02/2027` may start with the day or the month",
+            "line 2: `01/02/2027` in the column `due` may start with the day or the month",
         ),
         ("in -o out --sbatch=--time=30", "--tasks"),
         ("in -o out --moodle-feedback", "needs `--moodle-worksheet`"),

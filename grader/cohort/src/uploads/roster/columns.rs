@@ -75,8 +75,8 @@ const FRENCH: [(&[&str], Column); 11] = [
     (&["dépôt"], Column::Upload),
     (
         &[
-            "remis le",
             "rendu le",
+            "remis le",
             "déposé le",
             "date de remise",
             "date de rendu",
@@ -126,6 +126,8 @@ const CANVAS_TOTALS: [&str; 9] = [
 pub(super) struct Columns {
     /// The LMS that wrote the roster's file, or [`Platform::Folders`] if no LMS did.
     pub(super) platform: Platform,
+    /// The headings as they are written.
+    headings: Vec<String>,
     meanings: Vec<Column>,
     /// The meanings of the columns that no LMS wrote.
     own: Vec<Column>,
@@ -168,6 +170,7 @@ impl Columns {
 
         Ok(Self {
             platform,
+            headings: sheet.header.clone(),
             meanings,
             own: own_columns.into_iter().map(|(_, column)| column).collect(),
             is_french: headings.iter().any(|it| french_meaning(it).is_some()),
@@ -199,6 +202,13 @@ impl Columns {
     /// column that the instructor appended thus overrides the column of the LMS.
     pub(super) fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {
         self.cells(line, column).pop().unwrap_or_default()
+    }
+
+    /// Returns the heading above the cell that [`Self::cell`] returns, or an empty text.
+    pub(super) fn heading(&self, line: &[String], column: Column) -> &str {
+        let mut cells = self.meanings.iter().zip(line);
+        let index = cells.rposition(|(meaning, cell)| *meaning == column && !is_blank(cell));
+        index.map_or("", |index| self.headings[index].trim())
     }
 
     /// Returns a warning that names the roster's unknown columns, if there are any. A column

@@ -30,15 +30,20 @@ pub enum LineError {
         "`{0}` is listed twice; give each student an `id` that differs in more than case and punctuation"
     )]
     RepeatedId(StudentId),
-    #[error("invalid {title} `{text}`; write it like `2027-01-31 23:59`")]
-    Time { title: &'static str, text: String },
+    #[error("invalid time `{text}` in the column `{heading}`; write it like `2027-01-31 23:59`")]
+    Time { heading: String, text: String },
     #[error(
-        "the {title} `{text}` may start with the day or the month; write it like `2027-01-31 23:59`, \
-         or use French headings such as `nom`, under which the day comes first"
+        "invalid time `{text}` in the column `{heading}`; write it like `31/01/2027 23:59`, with \
+         the day first"
     )]
-    AmbiguousDate { title: &'static str, text: String },
-    #[error("invalid extension_days `{text}`; write it like `3`")]
-    ExtensionDays { text: String },
+    FrenchTime { heading: String, text: String },
+    #[error(
+        "`{text}` in the column `{heading}` may start with the day or the month; write it like \
+         `2027-01-31 23:59`, or use French headings such as `nom`, under which the day comes first"
+    )]
+    AmbiguousDate { heading: String, text: String },
+    #[error("invalid number of days `{text}` in the column `{heading}`; write it like `3`")]
+    ExtensionDays { heading: String, text: String },
     #[error(transparent)]
     Status(#[from] UnreadableStatus),
 }
@@ -156,8 +161,8 @@ impl Cells<'_> {
             on_roster: true,
             team: self.text(Column::Team).to_owned(),
             extension_days: self.extension_days()?,
-            submitted_at: self.time(Column::SubmittedAt, "submitted_at")?,
-            due: self.time(Column::Due, "due")?,
+            submitted_at: self.time(Column::SubmittedAt)?,
+            due: self.time(Column::Due)?,
             ..Student::default()
         };
 
@@ -218,22 +223,23 @@ impl Cells<'_> {
             return Ok(0);
         }
         text.parse().map_err(|_| LineError::ExtensionDays {
+            heading: self.heading(Column::ExtensionDays),
             text: text.to_owned(),
         })
     }
 
     fn moodle_status(&self) -> Result<Status, LineError> {
         let mut status = Status::parse(self.text(Column::MoodleStatus), self.zone)?;
-        status.due = self.time(Column::MoodleDue, "due date")?;
+        status.due = self.time(Column::MoodleDue)?;
         // Reopening and removing a submission also set this time.
         if !matches!(status.stage, Stage::Reopened | Stage::Missing) {
-            status.submitted_at = self.time(Column::MoodleSubmittedAt, "submission time")?;
+            status.submitted_at = self.time(Column::MoodleSubmittedAt)?;
         }
         Ok(status)
     }
 
-    /// Parses the time in `column`, if there is one. An error calls the column `title`.
-    fn time(&self, column: Column, title: &'static str) -> Result<Option<Timestamp>, LineError> {
+    /// Parses the time in `column`, if there is one.
+    fn time(&self, column: Column) -> Result<Option<Timestamp>, LineError> {
         let text = self.text(column);
         if text.is_empty() {
             return Ok(None);
@@ -243,12 +249,18 @@ impl Cells<'_> {
         }
 
         let day_first = time::parse_day_first(text, self.zone);
+        let heading = self.heading(column);
         let text = text.to_owned();
         match day_first {
             Some(time) if self.columns.is_french => Ok(Some(time)),
-            Some(_) => Err(LineError::AmbiguousDate { title, text }),
-            None => Err(LineError::Time { title, text }),
+            Some(_) => Err(LineError::AmbiguousDate { heading, text }),
+            None if self.columns.is_french => Err(LineError::FrenchTime { heading, text }),
+            None => Err(LineError::Time { heading, text }),
         }
+    }
+
+    fn heading(&self, column: Column) -> String {
+        self.columns.heading(self.values, column).to_owned()
     }
 
     fn text(&self, column: Column) -> &str {

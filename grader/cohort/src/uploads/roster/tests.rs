@@ -312,7 +312,12 @@ fn doubtful_french_rosters_are_refused() {
             "id;submitted_at\nada;02/01/2027 18:00",
             "the day or the month",
         ),
-        ("nom;remis le\nada;01/13/2027 18:00", "invalid submitted_at"),
+        (
+            "nom;Rendu le\nada;01/31/2027 17:00",
+            "column `Rendu le`; write it like `31/01/2027 23:59`, with the day first",
+        ),
+        ("nom;remis le\nada;31.01.2027 17:00", "column `remis le`"),
+        ("nom;prolongation\nada;deux", "column `prolongation`"),
         ("email;courriel\na@example.org;", "mean the same"),
     ] {
         let error = Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap_err();
@@ -326,6 +331,7 @@ fn a_tutorial_group_is_no_team() {
 
     assert_eq!(roster.lines[0].student.team, "");
     assert!(roster.warnings[0].contains("`groupe`"));
+    assert!(roster.warnings[0].contains("rendu le"));
 }
 
 #[test]
