@@ -214,5 +214,6 @@ fn note(message: Message) -> Finding {
         line: 0,
         column: 0,
         message,
+        reached_from: Vec::new(),
     }
 }

@@ -207,6 +207,7 @@ impl WrongSignature {
                 actual = self.actual.as_str(),
                 required = self.required.as_str()
             ),
+            reached_from: Vec::new(),
         }
     }
 }

@@ -77,6 +77,7 @@ fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
         line,
         column: 0,
         message,
+        reached_from: Vec::new(),
     }
 }
 

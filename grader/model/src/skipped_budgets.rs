@@ -39,22 +39,25 @@ pub fn has_any(results: &RunResults) -> bool {
     list_records(results).iter().any(is_skipped)
 }
 
-/// Returns whether `results` lack the measurement of a budget that `rubric` would not skip.
-pub fn lack_measurement(results: &RunResults, rubric: &Rubric) -> bool {
+/// Returns whether `results` have skipped a budget that `rubric` would measure, so that they cannot
+/// give a mark under `rubric`. A measured budget that `rubric` would skip does no harm.
+pub fn needs_regrading(results: &RunResults, rubric: &Rubric) -> bool {
     let records = list_records(results);
     let mut skipped = records.iter().filter(|record| is_skipped(record));
     skipped.any(|budget| !should_skip(&budget.id, records, rubric))
 }
 
 /// Returns whether a new grading under `rubric` would skip just the budgets that `results` skip.
-pub fn fit(results: &RunResults, rubric: &Rubric) -> bool {
+/// A cache needs this test, which is stricter than [`needs_regrading`]: the cache must not return a
+/// measurement that a new grading would lack.
+pub fn equals_new_grading(results: &RunResults, rubric: &Rubric) -> bool {
     let records = list_records(results);
     let mut budgets = Vec::from_iter(records);
     budgets.retain(|it| it.id.kind() == CheckKind::Budget && it.verdict != Verdict::NotCompiled);
 
-    let fits =
+    let agrees =
         |budget: &CheckRecord| is_skipped(budget) == should_skip(&budget.id, records, rubric);
-    budgets.into_iter().all(fits)
+    budgets.into_iter().all(agrees)
 }
 
 fn list_records(results: &RunResults) -> &[CheckRecord] {

@@ -138,4 +138,8 @@ pub struct Finding {
     pub column: u32,
     /// The problem and its remedy.
     pub message: Message,
+    /// For an unused future or `Result`, the functions whose calls may execute the line, as
+    /// `Type::method` or `function`. Absent if they are unknown.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reached_from: Vec<String>,
 }

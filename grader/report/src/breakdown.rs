@@ -74,7 +74,7 @@ pub(crate) fn lines<'c>(card: &Scorecard, exercise: &'c ExerciseScore) -> Vec<Li
     lines.extend(rescaling(card, exercise));
     lines.extend(cap(exercise));
     lines.extend(exercise.penalties.iter().map(penalty));
-    lines.extend(exercise.late.as_ref().map(lateness));
+    lines.extend(exercise.late.as_ref().map(|it| lateness(card, it)));
     lines.extend(adjustments);
     lines
 }
@@ -166,12 +166,22 @@ fn penalty<'c>(penalty: &PenaltyScore) -> Line<'c> {
     line
 }
 
-fn lateness<'c>(late: &Lateness) -> Line<'c> {
+fn lateness<'c>(card: &Scorecard, late: &Lateness) -> Line<'c> {
     let cause = tr!("breakdown-late", days = tr!("days", count = late.days));
 
     let mut details = Vec::new();
     if late.kept_percent < 100.0 {
         details.push(tr!("breakdown-kept", kept = late.kept_percent));
+    }
+    // These points are not the exercise's, so they stay out of the column that adds up to its mark.
+    if let Some(overall) = card.late_deduction.filter(|it| it.after < it.before) {
+        let lost = overall.before.saturating_sub(overall.after);
+        details.push(tr!(
+            "breakdown-late-overall",
+            points = view::points(lost),
+            before = overall.before,
+            after = overall.after
+        ));
     }
     let (kind, due) = view::describe_due_date(late);
     details.push(tr!("breakdown-due", due = due, kind = kind));

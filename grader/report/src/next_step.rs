@@ -70,7 +70,9 @@ pub(crate) fn find_stage(exercise: &ExerciseScore) -> Option<usize> {
     }
 }
 
-/// Returns the last stage of the failure of `check`, apart from stages after the current stage.
+/// Returns the index of the stage in which to fix `check`. A failure may concern several stages, so
+/// this is the latest of them that the student has reached. Returns `None` if the student has
+/// reached none of them, or has finished all stages.
 fn find_stage_of_failure(exercise: &ExerciseScore, check: &CheckScore) -> Option<usize> {
     let current = stages::find_current(exercise)?;
     let stages = failures::list_stages(exercise, check);

@@ -82,14 +82,17 @@ pub(crate) fn list_stages_of(
 }
 
 /// Returns whether the counterexample of `check` names a function of `stage`, and its type.
-fn calls_function_of(check: &CheckScore, stage: &WorkStage) -> bool {
+pub(crate) fn calls_function_of(check: &CheckScore, stage: &WorkStage) -> bool {
+    stage.functions.iter().any(|it| calls_function(check, it))
+}
+
+/// Returns whether the counterexample of `check` names the function at `path`, and its type.
+pub(crate) fn calls_function(check: &CheckScore, path: &str) -> bool {
     let steps = check.counterexample.iter().flat_map(|it| &it.steps);
     let calls = String::from_iter(steps.map(|step| step.call.as_str()));
 
-    stage.functions.iter().any(|entry| {
-        let (owner, function) = entry.rsplit_once("::").unwrap_or(("", entry));
-        calls.contains(owner) && calls.contains(&format!("{function}("))
-    })
+    let (owner, function) = path.rsplit_once("::").unwrap_or(("", path));
+    calls.contains(owner) && calls.contains(&format!("{function}("))
 }
 
 /// Returns whether the student has just passed the tests of the stage `index`, and has written

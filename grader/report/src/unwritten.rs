@@ -36,9 +36,10 @@ impl<'c> DueFunctions<'c> {
 
         functions.retain(|function| {
             let is_ahead = stage_of(function).is_some_and(|stage| stage > last_stage);
-            is_of_current_stage(exercise, function) || (!is_ahead && is_missed(exercise, function))
+            is_of_current_stage(exercise, function)
+                || (!is_ahead && seems_to_cost_a_check(exercise, function))
         });
-        functions.sort_by_cached_key(|it| !is_needed(exercise, it));
+        functions.sort_by_cached_key(|it| !stops_any_check(exercise, it));
 
         let mut listed = BTreeSet::new();
         functions.retain(|it| listed.insert((&it.name, &it.location.file)));
@@ -46,8 +47,9 @@ impl<'c> DueFunctions<'c> {
         // A function may belong to several stages, and then its tests tell the unwritten part.
         let is_held_up = |index: &usize| {
             let tests = stages::list_open_tests(exercise, Some(*index));
-            let needs_function = |test: &&CheckScore| functions.iter().any(|it| needs(test, it));
-            tests.iter().any(needs_function)
+            let is_stopped =
+                |test: &&CheckScore| functions.iter().any(|it| has_stopped_at(test, it));
+            tests.iter().any(is_stopped)
         };
         let held_up = (0..exercise.stages.len()).find(is_held_up);
         let first_stage = held_up.or(functions.iter().filter_map(|it| stage_of(it)).min());
@@ -61,7 +63,7 @@ impl<'c> DueFunctions<'c> {
 
     /// Returns whether `check` has failed for lack of one of the functions.
     pub(crate) fn are_needed_by(&self, check: &CheckScore) -> bool {
-        self.functions.iter().any(|it| needs(check, it))
+        self.functions.iter().any(|it| has_stopped_at(check, it))
     }
 
     /// Returns the name and the place of each function.
@@ -75,21 +77,22 @@ impl<'c> DueFunctions<'c> {
 fn is_of_current_stage(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
     let current = stages::find_current(exercise);
     let open_tests = stages::list_open_tests(exercise, current);
-    if open_tests.iter().any(|test| needs(test, function)) {
+    if open_tests.iter().any(|test| has_stopped_at(test, function)) {
         return true;
     }
 
     let stage = stages::find_stage_of(exercise, &function.name);
     let is_listed = current.is_some() && stage == current;
-    is_listed && (is_needed(exercise, function) || may_be_needed(exercise, function))
+    is_listed && (stops_any_check(exercise, function) || is_required_stub(exercise, function))
 }
 
-/// Returns whether the lack of `function` seems to cost a check.
-fn is_missed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
-    if is_needed(exercise, function) {
+/// Returns whether a check has stopped at `function`, or would probably stop there after passing
+/// an earlier placeholder.
+fn seems_to_cost_a_check(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    if stops_any_check(exercise, function) {
         return true;
     }
-    if !may_be_needed(exercise, function) {
+    if !is_required_stub(exercise, function) {
         return false;
     }
     if exercise.stages.is_empty() {
@@ -99,26 +102,33 @@ fn is_missed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
     // A check stops at its first placeholder, and then misses the other methods of that type. A
     // stage cannot list the methods of a type that the student has named.
     let is_unlisted = |it: &UnwrittenFunction| stages::find_stage_of(exercise, &it.name).is_none();
-    let is_needed_sibling = |other: &UnwrittenFunction| {
-        type_of(other) == type_of(function) && is_unlisted(other) && is_needed(exercise, other)
+    let is_stopping_sibling = |other: &UnwrittenFunction| {
+        type_of(other) == type_of(function)
+            && is_unlisted(other)
+            && stops_any_check(exercise, other)
     };
     let is_method = type_of(function).is_some();
-    is_method && is_unlisted(function) && exercise.unwritten.iter().any(is_needed_sibling)
+    is_method && is_unlisted(function) && exercise.unwritten.iter().any(is_stopping_sibling)
 }
 
-fn is_needed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
-    exercise.open().any(|check| needs(check, function))
+/// Returns whether a check that counts has stopped at `function`.
+fn stops_any_check(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    exercise.open().any(|check| has_stopped_at(check, function))
 }
 
-/// Returns whether a check that counts may need `function`, although no such check has reached it.
-fn may_be_needed(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
-    let earns_nothing = exercise.voided.iter().any(|it| needs(&it.check, function));
+/// Returns whether the whole body of `function` is a placeholder, and nothing shows that `function`
+/// is optional. A function is taken as optional if a voided check has stopped at it.
+fn is_required_stub(exercise: &ExerciseScore, function: &UnwrittenFunction) -> bool {
+    let earns_nothing = exercise
+        .voided
+        .iter()
+        .any(|it| has_stopped_at(&it.check, function));
     !function.is_partial && !earns_nothing
 }
 
 /// Returns whether `check` has failed at this placeholder of `function`, or could not run without
 /// `function`.
-fn needs(check: &CheckScore, function: &UnwrittenFunction) -> bool {
+fn has_stopped_at(check: &CheckScore, function: &UnwrittenFunction) -> bool {
     if check.verdict == Verdict::Unwritten {
         return check.detail.contains(&format!("`{}`", function.name));
     }

@@ -12,6 +12,7 @@ use tokio::sync::Barrier;
 use tokio::task::JoinError;
 
 use crate::busy_wait::Throttled;
+use crate::repeats::{self, Repeated};
 use crate::schedule::engine::Executor;
 use crate::schedule::{Raced, Schedule};
 use crate::std_hooks;
@@ -91,6 +92,9 @@ impl Runtime {
 
     /// Calls tokio's `block_on` with a type-erased future, so that it is compiled only once.
     fn drive(&self, future: Pin<&mut dyn Future<Output = ()>>) {
+        // One step may run many futures, and only the last of them can hang.
+        repeats::begin_call();
+
         let _clock = std_hooks::set_clock_paused(self.is_paused);
         self.inner().block_on(Throttled::new(future));
     }
@@ -178,6 +182,10 @@ fn build(flavor: Flavor) -> tokio::runtime::Runtime {
     };
     if let Flavor::MultiThread(threads) = flavor {
         builder.worker_threads(threads.max(1));
+    }
+    if flavor == Flavor::Paused {
+        // The thread parks whenever all tasks wait, and the clock then jumps to the next timer.
+        builder.on_thread_park(|| Repeated::Sleep.count());
     }
     builder.enable_all().start_paused(flavor == Flavor::Paused);
     builder.build().expect("a runtime starts")

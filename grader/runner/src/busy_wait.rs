@@ -23,7 +23,8 @@ const YIELDS_BEFORE_FIRST_SUSPENSION: u32 = 200;
 /// The same number for a future that has been suspended before.
 const YIELDS_BETWEEN_SUSPENSIONS: u32 = 2;
 
-/// A growing suspension lasts the time of the wait so far, divided by this number.
+/// With [`Pace::Growing`], each suspension lasts a sixteenth of the time waited so far: after a
+/// wait of 16 s, the clock advances by 1 s.
 const SUSPENSION_DIVISOR: u32 = 16;
 const MIN_SUSPENSION: Duration = Duration::from_millis(1);
 const MAX_SUSPENSION: Duration = Duration::from_secs(10);

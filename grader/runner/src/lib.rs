@@ -96,6 +96,7 @@ pub mod polling;
 mod protocol;
 pub mod raft;
 pub mod real_time;
+pub mod repeats;
 mod run;
 pub mod schedule;
 mod scripts;

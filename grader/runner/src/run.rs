@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use crate::caught::install_panic_hook;
 use crate::work::Table;
-use crate::{debugging, std_hooks, work};
+use crate::{debugging, repeats, std_hooks, work};
 
 /// The exit status for a command line that names no available mode.
 const USAGE_ERROR: u8 = 2;
@@ -54,7 +54,12 @@ pub fn run(runner: &Runner) -> ExitCode {
     std_hooks::set_prints_discarded(!debugging::is_on());
 
     let result = match (mode.as_deref(), scripts) {
-        (Some("scripts"), Some(serve_scripts)) => serve_scripts(),
+        (Some("scripts"), Some(serve_scripts)) => {
+            if !debugging::is_on() {
+                repeats::start_counting();
+            }
+            serve_scripts()
+        }
         (Some("trace"), Some(serve_scripts)) => {
             crate::trace::start();
             serve_scripts()

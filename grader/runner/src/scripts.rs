@@ -7,6 +7,7 @@ use crate::caught::{Caught, caught};
 use crate::debugging;
 use crate::polling;
 use crate::real_time;
+use crate::repeats;
 use crate::schedule::{Log, Schedule};
 use crate::wire::Answer;
 
@@ -100,6 +101,7 @@ pub(crate) fn perform_and_announce_drop<L: Protocol>(
 ) -> bool {
     polling::begin();
     real_time::begin();
+    repeats::begin_call();
     take_steps::<L>(make, script, emit, announce_drop);
     polling::ran_out()
 }
@@ -135,6 +137,7 @@ fn take_steps<L: Protocol>(
             debugging::print_step_delimiter(index);
         }
         let result = caught(|| L::perform(&mut driver, step));
+        repeats::begin_call();
 
         // The last answer is sent only after the driver is dropped, so that the answer can report a
         // panic in `drop`.

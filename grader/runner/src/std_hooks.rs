@@ -9,6 +9,8 @@ use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
+use crate::repeats::Repeated;
+
 /// The longest sleep that is skipped. A longer sleep stays a wait that a report can name.
 const MAX_SKIPPED_SLEEP: Duration = Duration::from_secs(10);
 
@@ -37,6 +39,7 @@ pub fn announce_next_print() {
 /// Starts a print. Returns `false` if the print is to be discarded.
 pub fn begin_print() -> bool {
     if ARE_PRINTS_DISCARDED.load(Relaxed) {
+        Repeated::Print.count();
         return false;
     }
 
@@ -53,6 +56,7 @@ pub fn skip_sleep(time: Duration) -> bool {
         return false;
     }
     SKIPPED_NANOS.fetch_add(time.as_nanos() as u64, Relaxed);
+    Repeated::Sleep.count();
 
     // The caller may be waiting for another thread.
     std::thread::yield_now();

@@ -154,10 +154,13 @@ mod tests {
 
             let is_lifted = verdict == Verdict::Inconclusive;
             assert_eq!(
-                skipped_budgets::lack_measurement(&results, &subject.rubric),
+                skipped_budgets::needs_regrading(&results, &subject.rubric),
                 is_lifted
             );
-            assert_eq!(skipped_budgets::fit(&results, &subject.rubric), !is_lifted);
+            assert_eq!(
+                skipped_budgets::equals_new_grading(&results, &subject.rubric),
+                !is_lifted
+            );
         }
     }
 

@@ -162,6 +162,7 @@ pub fn findings(kind: FindingKind, count: u32) -> Vec<Finding> {
         line,
         column: 0,
         message: "message".into(),
+        reached_from: Vec::new(),
     };
     (1..=count).map(finding).collect()
 }

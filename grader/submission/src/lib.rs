@@ -19,8 +19,10 @@
 //! - [`rewrite`] edits the copy that the compiler sees, and [`suppressions`] those for clippy and
 //!   rustfmt.
 //! - [`fragments`] finds the functions and statements that lints compare with the starter's.
+//! - [`callers`] finds the functions that may execute the line of a warning.
 
 pub mod archive;
+pub mod callers;
 mod completion;
 #[cfg(test)]
 mod fixtures;

@@ -133,6 +133,7 @@ pub fn note(rule: &str, file: &str, message: Message) -> Finding {
         line: 0,
         column: 0,
         message,
+        reached_from: Vec::new(),
     }
 }
 

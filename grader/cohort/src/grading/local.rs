@@ -120,7 +120,7 @@ impl Class {
 
         catalog.packages.iter().any(|(id, package)| {
             let run = grading.exercises.get(id);
-            run.is_some_and(|it| skipped_budgets::lack_measurement(&it.results, &package.rubric))
+            run.is_some_and(|it| skipped_budgets::needs_regrading(&it.results, &package.rubric))
         })
     }
 

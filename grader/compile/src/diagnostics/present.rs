@@ -126,6 +126,7 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
         line,
         column,
         message: describe(message),
+        reached_from: Vec::new(),
     })
 }
 

@@ -549,6 +549,7 @@ fn note_broken_program(name: &str, error: &CompileError) -> Finding {
             program = name,
             error = error.message.as_str()
         ),
+        reached_from: Vec::new(),
     }
 }
 

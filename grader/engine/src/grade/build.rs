@@ -19,7 +19,8 @@ use moulinette_host::isolation;
 use moulinette_host::scheduler::{Phase, Queue};
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::scope::Scope;
-use moulinette_model::verdict::Finding;
+use moulinette_model::verdict::{Finding, UNUSED_VALUE};
+use moulinette_submission::callers::CallGraph;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
 
@@ -187,6 +188,7 @@ impl<'a> BuildPhase<'a> {
             }
 
             if let Some(findings) = findings_of(&mut built) {
+                add_callers(findings, &admitted);
                 findings.extend(notes);
             }
             return Ok(built);
@@ -256,6 +258,16 @@ pub(super) fn findings_of(built: &mut Built<Build>) -> Option<&mut Vec<Finding>>
         Ok(build) => Some(&mut build.programs.findings),
         Err(RunResults::BuildFailed { findings, .. }) => Some(findings),
         Err(_) => None,
+    }
+}
+
+/// Sets [`Finding::reached_from`] in the warnings about unused values, so that a report can tell
+/// which failures such a warning may explain.
+fn add_callers(findings: &mut [Finding], admitted: &Admitted) {
+    let mut graph = None;
+    for warning in findings.iter_mut().filter(|it| it.rule == UNUSED_VALUE) {
+        let graph = graph.get_or_insert_with(|| CallGraph::read(&admitted.sources().all_files()));
+        warning.reached_from = graph.list_functions_reaching(&warning.file, warning.line);
     }
 }
 

@@ -148,7 +148,7 @@ impl Grader {
 
         // The key leaves out the needs of budgets, so that an edit of the needs keeps most results.
         let results = cache.get_value(key)?;
-        skipped_budgets::fit(&results, &package.rubric).then_some(results)
+        skipped_budgets::equals_new_grading(&results, &package.rubric).then_some(results)
     }
 
     /// Checks that the exercise's reference passes its public tests, and then calls `run`, which

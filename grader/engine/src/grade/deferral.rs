@@ -163,6 +163,7 @@ fn note_removal(code: &RemovedCode) -> Finding {
         line: *code.lines.start(),
         column: 0,
         message,
+        reached_from: Vec::new(),
     }
 }
 
@@ -175,5 +176,6 @@ fn note_remaining_error(error: &CompileError) -> Finding {
         line: error.line,
         column: 0,
         message: msg!("compile-remaining-error"),
+        reached_from: Vec::new(),
     }
 }

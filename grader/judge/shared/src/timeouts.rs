@@ -98,6 +98,8 @@ pub struct HangReport {
 enum Activity {
     Running,
     Printing,
+    RepeatingPrints,
+    RepeatingPausedSleeps,
     Sleeping,
     Waiting,
     Deadlocked,
@@ -124,6 +126,22 @@ impl HangReport {
             limit_ms: timeouts.cpu_ms,
         }
     }
+
+    /// Describes a call that keeps printing at the CPU limit, although its prints are discarded.
+    pub fn of_discarded_prints(timeouts: Timeouts) -> Self {
+        Self {
+            activity: Activity::RepeatingPrints,
+            limit_ms: timeouts.cpu_ms,
+        }
+    }
+
+    /// Describes a call that keeps sleeping on a paused clock at the CPU limit.
+    pub fn of_paused_sleeps(timeouts: Timeouts) -> Self {
+        Self {
+            activity: Activity::RepeatingPausedSleeps,
+            limit_ms: timeouts.cpu_ms,
+        }
+    }
 }
 
 impl fmt::Display for HangReport {
@@ -137,6 +155,14 @@ impl fmt::Display for HangReport {
             Activity::Printing => write!(
                 f,
                 "it prints, and reaches the CPU time limit of {limit} ms (printing is slow: remove the prints, then try again)"
+            ),
+            Activity::RepeatingPrints => write!(
+                f,
+                "keeps printing until the CPU time limit of {limit} ms (prints take no time in this check, so look for an endless loop)"
+            ),
+            Activity::RepeatingPausedSleeps => write!(
+                f,
+                "keeps sleeping on tokio's paused clock until the CPU time limit of {limit} ms (look for an endless loop that sleeps or yields, or for an event that never comes)"
             ),
             Activity::Sleeping => write!(
                 f,

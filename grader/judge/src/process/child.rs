@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid};
 use nix::unistd::Pid;
+use runner::repeats::Repeated;
 use runner::wire::Hello;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -134,7 +135,12 @@ impl Process {
         if hang == Hang::Busy && self.pipes.has_print_notice {
             return HangReport::of_printing(timeouts);
         }
-        HangReport::new(hang, timeouts, self.has_sleeping_thread)
+
+        match (hang, Repeated::find(&self.pipes.stderr_text())) {
+            (Hang::Busy, Some(Repeated::Print)) => HangReport::of_discarded_prints(timeouts),
+            (Hang::Busy, Some(Repeated::Sleep)) => HangReport::of_paused_sleeps(timeouts),
+            _ => HangReport::new(hang, timeouts, self.has_sleeping_thread),
+        }
     }
 
     /// Returns the total size in bytes of the messages received.
@@ -214,6 +220,9 @@ impl Process {
             }
 
             if let Some(hang) = wait.poll() {
+                // A notice of what the call repeats may still be in the pipe.
+                self.pipes.read_stderr();
+
                 // The runner may have replied just before it hung in a later step.
                 self.pipes.read_replies();
                 return self.decode_next()?.ok_or(ReceiveError::Hung(hang));

@@ -7,6 +7,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use nix::time::{ClockId, clock_gettime};
+use runner::std_hooks;
 use serde::{Deserialize, Serialize};
 
 /// A fault to inject.
@@ -34,6 +35,12 @@ pub enum Fault {
     Fill,
     /// Loops for ever.
     Loop,
+    /// Prints for ever.
+    KeepPrinting,
+    /// Prints many times, and returns.
+    Print,
+    /// Sleeps for ever in short sleeps, on a paused clock.
+    KeepSleeping,
     /// Sleeps for ever.
     Sleep,
     /// Sleeps and wakes for ever.
@@ -138,6 +145,21 @@ pub fn inject(how: Fault) {
         Fault::Loop => loop {
             black_box(());
         },
+        // The toy is linked without the redirections, so it calls their targets.
+        Fault::KeepPrinting => loop {
+            std_hooks::begin_print();
+        },
+        Fault::Print => {
+            for _ in 0..10_000 {
+                std_hooks::begin_print();
+            }
+        }
+        Fault::KeepSleeping => {
+            let _paused = std_hooks::set_clock_paused(true);
+            loop {
+                std_hooks::skip_sleep(Duration::from_millis(1));
+            }
+        }
         Fault::Sleep => std::thread::sleep(Duration::from_secs(3600)),
         Fault::LockTwice => {
             let mutex = std::sync::Mutex::new(0);

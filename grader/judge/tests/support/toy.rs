@@ -226,7 +226,7 @@ faults! {
     panics: Panic, raves: Rave, panics_twice: PanicTwice, exits: Exit, aborts: Abort, recurses: Recurse, hoards: Hoard, loops: Loop,
     sleeps: Sleep, dozes: Doze, writes_junk: Junk, writes_blanks: Blank, announces_much: Huge, makes_noise: Noise, lingers: Linger, dawdles: Dawdle,
     locks_twice: LockTwice, misses_wake_up: LostWakeUp, aborts_once: AbortOnce, litters: Litter, fills: Fill,
-    sleeps_in_drop: SleepInDrop, waits: Wait,
+    sleeps_in_drop: SleepInDrop, waits: Wait, keeps_printing: KeepPrinting, keeps_sleeping: KeepSleeping,
 }
 
 const CHECKS: &[Check<Script>] = &[
@@ -241,6 +241,13 @@ const CHECKS: &[Check<Script>] = &[
         name: "always_stalls",
         run: |property| {
             let script = [steps::spoil(Fault::Stall), steps::add_carelessly(100)];
+            property.every(shrink::never([script]), matches_reference)
+        },
+    },
+    Check {
+        name: "prints_then_loops",
+        run: |property| {
+            let script = [steps::spoil(Fault::Print), steps::spoil(Fault::Loop)];
             property.every(shrink::never([script]), matches_reference)
         },
     },

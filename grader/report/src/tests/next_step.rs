@@ -6,6 +6,7 @@ use super::{Format, Options, render, student};
 use crate::{explain, find_shown_check};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::UnwrittenFunction;
@@ -273,6 +274,7 @@ fn a_function_that_does_not_compile_is_not_called_unwritten() {
         line: 2,
         column: 0,
         message: msg!("compile-replaced-function", name = "f2"),
+        reached_from: Vec::new(),
     };
     card.exercises[0].findings.push(finding);
 
@@ -286,27 +288,57 @@ fn a_function_that_does_not_compile_is_not_called_unwritten() {
     }
 }
 
+/// Adds a warning about an unused value at `line`, which calls of `functions` may execute.
+fn warn(card: &mut Scorecard, line: u32, message: Message, functions: &[&str]) {
+    card.exercises[0].findings.push(Finding {
+        kind: FindingKind::Warning,
+        rule: UNUSED_VALUE.to_owned(),
+        file: "src/lib.rs".to_owned(),
+        line,
+        column: 1,
+        message,
+        reached_from: functions.iter().map(ToString::to_string).collect(),
+    });
+}
+
 #[test]
-fn an_unused_future_is_shown_beside_the_failure() {
+fn each_unused_future_is_shown_beside_the_failure_with_its_own_text() {
     let mut card = staged();
     fail(&mut card, HIDDEN[0], &["R2"]);
     for (line, message) in [
         (3, msg!("unused-result", text = "unused `Result`")),
         (7, msg!("unused-future", text = "unused future")),
+        (8, msg!("unused-future", text = "unused sleep")),
         (9, msg!("unused-future", text = "unused future")),
     ] {
-        let finding = Finding {
-            kind: FindingKind::Warning,
-            rule: UNUSED_VALUE.to_owned(),
-            file: "src/lib.rs".to_owned(),
-            line,
-            column: 1,
-            message,
-        };
-        card.exercises[0].findings.push(finding);
+        warn(&mut card, line, message, &["helper", "f2"]);
     }
 
     let row = "src/lib.rs:7, src/lib.rs:9: unused future";
-    assert_report(&card, &["warning:", row, "add `.await`"]);
+    let other_row = "src/lib.rs:8: unused sleep";
+    assert_report(&card, &["warning:", row, "add `.await`", other_row]);
     assert!(render(&card, Format::Html).contains(row));
+}
+
+#[test]
+fn a_warning_is_shown_only_beside_a_failure_that_may_reach_its_line() {
+    for (test, requirement, function, is_shown) in [
+        (FIRST_TEST, "R1", "f1", true),
+        (FIRST_TEST, "R1", "f2", false),
+        (FIRST_TEST, "R1", "Clock::fmt", false),
+        (SECOND_TEST, "R2", "f1", true),
+    ] {
+        let mut card = staged();
+        fail(&mut card, test, &[requirement]);
+        let message = msg!("unused-result", text = "unused flush");
+        warn(&mut card, 3, message, &[function]);
+
+        let exercise = &card.exercises[0];
+        let mut rows = Vec::new();
+        crate::view::add_warning(&mut rows, exercise, &exercise.checks[test]);
+        assert_eq!(!rows.is_empty(), is_shown, "{requirement}, {function}");
+
+        let explained = explain(&card, None, None, &Options::default()).unwrap();
+        assert!(explained.contains("unused flush"), "{explained}");
+    }
 }

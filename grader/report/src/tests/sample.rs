@@ -288,6 +288,7 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
         line,
         column: 5,
         message: message.into(),
+        reached_from: Vec::new(),
     }
 }
 
@@ -393,6 +394,7 @@ fn refused() -> RunResults {
         line: 0,
         column: 0,
         message: message.into(),
+        reached_from: Vec::new(),
     };
     RunResults::Refused {
         findings: vec![finding],

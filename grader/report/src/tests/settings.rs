@@ -135,6 +135,13 @@ fn late_points_of_the_overall_mark_are_stated_in_every_format() {
         assert!(text.contains(notice), "{format:?}: {text}");
     }
 
+    // The table of one exercise names these points too.
+    let id = &card.exercises[0].id;
+    let explained = crate::explain(&card, Some(id), None, &Options::default()).unwrap();
+    for text in [explained, render(&card, Format::Html)] {
+        assert!(text.contains("overall mark loses 4 points"), "{text}");
+    }
+
     let results = gradescope(&card, None);
     assert_eq!(results["score"], 16.0);
     assert_eq!(results["tests"][0]["score"], 20.0);

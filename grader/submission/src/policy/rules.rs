@@ -24,6 +24,7 @@ impl Rule {
             line,
             column,
             message: msg!(self.advice, subject = subject),
+            reached_from: Vec::new(),
         }
     }
 }
