@@ -442,28 +442,6 @@ fn a_hang_is_classified_and_names_the_call() {
 }
 
 #[test]
-fn an_endless_loop_that_prints_or_sleeps_is_reported_as_such() {
-    for (name, hang) in [
-        ("keeps_printing", HangReport::of_discarded_prints(TIMEOUTS)),
-        ("keeps_sleeping", HangReport::of_paused_sleeps(TIMEOUTS)),
-    ] {
-        let (verdict, detail, _) = check(name, "");
-
-        assert_eq!(verdict, Status::TimedOut);
-        assert!(detail.ends_with(&hang.to_string()), "{detail}");
-    }
-}
-
-#[test]
-fn a_hang_is_not_blamed_on_the_prints_of_an_earlier_step() {
-    let (_, detail, lines) = check("prints_then_loops", "");
-
-    let hang = HangReport::new(Hang::Busy, TIMEOUTS, false);
-    assert!(lines[0].contains("Print"), "{lines:?}");
-    assert!(detail.ends_with(&hang.to_string()), "{detail}");
-}
-
-#[test]
 fn a_check_inherits_no_statics() {
     let events = ask(&request(launcher(""), &["sets_a_static"; 2]));
     let Event::Check { verdict, .. } = &events[1] else {

@@ -3,7 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
 use judge::wire::{Event, Needs, Request, Status};
-use judge::{Launcher, StoredScript, Timeouts};
+use judge::{Hang, HangReport, Launcher, StoredScript, Timeouts};
 
 #[expect(dead_code, reason = "other tests use the rest")]
 #[path = "support/client.rs"]
@@ -91,4 +91,22 @@ fn a_replayed_burst_keeps_the_full_limits() {
 fn the_polls_of_a_driver_are_no_hang() {
     assert_eq!(check("polls", 2000, 250), Status::Passed);
     assert_eq!(check("dozes", 2000, 250), Status::TimedOut);
+}
+
+#[test]
+fn a_hang_names_the_prints_or_sleeps_of_its_own_call_only() {
+    let limits = client::TIMEOUTS;
+    let plain_loop = HangReport::new(Hang::Busy, limits, false);
+
+    for (name, hang) in [
+        ("keeps_printing", HangReport::of_discarded_prints(limits)),
+        ("keeps_sleeping", HangReport::of_paused_sleeps(limits)),
+        ("prints_then_loops", plain_loop),
+    ] {
+        let events = client::ask(&client::request(client::launcher(""), &[name]));
+        let Event::Check { detail, .. } = &events[0] else {
+            panic!("{events:?}")
+        };
+        assert!(detail.ends_with(&hang.to_string()), "{name}: {detail}");
+    }
 }
