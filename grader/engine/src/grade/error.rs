@@ -20,7 +20,7 @@ pub enum GradeError {
     Empty {
         /// The location of the submission.
         path: PathBuf,
-        /// What was expected and found.
+        /// The messages that name the expected and the actual contents.
         reasons: Vec<Message>,
         /// Whether the user has named an exercise.
         names_exercise: bool,
