@@ -52,7 +52,11 @@ fn terminal_for_an_instructor() {
 
 #[test]
 fn json_for_an_instructor() {
-    assert_snapshot!(render(&card(), Format::Json));
+    // A release must not change the snapshot.
+    let mut card = card();
+    card.grader = "5.0.0".to_owned();
+
+    assert_snapshot!(render(&card, Format::Json));
 }
 
 #[test]
