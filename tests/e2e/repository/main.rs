@@ -4,7 +4,6 @@
 mod support;
 
 mod course;
-mod gate;
 mod manual;
 mod teaching;
 mod tidy;

@@ -12,6 +12,7 @@ mod cards; // what a scorecard holds, and that it is the same twice
 mod cli; // the command line: output, messages, exit status
 mod cohort; // whole classes: LMS downloads, rosters, kills, partitions
 mod compatibility; // files that released versions wrote
+mod course_gate; // the script that builds the program for the hosted workflows
 mod courses; // ordinary cargo courses: their kinds of tests, crates and settings
 mod generated; // code that a build script generates, and the loopback
 mod hangs; // deadlocks and endless loops
