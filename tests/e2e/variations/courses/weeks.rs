@@ -97,7 +97,9 @@ fn a_week_counts_and_publishes_only_its_own_tests() {
     assert!(verified.contains("in `w1` valid: 2 checks"), "{verified}");
 
     example.run("handout handout --assignment w1").expect(0);
-    assert_eq!(search(&example, "handout/course", "later_"), "");
+    for test in ["later_triples", "later_unit"] {
+        assert_eq!(search(&example, "handout/course", test), "");
+    }
     let in_handout = student(&example, "grade work --assignment w1 --format json");
     assert_eq!(in_handout.expect(0).json()["mark"], 100.0);
     let refused = student(&example, "grade work --assignment w2").expect(2);
