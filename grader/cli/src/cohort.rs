@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use super::export::ExportArgs;
+use super::export::{ExportArgs, Exports};
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, applied_course, class_course, output, selection, session};
 use moulinette_cohort::class::{choice, folder};
@@ -19,6 +19,7 @@ use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_report::sanitize;
 
 mod display;
 mod engine;
@@ -114,6 +115,11 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         .grade(&update.class, &uploads, &mut grader, &catalog, common);
     stop_if_interrupted(common)?;
 
+    if update.is_preview() {
+        grading_result?;
+        return show_new_version(&mut update, &catalog, &exports);
+    }
+
     // Write the marks that exist even if grading failed, and only then report either error.
     let writing_result = update::finish(&mut update, &catalog, "cohort", &exports, common);
     grading_result?;
@@ -122,6 +128,25 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // Fail, with this advice, if any student is left without a mark.
     let remedy = "fix the cause and run the same command again";
     update::require_no_gaps(students_without_mark, remedy)
+}
+
+/// Prints the marks that this version of moulinette would give to a class of another version, and
+/// fails with the advice to confirm these marks.
+fn show_new_version(
+    preview: &mut Update,
+    catalog: &Catalog,
+    exports: &Exports,
+) -> Result<Exit, CliError> {
+    preview.review_export(exports.review(), &catalog.rules);
+    let (text, _) = preview.preview(catalog)?;
+    output::print(&sanitize(&text))?;
+
+    Err(CliError::Usage(format!(
+        "`{}` was graded by another version of moulinette, so this run was only a preview; add \
+         `--confirm` to use these marks, or finish the class with that version (see \
+         docs/stability.md)",
+        preview.class.dir.display()
+    )))
 }
 
 /// Returns the course with which this run grades `class`. A synced class gets no edit of the course.
@@ -143,7 +168,7 @@ fn load_course(args: &CohortArgs, class: &Class, common: &Common) -> Result<Cour
 /// class.
 ///
 /// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
-/// and `update.save()` stores them.
+/// and `update.save()` stores them. For a class of another version, `update` may become a preview.
 fn set_up_class(
     args: &CohortArgs,
     update: &mut Update,
@@ -180,6 +205,7 @@ fn set_up_class(
         existing_class.and_then(|class| class.state.settings.difference(&settings));
     let is_new_class = existing_class.is_none();
     let changes_assignment = update.class.state.assignment != catalog.rules.selected_assignment;
+    update.preview_if_other_version(&settings);
     update.set_settings(settings)?;
     if is_new_class {
         update.class.state.language = common.language();
@@ -216,6 +242,10 @@ fn set_up_class(
     // and the marks given by hand.
     args.class_options
         .prepare(update, course, catalog, common)?;
+    if update.is_preview() {
+        args.engine.refuse_slurm_for_preview()?;
+        return Ok(grader);
+    }
     update.save()?;
 
     // If an upload was matched to a student only by a guess, write a copy of the roster with the

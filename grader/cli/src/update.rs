@@ -29,8 +29,8 @@ pub(super) struct UpdateArgs {
     /// From now on, give work that lacks a completion the lower bound of its range as a final mark
     #[arg(long)]
     require_completions: bool,
-    /// Continue even if the run undoes an applied change, withdraws marks, or uses adjustments that
-    /// were written for another scale
+    /// Continue even if the run undoes an applied change, withdraws marks, uses adjustments that
+    /// were written for another scale, or grades a class of another version of moulinette
     #[arg(long)]
     confirm: bool,
 }

@@ -31,7 +31,8 @@ pub use synced::News;
 pub struct Update {
     /// The class with the changes so far.
     pub class: Class,
-    /// Whether the instructor allows undoing applied changes and withdrawing marks.
+    /// Whether the instructor allows undoing applied changes, withdrawing marks, and grading with
+    /// another version of moulinette.
     pub confirmed: bool,
     /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
     /// grades that they already hold.
@@ -96,6 +97,20 @@ impl Update {
     /// Adds a remark of the kind `concern` to the attention list of this update.
     pub fn note(&mut self, concern: Concern, text: String) {
         self.notes.push(Attention::new(concern, text));
+    }
+
+    /// Turns the update into a preview if the class has marks, and `settings` are those of another
+    /// version of moulinette. A confirmed update stays as it is.
+    ///
+    /// Another version can move marks although the instructor has edited nothing.
+    pub fn preview_if_other_version(&mut self, settings: &Settings) {
+        let state = &self.class.state;
+        let has_marks = state.revision.number > 0;
+        let is_other_version = !state.settings.has_version_of(settings);
+
+        if has_marks && is_other_version && !self.confirmed {
+            self.lock = None;
+        }
     }
 
     /// Sets the settings with which uploads are graded. Fails if the seed differs from the seed of

@@ -192,7 +192,10 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
             }
         }
 
-        run(&site, "cohort uploads --course course --output class");
+        run(
+            &site,
+            "cohort uploads --course course --output class --confirm",
+        );
 
         let again = Class::open(&class.dir).unwrap().state.uploads;
         assert_eq!(again.len(), class.state.uploads.len(), "{version}");
@@ -201,6 +204,42 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
             3
         );
     }
+}
+
+#[test]
+fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() {
+    let site = unpack("5.0.0.tar.gz");
+    let read_record = || {
+        let files = ["class/class.json", "class/grades.csv"];
+        files.map(|file| fs::read(site.path().join(file)).unwrap())
+    };
+    let recorded = read_record();
+
+    // With equal values only, the wrong work passes the hidden check, so its mark moves.
+    let checks = "course/exercises/example/checks.rs";
+    replace(&site, checks, "vec(0..5, 0..12)", "vec(0..1, 0..12)");
+
+    let mut command = command();
+    command.args(["cohort", "--output", "class", "--course", "course"]);
+    command.current_dir(&site);
+    let preview = finish(command).expect(2);
+    assert_contains(&preview.stdout, "14.60 -> ");
+    assert_contains(&preview.stderr, "add `--confirm`");
+
+    let error = run_refused(&site, "cohort --output class --tasks 2");
+    assert_contains(&error, "without `--tasks`");
+    assert!(read_record() == recorded);
+
+    let applied = run(&site, "cohort --output class --course course --confirm");
+    assert_contains(&applied, preview.stdout.trim_end());
+    assert!(read_record() != recorded);
+    run(&site, "cohort --output class");
+
+    let error = run_refused(&site, "history class --restore 2");
+    assert_contains(&error, "the course as it was then");
+    replace(&site, checks, "vec(0..1, 0..12)", "vec(0..5, 0..12)");
+    run(&site, "history class --restore 2");
+    assert_eq!(read_record()[1], recorded[1]);
 }
 
 /// Returns the contents of every file below `folder`, by path.

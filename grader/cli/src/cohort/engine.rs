@@ -83,6 +83,17 @@ impl EngineArgs {
         host.grader(course, seed, common)
     }
 
+    /// Fails if `--tasks` is given. Slurm tasks read the saved class, and a preview saves nothing.
+    pub(super) fn refuse_slurm_for_preview(&self) -> Result<(), CliError> {
+        if self.tasks.is_none() {
+            return Ok(());
+        }
+        Err(CliError::usage(
+            "the class was graded by another version of moulinette; preview the new marks without \
+             `--tasks`, or add `--confirm` to use the new marks unseen",
+        ))
+    }
+
     /// Grades `uploads` on this machine, or with Slurm if `--tasks` is given. First builds the kit
     /// (the precompiled libraries and programs) of each exercise that the uploads contain.
     pub(super) fn grade(

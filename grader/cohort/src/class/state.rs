@@ -263,6 +263,13 @@ impl Settings {
         ]
     }
 
+    /// Returns whether the same version of moulinette grades under both settings.
+    pub(crate) fn has_version_of(&self, other: &Self) -> bool {
+        let [version, _] = self.grader_parts();
+        let [other_version, _] = other.grader_parts();
+        version == other_version
+    }
+
     /// Returns the name of the first setting that differs from `other`, for a message, or `None` if
     /// all settings are equal. The values of seeds are left out, since a seed may be secret.
     pub fn difference(&self, other: &Self) -> Option<String> {

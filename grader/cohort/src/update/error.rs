@@ -27,6 +27,11 @@ pub enum UpdateError {
     )]
     OtherChecks { dir: PathBuf, exercise: ExerciseId },
     #[error(
+        "state {number} was graded with other checks for {exercise}; to restore that state, give a \
+         copy of the course as it was then with `--course`"
+    )]
+    StateWithOtherChecks { number: u32, exercise: ExerciseId },
+    #[error(
         "a budget's limit or a weight of 0 has changed in the rubric of {exercise} since the class \
          was graded; undo that edit, or apply it with `{command}`",
         command = advise!("rescore {} --apply", dir.display())

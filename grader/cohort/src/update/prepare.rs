@@ -92,10 +92,12 @@ impl Update {
             let exercise = id.clone();
             let error = if has_checks {
                 UpdateError::OtherVerdictRules { dir, exercise }
-            } else if graded_key.is_some() {
-                UpdateError::OtherChecks { dir, exercise }
-            } else {
+            } else if graded_key.is_none() {
                 UpdateError::AddedExercise { dir, exercise }
+            } else if let Some(number) = self.restored {
+                UpdateError::StateWithOtherChecks { number, exercise }
+            } else {
+                UpdateError::OtherChecks { dir, exercise }
             };
             return Err(error.into());
         }
