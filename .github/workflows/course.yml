@@ -93,4 +93,6 @@ jobs:
     if: always()
     runs-on: ubuntu-24.04
     steps:
-      - run: test "${{ needs.plan.outputs.plan }}" = done || test "${{ needs.shard.result }}" = success
+      - run: |
+          test "${{ needs.plan.outputs.plan }}" = 'done' ||
+            test "${{ needs.shard.result }}" = success
