@@ -7,6 +7,7 @@ use clap::Subcommand;
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::schema::{self, Kind};
 use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::files::exported_rubrics::COURSE_SCHEMA;
 use moulinette_course::{Course, config};
 use moulinette_model::advise;
 use moulinette_model::ids::{CheckId, ExerciseId};
@@ -121,7 +122,7 @@ fn export(dir: &Path, exercises: &selection::Named, common: &Common) -> Result<S
 
     let ids = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let files_by_schema = [
-        (Kind::Course, "course.schema.json", vec!["course"]),
+        (Kind::Course, COURSE_SCHEMA, vec!["course"]),
         (Kind::Rubric, "rubric.schema.json", ids),
     ];
     let mut written = 0;

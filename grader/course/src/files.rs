@@ -17,6 +17,7 @@ use moulinette_model::clutter::is_clutter;
 
 pub(crate) mod assignment_part;
 pub mod embedded;
+pub mod exported_rubrics;
 pub mod handout;
 pub(crate) mod layout;
 pub(crate) mod path_crates;
