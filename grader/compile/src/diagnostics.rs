@@ -84,6 +84,8 @@ pub struct Span {
     pub(crate) column: u32,
     /// Whether this is the main location of the message.
     pub(crate) primary: bool,
+    /// The code in the first line of the range, free of control characters.
+    pub(crate) code: String,
     /// The label shown beside the span, or an empty string.
     pub(crate) label: String,
     /// The macro calls that produced this code, innermost first.

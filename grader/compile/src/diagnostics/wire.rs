@@ -80,10 +80,20 @@ struct RawSpan<E> {
     line_start: u32,
     column_start: u32,
     is_primary: bool,
+    #[serde(default)]
+    text: Vec<RawLine>,
     label: Option<String>,
     suggested_replacement: Option<String>,
     suggestion_applicability: Option<String>,
     expansion: Option<E>,
+}
+
+/// A line of source that a span covers. The columns are in characters, from 1.
+#[derive(Deserialize)]
+struct RawLine {
+    text: String,
+    highlight_start: usize,
+    highlight_end: usize,
 }
 
 /// The macro call that produced a span. The call may itself come from another macro call.
@@ -239,9 +249,21 @@ impl<E: Expansion> RawSpan<E> {
             line: self.line_start,
             column: self.column_start,
             primary: self.is_primary,
+            code: self.text.first().map(RawLine::code).unwrap_or_default(),
             label: plain(&self.label.unwrap_or_default(), MAX_TEXT),
             expanded_at: self.expansion.map(E::call_sites).unwrap_or_default(),
         }
+    }
+}
+
+impl RawLine {
+    /// Returns the part of the line that is in the span.
+    fn code(&self) -> String {
+        let up_to_end = self.text.chars().take(self.highlight_end.saturating_sub(1));
+        let code: String = up_to_end
+            .skip(self.highlight_start.saturating_sub(1))
+            .collect();
+        plain(&code, MAX_TEXT)
     }
 }
 

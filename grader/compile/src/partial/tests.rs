@@ -17,6 +17,7 @@ fn error(code: &str, text: &str, bytes: Range<usize>) -> Message {
         line: 1,
         column: 1,
         primary: true,
+        code: String::new(),
         label: String::new(),
         expanded_at: vec![],
     };

@@ -1,10 +1,11 @@
 //! Reads a failed compiler call: its errors, and whether they show that the code is at fault.
 
+use std::iter;
 use std::path::Path;
 
 use sandbox::{Clock, Job, Outcome, Resource, Sandbox, Termination};
 
-use crate::diagnostics::{self, Message};
+use crate::diagnostics::{self, Message, Span};
 use moulinette_host::{isolation, retry};
 use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::CompileError;
@@ -14,14 +15,6 @@ const PANIC_STATUS: i32 = 101;
 
 /// The number of characters of a line of plain output that a description quotes.
 const MAX_QUOTED_CHARS: usize = 400;
-
-/// Errors that rustc reports at a line of source when it cannot load a crate.
-const LOAD_ERRORS: [&str; 7] = [
-    "E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786",
-];
-
-/// The error for a crate that rustc cannot find.
-const NOT_FOUND: &str = "E0463";
 
 /// The crates that come with the toolchain.
 const BUILT_IN_CRATES: [&str; 5] = ["std", "core", "alloc", "test", "proc_macro"];
@@ -69,32 +62,36 @@ pub(super) fn has_evidence(outcome: &Outcome, job: &Job, sandbox: &dyn Sandbox) 
 }
 
 /// Returns whether an error points into the code, and is not about loading a file or a crate.
+///
+/// rustc reports a crate that it cannot load where the code names the crate. The standard library
+/// needs no name, so its errors are at the empty range before the first byte.
 fn is_in_code(error: &Message, job: &Job) -> bool {
-    if error.spans.is_empty() {
+    let has_place = error.spans.iter().any(|span| span.bytes.end > 0);
+    let mut primary_spans = error.spans.iter().filter(|span| span.primary);
+    if !has_place || primary_spans.any(|span| names_given_crate(span, job)) {
         return false;
-    }
-    if LOAD_ERRORS.contains(&error.code.as_str()) {
-        return names_absent_crate(error, job);
     }
 
     // Unreadable files and procedural macros are reported at the line that needs them.
+    let mut texts = iter::once(&error.text).chain(&error.notes);
     let is_system_error =
-        runner::os_error::mentions_shortage(&error.text) || error.text.contains(".so: ");
+        texts.any(|text| runner::os_error::mentions_shortage(text) || text.contains(".so: "));
     let is_own_text = error.rendered.contains("compile_error!");
     !is_system_error || is_own_text
 }
 
-/// Returns whether an error says that a crate cannot be found, and the job was indeed never given
-/// that crate. The code then asks for a crate that is not available.
-fn names_absent_crate(error: &Message, job: &Job) -> bool {
-    let [_, name, _] = error.text.split('`').collect::<Vec<_>>()[..] else {
-        return false;
+/// Returns whether the code at `span` is the name, or the `extern crate` item, of a crate that `job`
+/// should be able to load.
+fn names_given_crate(span: &Span, job: &Job) -> bool {
+    let name = match span.code.split_once("extern crate ") {
+        Some((_, rest)) => rest.split([' ', ';']).next().unwrap_or(rest),
+        None => &span.code,
     };
 
     let flag = format!("--extern={name}=");
     let mut arguments = job.args.iter();
     let is_given = arguments.any(|argument| argument.to_string_lossy().starts_with(&flag));
-    error.code == NOT_FOUND && !is_given && !BUILT_IN_CRATES.contains(&name)
+    is_given || BUILT_IN_CRATES.contains(&name)
 }
 
 /// Returns the diagnostics of a call that are errors.
@@ -162,14 +159,30 @@ pub(super) fn describe(outcome: &Outcome) -> String {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
-    const SPAN: &str = r#"{"file_name":"src/lib.rs","byte_start":0,"byte_end":1,"line_start":1,"column_start":1,"is_primary":true}"#;
+    /// Returns rustc's JSON for an error at `code`, which starts at the byte `start` of the file.
+    fn error_at(text: &str, start: usize, code: &str, note: &str) -> String {
+        let indent = " ".repeat(start);
+        let end = start + code.len();
+        let span = json!({
+            "file_name": "src/lib.rs", "byte_start": start, "byte_end": end,
+            "line_start": 1, "column_start": start + 1, "is_primary": true,
+            "text": [{
+                "text": format!("{indent}{code}::rest"),
+                "highlight_start": start + 1, "highlight_end": end + 1,
+            }],
+        });
+        let children = [json!({ "message": note, "level": "note" })];
+        let error =
+            json!({ "message": text, "level": "error", "spans": [span], "children": children });
+        format!("{error}\n")
+    }
 
-    fn error(text: &str, code: &str, span: &str) -> String {
-        format!(
-            r#"{{"message":"{text}","level":"error","code":{{"code":"{code}"}},"spans":[{span}]}}"#
-        ) + "\n"
+    fn error(text: &str, code: &str) -> String {
+        error_at(text, 4, code, "")
     }
 
     fn is_evidence(termination: Termination, stderr: &str) -> bool {
@@ -186,28 +199,37 @@ mod tests {
 
     #[test]
     fn only_errors_in_the_code_are_evidence() {
-        let syntax = error("expected `;`", "", SPAN);
-        let linker = error("linking with `cc` failed", "", "");
+        let syntax = error("expected `;`", "");
+        let linker = json!({ "message": "linking with `cc` failed", "level": "error" });
+        let stub = "only metadata stub found for `rlib` dependency `core`";
+        let shortage = "failed to mmap file: Cannot allocate memory (os error 12)";
 
         for stderr in [
             &syntax,
-            &error("can't find crate for `absent`", "E0463", SPAN),
-            &error("couldn't read `a.txt`: No such file (os error 2)", "", SPAN),
+            &error("can't find crate for `absent`", "extern crate absent;"),
+            &error("unresolved import `rand::absent`", "rand::absent"),
+            &error("cannot find function `absent` in crate `rand`", "absent"),
+            &error("couldn't read `a.txt`: No such file (os error 2)", "a"),
+            &error_at("expected item", 0, "x", ""),
         ] {
             assert!(is_evidence(Termination::Exited(1), stderr), "{stderr}");
         }
         for stderr in [
             String::new(),
             format!("{syntax}{linker}"),
-            linker,
-            error("can't find crate for `std`", "E0463", SPAN),
-            error("can't find crate for `rand`", "E0463", SPAN),
-            error("can't find crate for `a` which `rand` needs", "E0463", SPAN),
+            linker.to_string(),
+            error_at(stub, 0, "", "") + &error("cannot find macro `println`", "println"),
+            error(stub, "rand"),
             error(
-                "couldn't read `a.rs`: Input/output error (os error 5)",
-                "",
-                SPAN,
+                "can't find crate for `alloc`",
+                "pub extern crate alloc as a;",
             ),
+            error(
+                "can't find crate for `a` which `rand` needs",
+                "extern crate rand;",
+            ),
+            error_at("found invalid metadata files", 4, "Serialize", shortage),
+            error("couldn't read `a.rs`: Input/output error (os error 5)", "a"),
         ] {
             assert!(!is_evidence(Termination::Exited(1), &stderr), "{stderr}");
         }
