@@ -42,7 +42,7 @@ pub(super) fn describe_assignments(course: &Course, catalog: &Catalog) -> String
 
         // Without exercises and without dates, an assignment tells a student nothing.
         let is_elsewhere = needs_another_handout(course, catalog, assignment);
-        let has_dates = assignment.release.is_some() || assignment.due.is_some();
+        let has_dates = assignment.has_dates();
         if is_elsewhere && !has_dates {
             continue;
         }

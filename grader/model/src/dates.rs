@@ -51,11 +51,23 @@ impl CourseRules {
         own.or(self.late.due)
     }
 
-    /// Returns whether `exercise` is released at `now`. An exercise is released unless it belongs
-    /// only to assignments that are not [released](Assignment::is_released).
+    /// Returns whether `exercise` is released at `now`: it is in no assignment, or one of its
+    /// assignments [releases](Self::releases) it.
     pub fn is_released(&self, exercise: &ExerciseId, now: Timestamp) -> bool {
         let is_unassigned = self.assignments_of(exercise).next().is_none();
-        is_unassigned || self.assignments_of(exercise).any(|it| it.is_released(now))
+        let mut assignments = self.assignments_of(exercise);
+        is_unassigned || assignments.any(|it| self.releases(it, exercise, now))
+    }
+
+    /// Returns whether `assignment` makes its part of `exercise` available at `now`.
+    ///
+    /// An assignment without dates may merely group exercises, so it yields to a release date in the
+    /// future. If it selects tests of the exercise, it is a step of the work, and does not yield.
+    pub fn releases(&self, assignment: &Assignment, exercise: &ExerciseId, now: Timestamp) -> bool {
+        if assignment.has_dates() || assignment.tests.contains_key(exercise) {
+            return assignment.is_released(now);
+        }
+        self.assignments_of(exercise).all(|it| it.is_released(now))
     }
 
     /// Returns the time until which students may not see the results of the hidden checks of
@@ -131,11 +143,16 @@ impl CourseRules {
     /// affect the exercise's due date.
     fn dated(&self, exercise: &ExerciseId) -> impl Iterator<Item = &Assignment> {
         self.assignments_of(exercise)
-            .filter(|assignment| assignment.release.is_some() || assignment.due.is_some())
+            .filter(|assignment| assignment.has_dates())
     }
 }
 
 impl Assignment {
+    /// Returns whether the assignment has a release date or a due date of its own.
+    pub fn has_dates(&self) -> bool {
+        self.release.is_some() || self.due.is_some()
+    }
+
     /// Returns whether the assignment has an address in Moodle, and no due date so far.
     pub fn takes_moodle_due(&self) -> bool {
         self.moodle.is_some() && self.due.is_none()

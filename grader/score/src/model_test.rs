@@ -82,7 +82,8 @@ fn every_combination_of_date_keys_matches_the_model() {
 
         for now in first - 1..=first + 1 {
             let is_open = |key: &u32| date(*key).is_none_or(|release| release <= now);
-            let is_released = [0, 2].iter().any(is_open);
+            // An assignment without dates has no say beside one with dates.
+            let is_released = dated.is_empty() || dated.iter().any(is_open);
             assert_eq!(rules.is_released(&id, time(now)), is_released, "{text}");
         }
         for key in [0, 2] {

@@ -1,7 +1,8 @@
 //! Leaves out the exercises and checks that are not released yet.
 //!
 //! One rule serves both: an exercise or a check is left out if it belongs only to assignments whose
-//! `release` is in the future. An assignment without a `release` is released from the start.
+//! `release` is in the future. An assignment without a `release` is released from the start, but
+//! one without any date yields to another assignment's `release`.
 
 use std::collections::BTreeSet;
 
@@ -41,18 +42,18 @@ impl Catalog {
     /// concerns exercises whose tests are divided into parts among several assignments. Returns a
     /// note that names the assignments of the removed checks, if there are any.
     pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
-        let mut released = Vec::new();
-        let mut unreleased = Vec::new();
-        for assignment in &self.rules.assignments {
-            if assignment.is_released(time) {
-                released.push(assignment.name.as_str());
-            } else {
-                unreleased.push(assignment.name.as_str());
-            }
-        }
-
         let mut left_out = BTreeSet::new();
-        for package in self.packages.values_mut() {
+        for (id, package) in &mut self.packages {
+            let mut released = Vec::new();
+            let mut unreleased = Vec::new();
+            for assignment in &self.rules.assignments {
+                if !assignment.is_released(time) {
+                    unreleased.push(assignment.name.as_str());
+                } else if self.rules.releases(assignment, id, time) {
+                    released.push(assignment.name.as_str());
+                }
+            }
+
             // If no released assignment has a part of the exercise, the exercise keeps all its
             // checks. It is then either left out as a whole, or graded because the user chose its
             // folder or its handout.
@@ -62,7 +63,8 @@ impl Catalog {
 
             let unreleased_checks = &package.checks_of(&unreleased) - &package.checks_of(&released);
             for (name, part) in &package.parts {
-                if !part.checks.is_disjoint(&unreleased_checks) {
+                let is_unreleased = unreleased.contains(&name.as_str());
+                if is_unreleased && !part.checks.is_disjoint(&unreleased_checks) {
                     left_out.insert(name.clone());
                 }
             }

@@ -26,10 +26,9 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
         &Sample::named("ex00", "perfect").directory(),
         &work.path().join("ex00"),
     );
-    // The built-in assignments have no dates, and so would release every exercise.
+    // The built-in assignments list ex02 too, but have no dates.
     let built_in = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
-    let (without_assignments, _) = built_in.split_once("\n[[assignment]]").unwrap();
-    let course = without_assignments.to_owned()
+    let course = built_in
         + "\n[[assignment]]\nname = 'one'\nexercises = ['ex00', 'ex01']\ndue = 2026-10-24T23:59:00\n"
         + "[[assignment]]\nname = 'two'\nexercises = ['ex02']\nrelease = 2026-11-01\n";
     fs::write(rubrics.path().join("course.toml"), course).unwrap();

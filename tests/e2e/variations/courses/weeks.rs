@@ -148,7 +148,14 @@ fn only_tests_that_belong_to_no_released_week_are_left_out() {
             example.write("course", &[("rubrics/course.toml", &settings)]);
 
             let copy = format!("copy-{row}-{column}");
-            example.run(&format!("init {copy}")).expect(0);
+            let init = example.run(&format!("init {copy}"));
+            if dates.is_empty() && *released == WHOLE {
+                // A week that has neither dates nor tests of its own yields to the release date.
+                assert!(init.expect(2).stderr.contains("no exercise is released"));
+                continue;
+            }
+
+            init.expect(0);
             let tests = search(&example, &format!("{copy}/lists/tests"), "fn ");
             assert!(tests.contains("first.rs"), "{settings}\n{tests}");
             assert_eq!(tests.contains("second.rs"), *has_second, "{settings}");
