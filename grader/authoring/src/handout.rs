@@ -42,11 +42,13 @@ mod phrases;
 mod reduce;
 mod rubric;
 mod sources;
+mod staging;
 mod starting_repository;
 mod writer;
 
 pub use error::HandoutError;
 use sources::Crates;
+pub use staging::{Staging, StagingError};
 use writer::Writer;
 
 /// The parts of a handout that do not come from the course.

@@ -9,7 +9,9 @@ use futures_util::future::try_join_all;
 
 use super::init::ARCHITECTURE;
 use super::{CliError, Common, Exit, Program, init, kit, output, report, selection, session};
-use moulinette_authoring::handout::{self, archive, classroom50, gradescope};
+use moulinette_authoring::handout::{
+    self, Staging, StagingError, archive, classroom50, gradescope,
+};
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -68,6 +70,15 @@ fn failed(error: impl Into<handout::HandoutError>) -> CliError {
     CliError::Failed(format!("cannot write the handout: {}", error.into()))
 }
 
+impl From<StagingError> for CliError {
+    fn from(error: StagingError) -> Self {
+        match error {
+            StagingError::Io(error) => failed(error),
+            StagingError::NotEmpty(_) | StagingError::InUse(_) => Self::usage(error),
+        }
+    }
+}
+
 /// Runs the command `handout`: builds the kit of the selected exercises, and writes their handout
 /// into `args.dir`. With `--gradescope`, writes an autograder for Gradescope in place of the
 /// handout.
@@ -81,11 +92,11 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     if args.classroom50.is_some() {
         report::require_whole(args.max_score)?;
     }
-    require_empty(&args.dir)?;
+    Staging::require_free(&args.dir)?;
     let catalog = select(args, &course, common)?;
 
     // Report an unusable destination before the build, which can take minutes.
-    moulinette_host::permissions::create_dir_all(&args.dir).map_err(failed)?;
+    let staging = Staging::begin(&args.dir)?;
 
     // Every student runs a handout's judges after each edit. `--public-only` leaves them out.
     let gradings = if args.public_only { 0 } else { usize::MAX };
@@ -99,14 +110,10 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     let exercises = kit::build_all_crates(&grader, &exercises)?;
 
     // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
-    let staging = if args.gradescope {
-        Some(tempfile::tempdir_in(&args.dir).map_err(failed)?)
+    let root = if args.gradescope {
+        staging.scratch()
     } else {
-        None
-    };
-    let root = match &staging {
-        Some(staging) => staging.path(),
-        None => args.dir.as_path(),
+        staging.output()
     };
 
     // Students never get the zip for Gradescope, so it has the full rubrics and the secret tests.
@@ -124,7 +131,7 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         language: common.language(),
     };
     let handout::Written { handout, warnings } =
-        handout::write(root, &materials, env, &exercises, options).map_err(failed)?;
+        handout::write(&root, &materials, env, &exercises, options).map_err(failed)?;
     for warning in &warnings {
         output::warn(warning, common);
     }
@@ -133,13 +140,20 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
 
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     if args.gradescope {
-        write_gradescope(args, &handout, &ids, common)?;
+        write_gradescope(args, &handout, staging, &ids, common)?;
         return Ok(Exit::Done);
     }
 
-    print_contents(&handout, &catalog, &ids, &args.dir)?;
+    // The handout appears last, because a finished handout is never written again.
+    let mut archive_lines = Vec::new();
     if let Some(path) = &args.archive {
-        write_archive(args, &handout, path, common)?;
+        archive_lines = write_archive(args, &handout, path, &staging, common)?;
+    }
+    staging.publish()?;
+
+    print_contents(&handout, &catalog, &ids, &args.dir)?;
+    for line in &archive_lines {
+        output::print(line)?;
     }
     Ok(Exit::Done)
 }
@@ -169,25 +183,12 @@ fn print_contents(
     Ok(())
 }
 
-/// Fails unless `dir` is an empty directory or does not exist.
-fn require_empty(dir: &Path) -> Result<(), CliError> {
-    let is_empty = dir
-        .read_dir()
-        .is_ok_and(|mut entries| entries.next().is_none());
-    if dir.exists() && !is_empty {
-        return Err(CliError::Usage(format!(
-            "`{}` is not an empty directory; choose a new one, so that no other files are published",
-            dir.display()
-        )));
-    }
-    Ok(())
-}
-
 /// Packs `handout`, which has the exercises `ids`, as the `autograder.zip` that the grading
 /// platform Gradescope runs. Prints the private seed with which that autograder grades.
 fn write_gradescope(
     args: &HandoutArgs,
     handout: &Handout,
+    staging: Staging,
     ids: &[&str],
     common: &Common,
 ) -> Result<(), CliError> {
@@ -200,7 +201,10 @@ fn write_gradescope(
     };
 
     let path = args.dir.join("autograder.zip");
-    gradescope::write(handout, settings, &path).map_err(failed)?;
+    let staged = staging.locate(&path).map_err(failed)?;
+    gradescope::write(handout, settings, &staged).map_err(failed)?;
+    staging.publish()?;
+
     output::print(&format!(
         "wrote the autograder of {} to `{}`; keep it private\npass `--seed {seed}` to rebuild it or to reproduce its marks",
         ids.join(", "),
@@ -210,21 +214,26 @@ fn write_gradescope(
 
 /// Writes `handout` as an archive at `path`, with a checksum file. With `--classroom50`, also
 /// writes the script with which the platform Classroom 50 downloads the archive and grades.
+/// Returns the lines that announce these files.
 fn write_archive(
     args: &HandoutArgs,
     handout: &Handout,
     path: &Path,
+    staging: &Staging,
     common: &Common,
-) -> Result<(), CliError> {
-    let checksum = archive::write(handout, path).map_err(failed)?;
-    output::print(&format!(
+) -> Result<Vec<String>, CliError> {
+    let beside_archive = |file: &Path| path.with_file_name(file.file_name().unwrap_or_default());
+
+    let staged = staging.locate(path).map_err(failed)?;
+    let checksum = archive::write(handout, &staged).map_err(failed)?;
+    let mut lines = vec![format!(
         "wrote `{}` and `{}`",
         path.display(),
-        checksum.display()
-    ))?;
+        beside_archive(&checksum).display()
+    )];
 
     let Some(url_pattern) = &args.classroom50 else {
-        return Ok(());
+        return Ok(lines);
     };
 
     // The value of `--classroom50` is the URL at which the archive will be published. The URL may
@@ -240,12 +249,13 @@ fn write_archive(
         options.push(format!("--max-score={points}"));
     }
 
-    let script = classroom50::write(handout, path, &url, options).map_err(failed)?;
-    output::print(&format!(
+    let script = classroom50::write(handout, &staged, &url, options).map_err(failed)?;
+    lines.push(format!(
         "wrote `{}`; commit it as CLASSROOM/autograders/ASSIGNMENT/autograder.py, and publish the archive \
          at {url}",
-        script.display()
-    ))
+        beside_archive(&script).display()
+    ));
+    Ok(lines)
 }
 
 /// Returns the catalog of the exercises to put into the handout. If `--assignment` is repeated, the

@@ -10,7 +10,7 @@ use nix::unistd::Pid;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::{command, moulinette, repository, scratch};
+use crate::support::{Site, command, moulinette, names, repository, scratch};
 
 /// Delays before the signal, in milliseconds, spread over the phases of a grading.
 const DELAYS_MS: [u64; 8] = [0, 10, 60, 200, 500, 900, 1500, 3000];
@@ -203,4 +203,45 @@ fn a_killed_grading_leaves_no_process_and_the_next_run_cleans_up() {
             .collect();
         assert!(left.is_empty(), "{left:?}");
     }
+}
+
+#[test]
+#[ignore = "packs three handouts"]
+fn a_stopped_handout_can_be_repeated() {
+    const HANDOUT: &str = "handout out/handout --course course --archive out/handout.tar.gz";
+
+    let site = Site::new();
+    site.run("new course course").expect(0);
+    site.write("out/notes.txt", "The instructor's notes");
+    let is_packing = || {
+        names(&site.path("out"))
+            .iter()
+            .any(|it| it.starts_with('.'))
+    };
+
+    for signal in [Signal::SIGINT, Signal::SIGKILL] {
+        let mut handout = site.command(HANDOUT);
+        let mut child = handout.stderr(Stdio::piped()).spawn().unwrap();
+        while !is_packing() {
+            assert_eq!(child.try_wait().unwrap(), None);
+            thread::sleep(Duration::from_millis(1));
+        }
+        kill(Pid::from_raw(child.id().try_into().unwrap()), signal).unwrap();
+
+        let stderr = String::from_utf8(child.wait_with_output().unwrap().stderr).unwrap();
+        let is_reported = stderr.ends_with("interrupted by SIGINT\n");
+        assert_eq!(is_reported, signal == Signal::SIGINT, "{stderr}");
+    }
+
+    site.run(HANDOUT).expect(0);
+    let expected = [
+        "handout",
+        "handout.tar.gz",
+        "handout.tar.gz.sha256",
+        "notes.txt",
+    ];
+    assert_eq!(names(&site.path("out")), expected);
+    let files = names(&site.path("out/handout"));
+    assert!(files.contains(&"handout.json".to_owned()), "{files:?}");
+    assert!(!files.iter().any(|it| it.starts_with('.')), "{files:?}");
 }

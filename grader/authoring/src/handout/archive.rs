@@ -21,10 +21,17 @@ pub const FOLDER: &str = "moulinette-handout";
 /// beside it, in the format of `sha256sum`, and returns that file's path. The same handout always
 /// gives the same archive.
 pub fn write(handout: &Handout, path: &Path) -> Result<PathBuf, HandoutError> {
-    // The archive gets its name only when it is complete.
     let parent = path.parent().unwrap_or(Path::new("."));
     fs::create_dir_all(parent)?;
+
+    // The archive gets its name only when it is complete. Until then it has a fixed name, so that
+    // the file of a killed run is found again.
+    let name = path.file_name().unwrap_or_default().display();
+    let staged_name = format!(".{name}.moulinette-unfinished");
+    let _ = fs::remove_file(parent.join(&staged_name));
     let staged = tempfile::Builder::new()
+        .prefix(&staged_name)
+        .rand_bytes(0)
         .permissions(Permissions::from_mode(0o644))
         .tempfile_in(parent)?;
 
@@ -40,7 +47,6 @@ pub fn write(handout: &Handout, path: &Path) -> Result<PathBuf, HandoutError> {
     complete.persist(path).map_err(io::Error::from)?;
 
     let checksum_path = path.with_added_extension("sha256");
-    let name = path.file_name().unwrap_or_default().display();
     fs::write(&checksum_path, format!("{}  {name}\n", sha256(path)?))?;
     Ok(checksum_path)
 }
