@@ -2,6 +2,7 @@
 
 use clap::{CommandFactory, Parser, Subcommand};
 
+use crate::current_course::Usage;
 use crate::{
     Common, catalog, cohort, explain, grade, handout, help, history, init, kit, list, mark, new,
     output, replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify,
@@ -98,19 +99,50 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// Returns whether the command works on a course and grades no student.
-    pub(crate) fn only_reads_course(&self) -> bool {
+    /// Returns what the command does with the course around the current folder, or `None` if the
+    /// command never selects that course.
+    pub(crate) fn use_of_current_course(&self) -> Option<Usage> {
+        match self {
+            Self::List(_) | Self::Show(catalog::ShowArgs { policy: false, .. }) => {
+                Some(Usage::Display)
+            }
+            Self::Init(_) => Some(Usage::Install),
+            Self::Rubric { .. }
+            | Self::Verify(_)
+            | Self::Sample { .. }
+            | Self::Handout(_)
+            | Self::Kit { .. } => Some(Usage::Author),
+            _ => None,
+        }
+    }
+
+    /// Returns whether the command applies the rubrics of `--rubrics`, or else those of the course.
+    /// `grade` and the commands on a class look for other rubrics themselves.
+    pub(crate) fn applies_rubrics(&self) -> bool {
         matches!(
             self,
-            Self::List(_)
+            Self::Watch(_)
+                | Self::List(_)
                 | Self::Show(catalog::ShowArgs { policy: false, .. })
-                | Self::Rubric { .. }
-                | Self::Verify(_)
-                | Self::Sample { .. }
                 | Self::Init(_)
                 | Self::Handout(_)
-                | Self::Kit { .. }
-                | Self::Doctor
+                | Self::Verify(_)
+                | Self::Rubric {
+                    action: rubric::RubricAction::Check { dir: None }
+                        | rubric::RubricAction::Show(_)
+                }
+        )
+    }
+
+    /// Returns whether the result of the command is a mark, or the marks of a class.
+    pub(crate) fn gives_marks(&self) -> bool {
+        matches!(
+            self,
+            Self::Grade(_)
+                | Self::Cohort(_)
+                | Self::CohortTask(_)
+                | Self::Rescore(_)
+                | Self::Sync(_)
         )
     }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{CliError, Common, current_course};
+use super::{CliError, Common, current_course, current_rubrics};
 use moulinette_cohort::class::choice;
 use moulinette_model::command_line;
 
@@ -25,14 +25,6 @@ pub(super) fn recall(dir: &Path, common: &Common) -> Result<Common, CliError> {
 ///
 /// Fails if the remembered course is gone.
 pub(super) fn recall_course(dir: &Path, common: &Common) -> Result<Common, CliError> {
-    // Anybody in the course can upload to a synced class, so an advised grading must be strict.
-    let is_synced = matches!(moulinette_moodle::read_address(dir), Ok(Some(_)));
-    if is_synced {
-        command_line::update_context(|context| {
-            context.sandbox.get_or_insert_with(|| "strict".to_owned());
-        });
-    }
-
     let course = choice::choose_course(dir, common.course.as_deref())?;
     if course.is_some() || is_class(dir) {
         current_course::warn_if_unused(course.as_deref(), common);
@@ -53,13 +45,16 @@ pub(super) fn recall_course(dir: &Path, common: &Common) -> Result<Common, CliEr
 }
 
 /// Like [`recall`], for a command that starts a class if `dir` has none. Also fails if the course
-/// of a new class would be a guess.
+/// of a new class would be a guess, or if edited rubrics would be passed over.
 pub(super) fn for_grading(dir: &Path, common: &Common) -> Result<Common, CliError> {
-    let common = recall(dir, common)?;
+    let recalled = recall(dir, common)?;
     if !is_class(dir) {
-        current_course::refuse_to_guess(&common)?;
+        current_course::refuse_to_guess(&recalled)?;
     }
-    Ok(common)
+    if common.rubrics.is_none() {
+        current_rubrics::refuse_to_pass_over_in_class(dir, &recalled)?;
+    }
+    Ok(recalled)
 }
 
 /// Returns whether `dir` is a class directory.

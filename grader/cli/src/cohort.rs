@@ -199,7 +199,9 @@ fn set_up_class(
     let new_roster = read_new_roster(files, input.as_ref(), &update.class, catalog, &exercises)?;
 
     // Record how uploads are graded. If a setting has changed, the user is warned at the end.
-    let grader = args.engine.grader(course.clone(), seed, common)?;
+    let grader = args
+        .engine
+        .grader(&update.class, course.clone(), seed, common)?;
     let settings = Settings::of(&grader, catalog);
     let changed_setting =
         existing_class.and_then(|class| class.state.settings.difference(&settings));
@@ -237,6 +239,8 @@ fn set_up_class(
     update.class.discard_results(&args.regrade)?;
     update.class.discard_results_without_crates(catalog);
     update.class.discard_results_without_budgets(catalog);
+    args.engine
+        .settle_isolation(&mut update.class, &grader, args.input.as_deref())?;
 
     // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
     // and the marks given by hand.

@@ -1,7 +1,8 @@
 //! Decides how a command without `--course` treats the course around the current folder.
 //!
-//! A command that only reads a course uses that course. A command that grades never does, because a
-//! student's folder can look like a course.
+//! A student's folder can look like a course, and a course is trusted code. So only the commands of
+//! a course's author build that course. The commands that people run among students' files at most
+//! display it.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -11,48 +12,73 @@ use super::{CliError, Common, Program, output, session};
 use moulinette_course::Course;
 use moulinette_course::files::embedded::Embedded;
 use moulinette_course::files::exported_rubrics;
-use moulinette_course::loading::skeleton;
 use moulinette_model::command_line;
 
 /// The permission bit of folders such as `/tmp`, in which any user could plant a course.
 const STICKY: u32 = 0o1000;
 
-/// Returns the options for a command that only reads a course. If they select the course around the
-/// current folder, prints a note.
-pub(super) fn select(common: &Common) -> Common {
+/// What a command does with the course around the current folder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Usage {
+    /// Prints the course's texts.
+    Display,
+    /// Copies the course's crates among a student's files, and runs cargo on them.
+    Install,
+    /// Builds and runs the course, as its author does.
+    Author,
+}
+
+/// Returns the options for a command that makes this `usage` of a course. If they select the course
+/// around the current folder, prints a note.
+///
+/// # Errors
+///
+/// Fails if the command would install a course that the user has not named.
+pub(super) fn select(usage: Usage, common: &Common) -> Result<Common, CliError> {
     let Some(root) = find(common) else {
-        return common.clone();
+        return Ok(common.clone());
     };
+    if usage == Usage::Install {
+        refuse_to_guess(common)?;
+    }
 
     if !common.quiet {
         let absolute = root.canonicalize().unwrap_or_else(|_| root.clone());
         output::note(&format!("using the course in `{}`", absolute.display()));
     }
     command_line::update_context(|context| context.course = Some(root.clone()));
-    Common {
+    Ok(Common {
         course: Some(root),
+        is_course_untrusted: usage == Usage::Display,
         ..common.clone()
+    })
+}
+
+/// Fails if a command would have to choose between the built-in course and another course around
+/// the current folder.
+pub(super) fn refuse_to_guess(common: &Common) -> Result<(), CliError> {
+    match find(common) {
+        Some(root) => require_built_in(&root),
+        None => Ok(()),
     }
 }
 
-/// Fails if a command that grades would have to choose between the built-in course and another
-/// course around the current folder. Warns of exported rubrics that the command will not use.
-pub(super) fn refuse_to_guess(common: &Common) -> Result<(), CliError> {
-    let Some(root) = find(common) else {
-        let has_exported_rubrics = Path::new(skeleton::COURSE.0).is_file();
-        if has_exported_rubrics && common.rubrics.is_none() && !is_chosen(common) {
-            let warning = "the folder `rubrics` has no effect without `--rubrics rubrics`";
-            output::warn(warning, common);
-        }
-        return Ok(());
-    };
+/// Fails if `common` selects a course that was found only to be displayed, and so must not be built.
+pub(super) fn require_trusted(common: &Common) -> Result<(), CliError> {
+    match &common.course {
+        Some(root) if common.is_course_untrusted => require_built_in(root),
+        _ => Ok(()),
+    }
+}
 
-    let Some(file) = Program::current().embedded.first_difference(&root) else {
+/// Fails unless the course in `root`, which is around the current folder, is the built-in course.
+fn require_built_in(root: &Path) -> Result<(), CliError> {
+    let Some(file) = Program::current().embedded.first_difference(root) else {
         return Ok(());
     };
     Err(CliError::Usage(format!(
         "the current folder belongs to a course that is not built into this program (`{}` differs)\n\
-         If that course is yours, add `--course {}`. If it came from a student, grade from another folder.",
+         If that course is yours, add `--course {}`. If it came from a student, work from another folder.",
         file.display(),
         root.display()
     )))
@@ -107,13 +133,13 @@ fn find_edited_course_in(
         }
         rubrics.is_none()
             && exported_rubrics::is_in(folder)
-            && exported_rubrics::find_edit(folder, &built_in).is_some()
+            && !exported_rubrics::list_edits(folder, &built_in).is_empty()
     };
     list_folders(parent).into_iter().find(is_edited)
 }
 
 /// Returns the folders in `parent`, sorted by name.
-fn list_folders(parent: &Path) -> Vec<PathBuf> {
+pub(super) fn list_folders(parent: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(parent).into_iter().flatten().flatten();
     let mut folders = Vec::from_iter(entries.map(|entry| entry.path()));
     folders.retain(|path| path.is_dir());

@@ -12,6 +12,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use super::destination::Readers;
 use super::gate::Baseline;
 use super::output::FileId;
 use super::{Common, destination, output};
@@ -36,6 +37,13 @@ pub(super) fn remove_earlier(baseline: Option<&Baseline>) -> bool {
 
     let is_baseline = baseline.is_some_and(|baseline| baseline.file.is_at(path));
     !is_baseline && path.is_file() && is_scorecard(path)
+}
+
+/// Removes the scorecard of an earlier grading from `path`, which an option names as an output.
+pub(super) fn remove_named(path: &Path, baseline: Option<&Baseline>) {
+    if reason_to_keep_file(path, baseline).is_none() {
+        let _ = fs::remove_file(path);
+    }
 }
 
 /// Says that the scorecard in the current folder is not the result of this run.
@@ -89,7 +97,8 @@ pub(super) fn save(
     let written = match reason_to_keep(path, baseline) {
         Some(reason) => Err(io::Error::other(reason)),
         // The full error would name a temporary file.
-        None => destination::replace_file(path, &json).map_err(|error| error.kind().into()),
+        None => destination::replace_file(path, &json, Readers::Anybody)
+            .map_err(|error| error.kind().into()),
     };
     match written {
         Ok(()) if has_other_view => output::note(&tr!("card-has-students-view", file = FILE)),
@@ -108,7 +117,11 @@ fn reason_to_keep(path: &Path, baseline: Option<&Baseline>) -> Option<String> {
     if Course::owns_folder(&env::current_dir().unwrap_or_default()) {
         return Some(tr!("card-is-in-course"));
     }
+    reason_to_keep_file(path, baseline)
+}
 
+/// Returns the reason why the file at `path`, if there is one, is more than an earlier result.
+fn reason_to_keep_file(path: &Path, baseline: Option<&Baseline>) -> Option<String> {
     let file = fs::symlink_metadata(path).ok()?;
     let is_hard_link = file.is_file() && file.nlink() > 1;
 

@@ -10,6 +10,33 @@ use tempfile::NamedTempFile;
 use super::CliError;
 use super::output::FileId;
 use moulinette_model::advise;
+use moulinette_score::scorecard::{Audience, Scorecard};
+
+/// Who may read a file that is written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Readers {
+    /// Whoever the umask admits.
+    Anybody,
+    /// Only the file's owner.
+    Owner,
+}
+
+impl Readers {
+    /// Returns who may read a report of `card`. An instructor's has the seed and secret messages.
+    pub(super) fn of(card: &Scorecard) -> Self {
+        match card.audience {
+            Audience::Instructor => Self::Owner,
+            Audience::Student => Self::Anybody,
+        }
+    }
+
+    fn permissions(self) -> fs::Permissions {
+        match self {
+            Self::Anybody => fs::Permissions::from_mode(0o666),
+            Self::Owner => fs::Permissions::from_mode(0o600),
+        }
+    }
+}
 
 /// An output file that was checked to be writable.
 #[derive(Debug)]
@@ -59,10 +86,10 @@ impl Destination {
     }
 
     /// Writes `text`. A regular file keeps its old contents if writing fails.
-    pub(super) fn save(self, text: &str) -> Result<(), CliError> {
+    pub(super) fn save(self, text: &str, readers: Readers) -> Result<(), CliError> {
         let written = match self.sink {
             Sink::Stream(mut file) => file.write_all(text.as_bytes()),
-            Sink::File(target) => replace_file(&target, text),
+            Sink::File(target) => replace_file(&target, text, readers),
         };
         written.map_err(|error| {
             let path = self.path.display();
@@ -92,20 +119,23 @@ impl Sink {
         };
 
         // Saving will need a temporary file in the same folder.
-        drop(temporary_beside(&target)?);
+        drop(temporary_beside(&target, Readers::Owner)?);
         Ok(Self::File(target))
     }
 }
 
 /// Writes `text` to a temporary file, and renames that to `target`.
-pub(super) fn replace_file(target: &Path, text: &str) -> io::Result<()> {
-    let mut file = temporary_beside(target)?;
+pub(super) fn replace_file(target: &Path, text: &str, readers: Readers) -> io::Result<()> {
+    let mut file = temporary_beside(target, readers)?;
     file.write_all(text.as_bytes())?;
 
     match file.persist(target) {
         Ok(_) => Ok(()),
         // A file that is bind-mounted into a container can be written but not replaced.
         Err(failure) if failure.error.kind() == io::ErrorKind::ResourceBusy => {
+            if readers == Readers::Owner {
+                fs::set_permissions(target, readers.permissions())?;
+            }
             fs::write(target, text)
         }
         Err(failure) => Err(failure.error),
@@ -126,14 +156,13 @@ fn resolve(path: &Path) -> io::Result<PathBuf> {
     }
 }
 
-/// Creates a temporary file next to `path`, with the default permissions of a new file.
-fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
+/// Creates a temporary file next to `path`, which `readers` may read.
+fn temporary_beside(path: &Path, readers: Readers) -> io::Result<NamedTempFile> {
     let folder = path
         .parent()
         .filter(|folder| !folder.as_os_str().is_empty());
-    let readable = fs::Permissions::from_mode(0o666);
     tempfile::Builder::new()
         .prefix(".moulinette-")
-        .permissions(readable)
+        .permissions(readers.permissions())
         .tempfile_in(folder.unwrap_or(Path::new(".")))
 }

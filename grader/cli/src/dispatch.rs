@@ -4,13 +4,13 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use clap::parser::ValueSource;
-use clap::{ArgMatches, FromArgMatches, ValueEnum};
+use clap::{ArgMatches, FromArgMatches};
 
 use crate::args::{self, Cli, Command};
 use crate::{
-    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, default_card,
-    doctor, explain, grade, handout, history, init, kit, list, mark, new, output, replay, report,
-    rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
+    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, current_rubrics,
+    default_card, doctor, explain, grade, handout, history, init, kit, list, mark, new, output,
+    replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -51,10 +51,11 @@ pub fn main(program: Program) -> ExitCode {
         return ExitCode::from(Exit::Failed.code());
     }
 
+    let gives_marks = command.gives_marks();
     let exit = match run(command, &common) {
         Ok(exit) => exit,
         Err(error) => {
-            print_error(&error, &common);
+            print_error(&error, gives_marks, &common);
             error.exit()
         }
     };
@@ -68,14 +69,12 @@ fn context_of(matches: &ArgMatches, common: &Common) -> Context {
     // when the user pastes the command.
     let is_cache_an_argument = matches.value_source("cache_dir") == Some(ValueSource::CommandLine);
 
-    // Only some commands have `--sandbox`, and its default need not be repeated.
+    // Only some commands have `--sandbox`.
     let mut sandbox = None;
     if let Some((_, arguments)) = matches.subcommand()
         && let Ok(Some(mode)) = arguments.try_get_one::<SandboxArg>("sandbox")
-        && *mode != SandboxArg::Auto
-        && arguments.value_source("sandbox") == Some(ValueSource::CommandLine)
     {
-        sandbox = mode.to_possible_value();
+        sandbox = Some(mode.name().to_owned());
     }
 
     Context {
@@ -83,7 +82,7 @@ fn context_of(matches: &ArgMatches, common: &Common) -> Context {
         rubrics: common.rubrics.clone(),
         assignment: common.assignment.clone(),
         cache_dir: common.cache_dir.clone().filter(|_| is_cache_an_argument),
-        sandbox: sandbox.map(|mode| mode.get_name().to_owned()),
+        sandbox,
         allow_host_loopback: common.allow_host_loopback,
         ..Context::default()
     }
@@ -120,11 +119,13 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
     if matches!(command, Command::Watch(_)) {
         current_course::refuse_to_guess(common)?;
     }
-    let common = if command.only_reads_course() {
-        &current_course::select(common)
-    } else {
-        common
+    let common = &match command.use_of_current_course() {
+        Some(usage) => current_course::select(usage, common)?,
+        None => common.clone(),
     };
+    if command.applies_rubrics() {
+        current_rubrics::refuse_to_pass_over(common)?;
+    }
 
     match command {
         Command::Grade(args) => grade::run(&args, common),
@@ -161,9 +162,12 @@ fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
 }
 
 /// Prints why a command failed. If a signal arrived, the signal is reported in place of `error`.
-fn print_error(error: &CliError, common: &Common) {
+fn print_error(error: &CliError, gives_marks: bool, common: &Common) {
     match signals::received() {
-        Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
+        Some(signal) if gives_marks => {
+            output::complain(&format!("interrupted by {signal}; no mark is given"));
+        }
+        Some(signal) => output::complain(&format!("interrupted by {signal}")),
         None => output::complain(&with_remedy(error, common)),
     }
 }

@@ -252,6 +252,11 @@ fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
         };
         text += &format!("  {:<20} {state}\n", layer.name);
     }
+    let missing = sandbox::missing_isolation(sandbox.layers());
+    if !missing.is_empty() && session::handout_root().is_none() {
+        let reasons = missing.join("; ");
+        text += &format!("other people's code is refused without `--sandbox auto`: {reasons}\n");
+    }
     if let Some(reason) = isolation::missing_network(sandbox, Network::Loopback) {
         text += &format!("network exercises cannot be graded: {reason}\n");
     }

@@ -8,12 +8,12 @@ use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
 use super::crates::{self, CrateArgs};
-use super::destination::Destination;
+use super::destination::{Destination, Readers};
 use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
 use super::{
-    CliError, Common, Exit, SandboxArg, current_course, default_card, last_card, output, selection,
-    session,
+    CliError, Common, Exit, SandboxArg, current_course, current_rubrics, default_card, isolation,
+    last_card, output, selection, session,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -51,9 +51,10 @@ pub struct GradeArgs {
     /// Number of parallel jobs [default: the number of CPUs]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     jobs: Option<u16>,
-    /// How to isolate submissions
-    #[arg(long, value_name = "MODE", default_value = "auto")]
-    sandbox: SandboxArg,
+    /// How to isolate the submission [default: auto, but only a handout accepts a host
+    /// that cannot isolate it]
+    #[arg(long, value_name = "MODE")]
+    sandbox: Option<SandboxArg>,
     /// Grade unchanged exercises again and replace their cached results
     #[arg(long)]
     no_cache: bool,
@@ -90,6 +91,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         has_earlier_card = default_card::remove_earlier(args.gate.baseline.as_ref());
     }
 
+    for path in args.output.card_files() {
+        default_card::remove_named(path, args.gate.baseline.as_ref());
+    }
+
     let result = grade_and_report(args, common);
     if result.is_err() && has_earlier_card {
         default_card::note_earlier();
@@ -99,6 +104,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
 
 fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     current_course::refuse_to_guess(common)?;
+    current_rubrics::refuse_to_pass_over(common)?;
 
     // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
@@ -159,7 +165,8 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
     let is_report_on_stderr = reports.reach_standard_error();
     reports.write(full_card)?;
     for file in writable.baseline_outputs {
-        file.save(&render(&redacted, Format::Json, &Options::default()))?;
+        let json = render(&redacted, Format::Json, &Options::default());
+        file.save(&json, Readers::of(&redacted))?;
     }
 
     // The reports are written even without a mark, since they say why there is none.
@@ -265,7 +272,7 @@ fn grade(
 ) -> Result<Scorecard, CliError> {
     let threshold = args.gate.read_threshold(&catalog.rules)?;
 
-    if args.sandbox == SandboxArg::Off {
+    if args.sandbox == Some(SandboxArg::Off) {
         if !args.crates.allow_crate.is_empty() {
             return Err(CliError::usage(
                 "`--allow-crate` builds crates in the sandbox; leave out `--sandbox off`",
@@ -290,6 +297,13 @@ fn grade(
     }
 
     let grader = create_grader(args, course, common)?;
+    isolation::require_for_path(
+        &grader,
+        args.sandbox,
+        &args.dir,
+        catalog,
+        &request.exercises,
+    )?;
     let mut card = session::run(&grader, grader.grade(catalog, request))?;
 
     // Only a grading shows which versions and features of the allowed crates are needed.
@@ -326,7 +340,7 @@ fn grade(
 }
 
 fn create_grader(args: &GradeArgs, course: Course, common: &Common) -> Result<Grader, CliError> {
-    let machine = session::Machine::new(common, args.sandbox.into())?;
+    let machine = session::Machine::new(common, SandboxArg::mode(args.sandbox))?;
     let options = RunOptions {
         seed: args.seed,
         shrink: true,

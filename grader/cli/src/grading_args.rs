@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use clap::{Args, ValueEnum, value_parser};
+use clap::{Args, value_parser};
 
 use crate::cohort::HostArgs;
 use crate::{CliError, Common, SandboxArg};
@@ -17,22 +17,17 @@ pub(super) struct GradingArgs {
     /// Number of parallel jobs [default: the number of CPUs]
     #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
     jobs: Option<u16>,
-    /// How to isolate submissions [default: strict for a synced class, else auto]
+    /// How to isolate submissions [default: strict for a synced class, else as in `cohort`]
     #[arg(long, value_name = "MODE")]
     sandbox: Option<SandboxArg>,
 }
 
 impl GradingArgs {
-    /// Fills in the default of `--sandbox`. Anybody in the course can upload to a synced class.
-    pub(super) fn host(self, is_synced: bool) -> HostArgs {
-        let default = if is_synced {
-            SandboxArg::Strict
-        } else {
-            SandboxArg::Auto
-        };
+    /// Returns the options as `cohort` has them.
+    pub(super) fn host(self) -> HostArgs {
         HostArgs {
             jobs: self.jobs,
-            sandbox: self.sandbox.unwrap_or(default),
+            sandbox: self.sandbox,
         }
     }
 
@@ -43,15 +38,14 @@ impl GradingArgs {
         seed: u64,
         common: &Common,
     ) -> Result<Grader, CliError> {
-        let is_synced = true;
-        self.host(is_synced).grader(course, seed, common)
+        self.host().for_synced_class().grader(course, seed, common)
     }
 
     /// Returns the command that previews the edits of the course for the class or folder `dir`.
     pub(super) fn advise_rescore(self, dir: &Path) -> CommandLine {
         let command = advise!("rescore {}", dir.display());
-        match self.sandbox.and_then(|mode| mode.to_possible_value()) {
-            Some(mode) => command.option("--sandbox", mode.get_name()),
+        match self.sandbox {
+            Some(mode) => command.option("--sandbox", mode.name()),
             None => command,
         }
     }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
+use super::current_course::Usage;
 use super::{CliError, Common, Exit, Program, current_course, output, session};
 use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::loading::skeleton;
@@ -105,7 +106,7 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 /// Returns the course's root folder, which `--course` gives. Without that option, it is the course
 /// that contains the current directory.
 fn find_course(common: &Common) -> Result<PathBuf, CliError> {
-    match current_course::select(common).course {
+    match current_course::select(Usage::Author, common)?.course {
         Some(root) if is_course(&root) => Ok(root),
         _ => Err(CliError::Usage(format!(
             "no course was found; pass `--course DIR`, or start one with `{}`",

@@ -15,6 +15,9 @@ pub struct Common {
     /// The folder of the course [default: the program's own course, if it has one]
     #[arg(long, global = true, value_name = "DIR")]
     pub(crate) course: Option<PathBuf>,
+    /// Whether `course` was found around the current folder, and may be displayed but not built.
+    #[arg(skip)]
+    pub(crate) is_course_untrusted: bool,
     /// Read the rubrics from another directory; a class remembers DIR until `--rubrics none`
     #[arg(long, global = true, value_name = "DIR")]
     pub(crate) rubrics: Option<PathBuf>,
@@ -66,7 +69,8 @@ impl Common {
     }
 }
 
-/// The requested level of isolation.
+/// The requested level of isolation. Without a request, the module `isolation` decides whether the
+/// layers of `Auto` are enough.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum SandboxArg {
     /// Use every layer that the host supports.
@@ -77,12 +81,22 @@ pub enum SandboxArg {
     Off,
 }
 
-impl From<SandboxArg> for SandboxMode {
-    fn from(arg: SandboxArg) -> Self {
-        match arg {
-            SandboxArg::Auto => Self::Auto,
-            SandboxArg::Strict => Self::Strict,
-            SandboxArg::Off => Self::Off,
+impl SandboxArg {
+    /// Returns the mode of the sandbox for the value of `--sandbox`.
+    pub(crate) fn mode(choice: Option<Self>) -> SandboxMode {
+        match choice {
+            None | Some(Self::Auto) => SandboxMode::Auto,
+            Some(Self::Strict) => SandboxMode::Strict,
+            Some(Self::Off) => SandboxMode::Off,
+        }
+    }
+
+    /// Returns the value as it is written on the command line.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Auto => "auto",
+            Self::Strict => "strict",
+            Self::Off => "off",
         }
     }
 }

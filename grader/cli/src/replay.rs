@@ -7,8 +7,8 @@ use clap::Args;
 use super::exercise_names::Names;
 use super::report::{AudienceArg, for_stdout, read_scorecard};
 use super::{
-    CliError, Common, Exit, SandboxArg, applied_course, class_course, current_course, output,
-    selection, session,
+    CliError, Common, Exit, SandboxArg, applied_course, class_course, current_course, isolation,
+    output, selection, session,
 };
 use moulinette_cohort::Class;
 use moulinette_cohort::class::choice;
@@ -54,9 +54,10 @@ pub struct ReplayArgs {
     /// the scorecard]
     #[arg(long, value_name = "WHO")]
     audience: Option<AudienceArg>,
-    /// How to isolate the submission and the reference
-    #[arg(long, value_name = "MODE", default_value = "auto")]
-    sandbox: SandboxArg,
+    /// How to isolate the submission and the reference [default: auto, but only a handout accepts a
+    /// host that cannot isolate them]
+    #[arg(long, value_name = "MODE")]
+    sandbox: Option<SandboxArg>,
 }
 
 /// Runs the command `replay`: runs one check of a scorecard again on the submission's sources, and
@@ -128,6 +129,9 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
 
     let replay_or_reason = match loaded {
         LoadOutcome::Received(sources) => {
+            let load = || Ok(vec![sources.clone()]);
+            isolation::require(&grader, args.sandbox, Some(dir), load)?;
+
             let work = Replay::run(&grader, &package, sources, &check, script);
             session::run_interruptible(&grader, work)??
         }
@@ -331,7 +335,7 @@ fn create_grader(
     seed: u64,
     common: &Common,
 ) -> Result<Grader, CliError> {
-    if args.sandbox == SandboxArg::Off {
+    if args.sandbox == Some(SandboxArg::Off) {
         output::warn(
             "the sandbox is off: the submission and the stored script run with your rights",
             common,
@@ -343,7 +347,7 @@ fn create_grader(
         shrink: true,
         ..RunOptions::default()
     };
-    let machine = session::Machine::new(common, args.sandbox.into())?;
+    let machine = session::Machine::new(common, SandboxArg::mode(args.sandbox))?;
     Ok(machine.into_grader(course, common, None, options, false))
 }
 

@@ -5,7 +5,7 @@ use std::{env, io};
 
 use clap::{Args, ValueEnum};
 
-use super::destination::Destination;
+use super::destination::{Destination, Readers};
 use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
 use moulinette_model::advise;
@@ -141,6 +141,15 @@ impl OutputArgs {
         self.output.is_some() || self.format.is_some()
     }
 
+    /// Returns the files that the options name for the scorecard.
+    pub(super) fn card_files(&self) -> impl Iterator<Item = &PathBuf> {
+        let as_json = self
+            .reports
+            .iter()
+            .filter(|(format, _)| *format == Format::Json);
+        self.output.iter().chain(as_json.map(|(_, path)| path))
+    }
+
     /// Removes the data that the selected audience may not see.
     pub(super) fn redact(&self, card: Scorecard) -> Scorecard {
         card.for_audience(self.audience())
@@ -271,7 +280,13 @@ impl Reports {
         let mut result =
             output::print(&render(card_for(self.format), self.format, &stdout_options));
         for (format, destination) in self.files {
-            let saved = destination.save(&render(card_for(format), format, &self.options));
+            // A platform reads its report as another user, and shows it to the student.
+            let readers = match format {
+                Format::Gradescope | Format::Classroom50 | Format::Github => Readers::Anybody,
+                _ => Readers::of(&shown),
+            };
+            let text = render(card_for(format), format, &self.options);
+            let saved = destination.save(&text, readers);
             result = result.and(saved);
         }
         result

@@ -154,7 +154,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         args.update.changes_class() || common.lang.is_some() || common.rubrics.is_some();
 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with.
-    let common = &class_course::recall(dir, common)?;
+    let common = &class_course::for_grading(dir, common)?;
     let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
     let exports = args.exports.open(dir)?;
 
@@ -217,11 +217,13 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;
 
+    args.grading.host().remember(&mut pending.class.state);
+
     // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
     // that the preview has shown.
     if needs_grading {
         args.grading
-            .host(pending.class.state.is_synced())
+            .host()
             .grade_again(&pending.class, course, &catalog, common)?;
     }
 

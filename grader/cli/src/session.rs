@@ -4,7 +4,8 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
-use super::{CliError, Common, Program, output, progress};
+use super::{CliError, Common, Program, current_course, output, progress};
+use moulinette_cohort::class::choice;
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
 use moulinette_compile::kit::Kit;
@@ -113,6 +114,7 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
 /// Returns `course` with the files in `folder`, if there is a folder, in place of its rubrics.
 pub(super) fn with_rubrics(course: Course, folder: Option<&Path>) -> Result<Course, CliError> {
     match folder {
+        Some(value) if value.as_os_str() == choice::NONE => Ok(course),
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
             "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
             directory.display()
@@ -157,6 +159,8 @@ impl Machine {
     /// Locates the cache and the toolchain, and sets up a sandbox with the layers that this host
     /// supports. `mode` is the level of isolation that `--sandbox` asks for.
     pub(crate) fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
+        current_course::require_trusted(common)?;
+
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
             return Err(CliError::Failed(format!(

@@ -10,7 +10,9 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::{CliError, Common, Exit, SandboxArg, output, progress, report, selection, session};
+use super::{
+    CliError, Common, Exit, SandboxArg, isolation, output, progress, report, selection, session,
+};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
@@ -43,9 +45,10 @@ pub struct WatchArgs {
     /// Seed for generated test cases
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
-    /// How to isolate the submission
-    #[arg(long, value_name = "MODE", default_value = "auto")]
-    sandbox: SandboxArg,
+    /// How to isolate the submission [default: auto, but only a handout accepts a host
+    /// that cannot isolate it]
+    #[arg(long, value_name = "MODE")]
+    sandbox: Option<SandboxArg>,
     /// Look for changes periodically, on file systems that do not report them
     #[arg(long)]
     poll: bool,
@@ -76,9 +79,10 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         shrink: true,
         ..RunOptions::default()
     };
-    let machine = session::Machine::new(common, args.sandbox.into())?;
+    let machine = session::Machine::new(common, SandboxArg::mode(args.sandbox))?;
     let no_cache = false;
     let mut grader = machine.into_grader(course, common, None, options, no_cache);
+    isolation::require_for_path(&grader, args.sandbox, &path, &catalog, &named)?;
     session::warn_of_weak_isolation(&grader, common);
 
     // Show the grader's progress in the status line.

@@ -18,8 +18,10 @@ const ON_A_CLASS: [&str; 6] = ["mark", "cohort", "sync", "rescore", "history", "
 /// The commands that read no course, or take the course as a positional argument.
 const WITHOUT_COURSE: [&str; 5] = ["explain", "report", "doctor", "kit clean", "new course"];
 /// The commands that take `--rubrics`.
-const WITH_RUBRICS: [&str; 7] = [
+const WITH_RUBRICS: [&str; 9] = [
     "grade",
+    "init",
+    "handout",
     "watch",
     "cohort",
     "rescore",
@@ -59,7 +61,7 @@ pub struct Context {
     pub assignment: Option<String>,
     /// The value of `--cache-dir`, unless it comes from the environment.
     pub cache_dir: Option<PathBuf>,
-    /// The value of `--sandbox`, unless it is the default.
+    /// The value of `--sandbox`, if it is given.
     pub sandbox: Option<String>,
     /// Whether `--allow-host-loopback` is given.
     pub allow_host_loopback: bool,

@@ -35,6 +35,6 @@ pub use interface::{Launcher, Sandbox};
 pub use job::{Job, Watchdog};
 pub use layer::{CPU_CLOCK, Layer, LayerName, LayerState, NATIVE_CPU, PRIVATE_LOOPBACK, Without};
 #[cfg(target_os = "linux")]
-pub use linux::{ProcessSandbox, closed_to_others, is_root, run_if_child};
+pub use linux::{ProcessSandbox, closed_to_others, is_root, missing_isolation, run_if_child};
 pub use outcome::{Clock, Outcome, Termination};
 pub use scripted::ScriptedSandbox;

@@ -23,4 +23,5 @@ mod users;
 pub use child::run_if_child;
 pub use host::closed_to_others;
 pub use identity::is_root;
+pub use layers::missing_isolation;
 pub use process::ProcessSandbox;

@@ -3,8 +3,7 @@
 use std::fs;
 
 use crate::support::{
-    OwnFiles, Sample, Site, Watcher, assert_contains, copy, exercises_below, grade, moulinette,
-    repository,
+    OwnFiles, Sample, Site, Watcher, assert_contains, copy, exercises_below, moulinette, repository,
 };
 
 /// A hidden check that the sample of [`graded_student`] fails.
@@ -42,11 +41,11 @@ fn grade_prints_the_report_of_the_readme() {
     program.env_remove("COLUMNS");
 
     let student = repository().join("tests/submissions/student");
-    let printed = grade(&student, "--exercise ex00 --no-cache")
-        .with_program(program)
-        .run()
-        .expect(0)
-        .stdout;
+    program
+        .arg("grade")
+        .arg(student)
+        .args(["ex00", "--no-cache"]);
+    let printed = crate::support::finish_as_given(program).expect(0).stdout;
 
     // The lines with numbers of points depend on the rubric, which instructors edit.
     let counterexample = report.lines().skip_while(|line| !line.starts_with("  > "));

@@ -14,3 +14,4 @@ mod hostile; // attacks: contained, forging nothing, leaving nothing
 mod hosts; // real hosts: mounts, missing tools, suspended neighbours
 mod sandbox; // what is said of the sandbox, and what a killed grader leaves
 mod signals; // graders that are interrupted or killed
+mod weak_host; // hosts that cannot isolate other people's code

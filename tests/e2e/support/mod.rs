@@ -33,6 +33,7 @@ mod own_files;
 pub mod short_course;
 mod site;
 mod watcher;
+mod weak_host;
 
 pub use grading::{Grade, grade};
 pub use marker::Marker;
@@ -112,7 +113,15 @@ fn working_directory() -> PathBuf {
 }
 
 /// Runs a command to its end, in the C locale unless the command sets or removes `LC_ALL`.
+///
+/// On a host that cannot isolate submissions, a command that grades gets `--sandbox auto`.
 pub fn finish(mut command: Command) -> Outcome {
+    weak_host::accept(&mut command);
+    finish_as_given(command)
+}
+
+/// Like [`finish`], but adds no option.
+pub fn finish_as_given(mut command: Command) -> Outcome {
     if command.get_envs().all(|(name, _)| name != "LC_ALL") {
         command.env("LC_ALL", "C");
     }

@@ -25,6 +25,7 @@ impl Watcher {
                 .map_while(Result::ok)
                 .try_for_each(|line| sender.send(line))
         });
+        super::weak_host::accept(&mut command);
         let child = command
             .args(["--lang", "en"])
             .spawn()

@@ -171,7 +171,7 @@ fn exported_rubrics_have_a_schema_and_edits_are_validated_and_kept() {
         lines.map(str::to_owned).collect::<Vec<_>>()
     };
     assert_eq!(
-        criteria("rubric show ex00"),
+        criteria("rubric show ex00 --rubrics none"),
         criteria("rubric show ex00 --rubrics edited")
     );
 }

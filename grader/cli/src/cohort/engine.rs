@@ -1,7 +1,7 @@
 //! Selects where a class is graded, and implements the command that Slurm tasks run.
 
 use std::ffi::OsString;
-use std::path::{self, PathBuf};
+use std::path::{self, Path, PathBuf};
 use std::sync::Arc;
 use std::{env, io};
 
@@ -9,8 +9,8 @@ use clap::{Args, ValueEnum, value_parser};
 
 use super::display::Progress;
 use crate::applied_course::AppliedCourse;
-use crate::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
-use moulinette_cohort::{Class, CohortError, Completion, Settings, Slurm, Upload};
+use crate::{CliError, Common, Exit, SandboxArg, isolation, kit, output, selection, session};
+use moulinette_cohort::{Class, ClassState, CohortError, Completion, Settings, Slurm, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
@@ -45,9 +45,10 @@ pub(crate) struct HostArgs {
     /// Number of parallel jobs [default: the number of CPUs, or 2 per Slurm task]
     #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
     pub(crate) jobs: Option<u16>,
-    /// How to isolate submissions
-    #[arg(long, value_name = "MODE", default_value = "auto")]
-    pub(crate) sandbox: SandboxArg,
+    /// How to isolate submissions [default: the class's last choice; else auto, but not on a host
+    /// that cannot isolate them]
+    #[arg(long, value_name = "MODE")]
+    pub(crate) sandbox: Option<SandboxArg>,
 }
 
 /// The arguments of the hidden `moulinette cohort-task`.
@@ -66,21 +67,33 @@ impl EngineArgs {
     /// Creates the grader of this process. With Slurm, each task creates a grader of its own.
     pub(super) fn grader(
         &self,
+        class: &Class,
         course: Course,
         seed: u64,
         common: &Common,
     ) -> Result<Grader, CliError> {
+        let mut host = self.host.for_class(&class.state);
+
         // A login node runs no submissions, so it need not meet `strict`.
-        let uses_slurm = self.tasks.is_some();
-        let sandbox = match self.host.sandbox {
-            SandboxArg::Strict if uses_slurm => SandboxArg::Auto,
-            requested => requested,
-        };
-        let host = HostArgs {
-            sandbox,
-            ..self.host
-        };
+        if self.tasks.is_some() && host.sandbox == Some(SandboxArg::Strict) {
+            host.sandbox = Some(SandboxArg::Auto);
+        }
         host.grader(course, seed, common)
+    }
+
+    /// Records the choice of `--sandbox` in `class`. Fails if the uploads would run on this host,
+    /// and the host must not run them. `input` is the path of the new uploads.
+    pub(super) fn settle_isolation(
+        &self,
+        class: &mut Class,
+        grader: &Grader,
+        input: Option<&Path>,
+    ) -> Result<(), CliError> {
+        self.host.remember(&mut class.state);
+        if self.tasks.is_some() {
+            return Ok(());
+        }
+        self.host.require_isolation(class, grader, input)
     }
 
     /// Fails if `--tasks` is given. Slurm tasks read the saved class, and a preview saves nothing.
@@ -149,8 +162,15 @@ impl EngineArgs {
             command.extend(["--course".into(), path::absolute(course)?.into()]);
         }
         command.extend(["--cache-dir".into(), path::absolute(cache)?.into()]);
-        if let Some(mode) = self.host.sandbox.to_possible_value() {
-            command.push(format!("--sandbox={}", mode.get_name()).into());
+        if let Some(mode) = self.host.sandbox {
+            command.push(format!("--sandbox={}", mode.name()).into());
+        }
+        for layer in common
+            .sandbox_without
+            .iter()
+            .filter_map(ValueEnum::to_possible_value)
+        {
+            command.push(format!("--sandbox-without={}", layer.get_name()).into());
         }
         if common.allow_host_loopback {
             command.push("--allow-host-loopback".into());
@@ -163,6 +183,67 @@ impl EngineArgs {
 }
 
 impl HostArgs {
+    /// Fills in `--sandbox`, if it is not given, for the class with this `state`.
+    fn for_class(self, state: &ClassState) -> Self {
+        if state.is_synced() {
+            return self.for_synced_class();
+        }
+
+        // A class may come from someone else, and must not be able to switch the sandbox off.
+        let mut modes = [SandboxArg::Auto, SandboxArg::Strict].into_iter();
+        let remembered = modes.find(|mode| state.sandbox.as_deref() == Some(mode.name()));
+        Self {
+            sandbox: self.sandbox.or(remembered),
+            ..self
+        }
+    }
+
+    /// Fills in `--sandbox` for a synced class, to which anybody in the course can upload.
+    pub(crate) fn for_synced_class(self) -> Self {
+        Self {
+            sandbox: self.sandbox.or(Some(SandboxArg::Strict)),
+            ..self
+        }
+    }
+
+    /// Records `--sandbox`, if it is given, for later runs. After `off`, they use `auto`.
+    pub(crate) fn remember(self, state: &mut ClassState) {
+        let mode = match self.sandbox {
+            None => return,
+            Some(SandboxArg::Strict) => SandboxArg::Strict,
+            Some(SandboxArg::Auto | SandboxArg::Off) => SandboxArg::Auto,
+        };
+        if !state.is_synced() {
+            state.sandbox = Some(mode.name().to_owned());
+        }
+    }
+
+    /// Fails if `class` has uploads left to grade, and the host of `grader` must not run them.
+    fn require_isolation(
+        self,
+        class: &Class,
+        grader: &Grader,
+        input: Option<&Path>,
+    ) -> Result<(), CliError> {
+        let choice = self.for_class(&class.state).sandbox;
+        let mut uploads = class.uploads();
+        uploads.retain(|upload| class.completion(upload) < Completion::Final);
+        if uploads.is_empty() {
+            return Ok(());
+        }
+
+        isolation::require(grader, choice, input, || {
+            let mut work = Vec::new();
+            for upload in uploads {
+                // An upload that cannot be read gets no mark, and runs no code.
+                if let Ok(submission) = class.submission(&upload.key) {
+                    work.extend(isolation::sources_of(submission));
+                }
+            }
+            Ok(work)
+        })
+    }
+
     /// Grades the uploads of `class` that an edit of a rubric has left without results. Fails if
     /// this host would grade them with other settings than the rest of the class.
     pub(crate) fn grade_again(
@@ -179,7 +260,9 @@ impl HostArgs {
         }
 
         let recorded = &class.state.settings;
-        let mut grader = self.grader(course, recorded.seed, common)?;
+        let host = self.for_class(&class.state);
+        let mut grader = host.grader(course, recorded.seed, common)?;
+        host.require_isolation(class, &grader, None)?;
         if let Some(setting) = recorded.difference(&Settings::of(&grader, catalog)) {
             return Err(CliError::Usage(format!(
                 "the edit needs new measurements, but {setting} has changed; grade the class again with `{}`",
@@ -212,7 +295,7 @@ impl HostArgs {
         seed: u64,
         common: &Common,
     ) -> Result<Grader, CliError> {
-        let machine = session::Machine::new(common, self.sandbox.into())?;
+        let machine = session::Machine::new(common, SandboxArg::mode(self.sandbox))?;
         let options = RunOptions {
             seed,
             shrink: true,
@@ -243,7 +326,9 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
 
     // A node with another compiler or course could give other marks than the rest of the class.
     let recorded = &class.state.settings;
-    let mut grader = args.host.grader(course, recorded.seed, common)?;
+    let host = args.host.for_class(&class.state);
+    let mut grader = host.grader(course, recorded.seed, common)?;
+    host.require_isolation(&class, &grader, None)?;
     if let Some(difference) = recorded.difference(&Settings::of(&grader, &catalog)) {
         return Err(CliError::Failed(format!(
             "this node and the submitting one differ in {difference}; use one shared installation"

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use super::{ClassError, folder};
 use crate::{CohortError, FolderLink};
 
-/// The value of `--rubrics` that returns a class to the course's rubrics.
-const NONE: &str = "none";
+/// The value of `--rubrics` that selects the course's rubrics.
+pub const NONE: &str = "none";
 
 /// Returns the folder of the course for `dir`. `given` is the value of `--course`.
 ///

@@ -56,6 +56,9 @@ pub struct ClassState {
     /// The names that the instructor has given to `--refuse-crate`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub refused_crates: BTreeSet<String>,
+    /// The value of `--sandbox` for runs that give none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sandbox: Option<String>,
     /// The LMS that uploads came from, if any.
     pub platform: Platform,
     /// Each student's mark, as calculated when this state was recorded; see [`Self::revision`].

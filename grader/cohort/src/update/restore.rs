@@ -39,6 +39,8 @@ impl Update {
             unannounced_changes: current.unannounced_changes.clone(),
             marks: current.marks.clone(),
             superseded_values: current.superseded_values.clone(),
+            // The choice is about the host, and not about the marks.
+            sandbox: current.sandbox.clone(),
             ..earlier
         };
         let class = Class {

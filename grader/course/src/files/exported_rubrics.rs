@@ -16,9 +16,10 @@ pub fn is_in(folder: &Path) -> bool {
     folder.join(COURSE_SCHEMA).is_file() || folder.ends_with("rubrics")
 }
 
-/// Returns a file in `folder` that has the name of a rubric of `course`, but other settings or
+/// Returns the files in `folder` that have the name of a rubric of `course`, but other settings or
 /// invalid TOML. Comments and layout do not count.
-pub fn find_edit(folder: &Path, course: &Course) -> Option<PathBuf> {
+pub fn list_edits(folder: &Path, course: &Course) -> Vec<PathBuf> {
+    let mut edits = Vec::new();
     for name in course.entries("rubrics") {
         let path = folder.join(&name);
         if !name.ends_with(".toml") || !path.is_file() {
@@ -27,10 +28,10 @@ pub fn find_edit(folder: &Path, course: &Course) -> Option<PathBuf> {
 
         let original = course.text(&format!("rubrics/{name}")).unwrap_or_default();
         if read_settings(&path) != original.parse().ok() {
-            return Some(path);
+            edits.push(path);
         }
     }
-    None
+    edits
 }
 
 fn read_settings(path: &Path) -> Option<toml::Table> {

@@ -184,6 +184,12 @@ impl Layers {
     }
 }
 
+/// Returns a message with a remedy for each kind of isolation that strict mode requires, and that
+/// the `layers` of a sandbox do not provide.
+pub fn missing_isolation(layers: &[Layer]) -> Vec<String> {
+    Layers(layers.to_vec()).unmet_strict_requirements()
+}
+
 /// Returns the state of a sandbox layer. `probed` is the result of trying the layer on this host. A
 /// layer that is listed in `without` is switched off.
 fn state_of<T>(layer: LayerName, probed: &Result<T, String>, without: &Without) -> LayerState {

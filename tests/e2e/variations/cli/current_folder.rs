@@ -1,10 +1,10 @@
 //! The files that commands read and write in the current folder without being told.
 
 use std::fs;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{MetadataExt, symlink};
 use std::process::Command;
 
-use crate::support::{Site, assert_contains, copy, finish, repository, run};
+use crate::support::{Site, after_shell, assert_contains, cache, copy, finish, repository, run};
 
 const CARD: &str = "scorecard.json";
 const GRADE: &str = "grade work example --course course";
@@ -84,6 +84,12 @@ fn a_run_without_a_mark_leaves_no_earlier_scorecard() {
         ("grade nobody --baseline scorecard.json", true),
         ("grade work --seed x --baseline=./scorecard.json", true),
         ("grade nobody --output other.json", true),
+        ("grade nobody --output scorecard.json", false),
+        ("grade nobody -f html --report json=scorecard.json", false),
+        (
+            "grade nobody -o scorecard.json --baseline scorecard.json",
+            true,
+        ),
         ("grade --help", true),
         ("list --unknown", true),
     ] {
@@ -131,6 +137,7 @@ fn reading_commands_use_the_current_course_and_grading_commands_stop() {
     let site = new_course();
     let inside = site.path("course/rubrics");
 
+    run(&inside, "verify").expect(0);
     let listed = run(&inside, "list").expect(0);
     assert!(listed.stdout.contains("\nexample"));
     assert_contains(&listed.stderr, "using the course in");
@@ -142,6 +149,89 @@ fn reading_commands_use_the_current_course_and_grading_commands_stop() {
 
     site.write("course/rubrics/course.toml", "pass_mark = = 70");
     run(&inside, "rubric check").expect(3);
+}
+
+#[test]
+fn a_course_in_a_students_folder_is_never_built_or_installed() {
+    let site = Site::new();
+    site.run("new course ada").expect(0);
+    let spec = site.read("ada/exercises/example/spec.rs");
+    site.write(
+        "ada/exercises/example/spec.rs",
+        format!("{spec}// {:?}\n", site.path("")),
+    );
+    let inside = site.path("ada");
+
+    for command in ["list", "show example", "init work"] {
+        let outcome = run(&inside, command).expect(2);
+        assert_contains(&outcome.stderr, "If that course is yours, add `--course .`");
+    }
+    assert!(!site.path("ada/work").exists());
+
+    let diagnosis = run(&inside, "doctor").expect(0);
+    assert_eq!(diagnosis.stdout, run(&site.path(""), "doctor").stdout);
+    run(&inside, "show example --course .").expect(0);
+}
+
+#[test]
+fn edited_rubrics_in_the_current_folder_are_never_passed_over() {
+    let site = new_course();
+    copy(&site.path("work"), &site.path("all/ada"));
+    site.run("rubric export mine --course course").expect(0);
+    site.run("cohort all -o class --course course").expect(0);
+
+    site.write("mine/course.toml", "pass_mark = 96");
+    for command in [
+        "grade work",
+        "watch work",
+        "cohort all -o new",
+        "cohort all -o class",
+        "rescore class",
+        "rubric check",
+        "rubric show",
+        "list",
+        "show example",
+        "init work",
+        "handout handout",
+        "verify",
+    ] {
+        let outcome = site.run(&format!("{command} --course course")).expect(2);
+        assert_contains(&outcome.stderr, "Add `--rubrics mine`");
+    }
+    let inside = run(&site.path("mine"), "rubric check --course ../course");
+    assert_contains(&inside.expect(2).stderr, "Add `--rubrics .`");
+
+    for (rubrics, line) in [("mine", "Pass mark: 96"), ("none", "Pass mark: 50")] {
+        let checked = site.run(&format!("rubric check --course course --rubrics {rubrics}"));
+        assert_contains(&checked.expect(0).stdout, line);
+    }
+
+    // A class that has moved on without the edit is not asked again.
+    copy(&site.path("work"), &site.path("all/bob"));
+    site.run("cohort all -o class --rubrics none").expect(0);
+    site.run("rescore class").expect(0);
+}
+
+#[test]
+fn only_its_owner_can_read_an_instructors_report() {
+    let site = new_course();
+    let is_private = |file: &str| fs::metadata(site.path(file)).unwrap().mode() & 0o777 == 0o600;
+    let grade = |audience: &str| {
+        let mut command = after_shell("umask 022", cache());
+        command.current_dir(site.path("")).args(GRADE.split(' '));
+        command.args(["--audience", audience, "-o", "card.json"]);
+        command.args([
+            "--report",
+            "html=a.html",
+            "--report",
+            "gradescope=results.json",
+        ]);
+        finish(command).expect(0);
+        ["card.json", "a.html", "results.json"].map(is_private)
+    };
+
+    assert_eq!(grade("student"), [false, false, false]);
+    assert_eq!(grade("instructor"), [true, true, false]);
 }
 
 #[test]
