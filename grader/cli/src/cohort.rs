@@ -19,6 +19,7 @@ use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_report::sanitize;
 
 mod display;
@@ -252,8 +253,7 @@ fn set_up_class(
     // guess filled in, for the instructor to confirm.
     if let Some(path) = update.write_suggestions(files).map_err(CohortError::Host)? {
         let path = path.display();
-        let advice =
-            format!("to confirm the suggested owners, check `{path}` and give it as `--roster`");
+        let advice = msg!("remark-suggested", path = path.to_string());
         update.note(Concern::Unmatched, advice);
     }
     if let Some(setting) = changed_setting {

@@ -218,7 +218,7 @@ impl Folder<'_> {
     fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
         let warning = export::write(self.dir, file, bytes).map_err(|error| failed(file, &error))?;
         if let Some(warning) = warning {
-            output::warn(&warning, self.common);
+            output::warn(&warning.text, self.common);
         }
         Ok(())
     }

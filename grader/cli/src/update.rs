@@ -277,7 +277,7 @@ pub(super) fn list(attention: &AttentionList<'_>) -> String {
             let labels: Vec<String> = students.iter().map(|student| label(student)).collect();
             text += &format!("{}\n    ", escape::line(&labels.join(", ")));
         }
-        text += &escape::line(&item.text);
+        text += &escape::line(&item.text.text);
     }
     text
 }

@@ -2,6 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+pub(crate) mod stored;
+
 /// The kind of an [`Attention`], most urgent first.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display,
@@ -61,15 +66,55 @@ pub struct Attention {
     /// The kind of problem.
     pub concern: Concern,
     /// One line that says what happened and what to do. The line need not name the student.
-    pub text: String,
+    #[serde(deserialize_with = "stored::one")]
+    pub text: Message,
 }
 
 impl Attention {
     /// Creates an item of the kind `concern`.
-    pub(crate) fn new(concern: Concern, text: impl Into<String>) -> Self {
-        Self {
-            concern,
-            text: text.into(),
-        }
+    pub(crate) fn new(concern: Concern, text: Message) -> Self {
+        Self { concern, text }
+    }
+}
+
+/// What stands between the parts of a list.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Separator {
+    Comma,
+    Semicolon,
+    And,
+    Or,
+}
+
+/// Returns one message that lists `parts`, and that is empty if there are none.
+pub(crate) fn join(parts: &[Message], separator: Separator) -> Message {
+    if parts.len() <= 1 {
+        return parts.first().cloned().unwrap_or_default();
+    }
+
+    // Halving keeps the nesting shallow, because only a few levels are translated.
+    let (front, back) = parts.split_at(parts.len() / 2);
+    let first = join(front, separator);
+    let second = join(back, separator);
+    match separator {
+        Separator::Comma => msg!("remark-comma", first = first, second = second),
+        Separator::Semicolon => msg!("joined", first = first, second = second),
+        Separator::And => msg!("remark-and", first = first, second = second),
+        Separator::Or => msg!("remark-or", first = first, second = second),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_model::locale::{self, Language, translate_stored};
+
+    #[test]
+    fn every_part_of_a_long_list_is_translated() {
+        let list = join(&vec![msg!("remark-absent"); 12], Separator::Or);
+
+        assert_eq!(list.text, ["no upload"; 12].join(" or "));
+        let french = locale::with(Language::French, || translate_stored(&list));
+        assert_eq!(french, ["aucun dépôt"; 12].join(" ou "));
     }
 }

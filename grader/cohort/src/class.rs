@@ -20,6 +20,8 @@ use marker_files::MarkerFiles;
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
@@ -70,7 +72,7 @@ pub enum Record {
     /// The results of the checks, before any rubric is applied.
     Graded(Box<Grading>),
     /// The host or the grader failed, for this reason.
-    Failed(String),
+    Failed(#[serde(deserialize_with = "crate::attention::stored::one")] Message),
 }
 
 /// The contents of a JSON file in the folder `results/` or `submissions/` of a class directory.
@@ -85,7 +87,7 @@ struct Stored<T> {
 
 impl Record {
     /// Returns the reason why these results give no mark, or `None` if they give a mark.
-    pub fn failure(&self) -> Option<String> {
+    pub fn failure(&self) -> Option<Message> {
         let grading = match self {
             Self::Graded(grading) => grading,
             Self::Failed(reason) => return Some(reason.clone()),
@@ -93,7 +95,7 @@ impl Record {
 
         for (id, run) in &grading.exercises {
             if let RunResults::Unfinished { reason } = &run.results {
-                return Some(format!("{id}: {reason}"));
+                return Some(msg!("labelled", label = id.as_str(), text = reason.clone()));
             }
         }
         None

@@ -72,9 +72,6 @@ pub use uploads::roster_files::RosterFiles;
 pub use uploads::student::{Attempt, MoodlePenalty, Student, StudentId, Upload};
 pub use uploads::worksheet_wording::Stage;
 
-/// The reason that is recorded for an upload that made the grader panic.
-const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
-
 /// A failure that concerns the whole class. Each variant wraps the errors of one topic.
 #[derive(Debug, thiserror::Error)]
 pub enum CohortError {

@@ -93,7 +93,11 @@ pub(super) fn publish<'a>(
     // Write the files that describe the whole class.
     let zone = &catalog.rules.time_zone;
     let grades = grades::render(&rows, &class.exercises(), zone)?;
-    write_grades(class, &writer, &grades)?;
+    writer.write(GRADES, &grades)?;
+    if class.grade_files().contains(&SPREADSHEET) {
+        let render = || spreadsheet::render(&rows, &class.exercises(), zone);
+        writer.write(SPREADSHEET, &locale::with(class.state.language, render)?)?;
+    }
     writer.write(
         PAGE,
         page::render(class, class_page, &attention)?.as_bytes(),
@@ -152,11 +156,20 @@ pub(super) fn publish_students(
     }
     add_conflicts_with_lms(class, None, &mut rows)?;
 
-    let new_lines = grades::render(&rows, &class.exercises(), &catalog.rules.time_zone)?;
+    let zone = &catalog.rules.time_zone;
+    let new_lines = grades::render(&rows, &class.exercises(), zone)?;
     let Some(new_grades) = grades::replace_lines(&old_grades, &new_lines) else {
         return Ok(false);
     };
-    write_grades(class, &writer, &new_grades)?;
+    if class.grade_files().contains(&SPREADSHEET) {
+        let old = storage::read(&class.dir.join(SPREADSHEET))?.unwrap_or_default();
+        let replace = || spreadsheet::replace_lines(&old, &rows, &class.exercises(), zone);
+        let Some(new) = locale::with(class.state.language, replace) else {
+            return Ok(false);
+        };
+        writer.write(SPREADSHEET, &new)?;
+    }
+    writer.write(GRADES, &new_grades)?;
 
     writer.set_state(class.state.revision.number, page_lacks);
     writer.finish()?;
@@ -172,18 +185,6 @@ impl Class {
             Language::French => vec![GRADES, SPREADSHEET],
         }
     }
-}
-
-/// Writes `grades`, the contents of `grades.csv`, into each of the [`Class::grade_files`].
-fn write_grades(class: &Class, writer: &Writer, grades: &[u8]) -> io::Result<()> {
-    writer.write(GRADES, grades)?;
-
-    if class.grade_files().contains(&SPREADSHEET) {
-        let convert = || spreadsheet::convert(grades, class.exercises().len());
-        let copy = locale::with(class.state.language, convert)?;
-        writer.write(SPREADSHEET, &copy)?;
-    }
-    Ok(())
 }
 
 /// Adds a remark to each of `rows` whose mark conflicts with a grade or an attempt in the LMS. The

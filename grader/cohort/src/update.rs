@@ -11,6 +11,7 @@ use super::{Attention, Class, ClassState, CohortError, Concern, FolderLink, Sett
 use crate::class::materials::Materials;
 use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
+use moulinette_model::message::Message;
 
 mod announce;
 mod decisions;
@@ -95,7 +96,7 @@ impl Update {
     }
 
     /// Adds a remark of the kind `concern` to the attention list of this update.
-    pub fn note(&mut self, concern: Concern, text: String) {
+    pub fn note(&mut self, concern: Concern, text: Message) {
         self.notes.push(Attention::new(concern, text));
     }
 

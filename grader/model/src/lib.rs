@@ -7,9 +7,10 @@
 //!
 //! This crate reads no file and no clock.
 //!
-//! Add a message at the same place in `locale/en.ftl` and `locale/fr.ftl`; `cargo test locale`
-//! compares them. A new language needs a variant of `Language`, a message file, a translation of
-//! the policy, and the READMEs that `init` and `handout` write.
+//! Add a message at the same place in `locale/en.ftl` and `locale/fr.ftl`, or in `class.en.ftl` and
+//! `class.fr.ftl` if it is a remark on a class; `cargo test locale` compares them. A new language
+//! needs a variant of `Language`, both message files, a translation of the policy, and the READMEs
+//! that `init` and `handout` write.
 
 pub mod adjustment;
 pub mod attempts;

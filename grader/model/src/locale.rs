@@ -12,7 +12,7 @@ use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 pub use crate::language::Language;
 pub use failure::{TextKind, TextVisitor};
-pub use phrases::{Phrases, Translator, translate_phrase, translate_remark};
+pub use phrases::{Phrases, Translator, translate_phrase};
 pub use stored::create_message;
 pub use stored::translate_stored;
 
@@ -137,8 +137,14 @@ pub fn attributes(id: &str, language: Language) -> Vec<String> {
 
 fn source(language: Language) -> &'static str {
     match language {
-        Language::English => include_str!("locale/en.ftl"),
-        Language::French => include_str!("locale/fr.ftl"),
+        Language::English => concat!(
+            include_str!("locale/en.ftl"),
+            include_str!("locale/class.en.ftl")
+        ),
+        Language::French => concat!(
+            include_str!("locale/fr.ftl"),
+            include_str!("locale/class.fr.ftl")
+        ),
     }
 }
 

@@ -7,6 +7,8 @@ use crate::client::Client;
 use crate::settings::refuse;
 use crate::{Address, SyncError, Token};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The web services without which `sync` cannot work.
 const FUNCTIONS: [&str; 10] = [
@@ -66,14 +68,14 @@ impl Connection {
 
     /// Returns the due date of `user` in seconds since 1970, or the reason why the student has no
     /// date that can be used.
-    pub(crate) fn read_due_date(&self, user: u64) -> Result<Result<i64, String>, SyncError> {
+    pub(crate) fn read_due_date(&self, user: u64) -> Result<Result<i64, Message>, SyncError> {
         match self.client.read_dates(self.settings.id, user) {
             Ok(dates) if dates.duedate == 0 && self.settings.duedate != 0 => {
-                let reason = "an override removes the student's due date; give it a date";
-                Ok(Err(reason.to_owned()))
+                let reason = msg!("remark-no-own-due-date");
+                Ok(Err(reason))
             }
             Ok(dates) => Ok(Ok(dates.duedate)),
-            Err(SyncError::Answer(reason)) => Ok(Err(reason)),
+            Err(SyncError::Answer(reason)) => Ok(Err(reason.into())),
             Err(error) => Err(error),
         }
     }

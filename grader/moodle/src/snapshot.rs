@@ -11,6 +11,8 @@ use crate::{Connection, SyncError};
 use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::export::ShownGrade;
 use moulinette_cohort::{MoodlePenalty, Stage, Stamp};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The owner of the work of all students who are in no group, or in several.
 pub(crate) const DEFAULT_GROUP: &str = "group-0";
@@ -35,7 +37,7 @@ pub(crate) struct Snapshot {
     pub(crate) gradebook: BTreeMap<u64, GradeItem>,
     /// The due dates with overrides, or the reasons why they cannot be read. They take a request
     /// each, so only those that can matter are read.
-    pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
+    pub(crate) due_dates: BTreeMap<u64, Result<i64, Message>>,
     has_groups: bool,
     /// The time from which the next poll lists changes.
     pub(crate) since: i64,
@@ -339,48 +341,37 @@ impl Snapshot {
 
     /// Returns the reason why an unused new attempt of `user` must not get the grade of earlier
     /// work. No other attempt can get that grade, because the gradebook follows only the latest.
-    fn find_grading_obstacle(&self, moodle: &Connection, user: u64) -> Option<&'static str> {
+    fn find_grading_obstacle(&self, moodle: &Connection, user: u64) -> Option<Message> {
         let latest = self.submission(user)?;
         if latest.stage() != Stage::Reopened {
             return None;
         }
 
-        moodle.settings.reopens_after(latest.attemptnumber).then_some(
-            "the new attempt is unused, and a grade could use it up; wait for an upload, or set \
-             \"Grant attempts\" to \"Manually\"",
-        )
+        moodle
+            .settings
+            .reopens_after(latest.attemptnumber)
+            .then(|| msg!("remark-unused-attempt"))
     }
 
     /// Returns the reason why the uploads that the class has for `user` may not be the work that
     /// Moodle shows. `stored` has the stamps of these uploads.
-    pub(crate) fn find_doubt(&self, user: u64, stored: &[&Stamp]) -> Option<&'static str> {
+    pub(crate) fn find_doubt(&self, user: u64, stored: &[&Stamp]) -> Option<Message> {
         let stage = self.stage(user);
         if self.owner(user) == DEFAULT_GROUP {
             let has_work = stage != Stage::Missing;
-            return has_work.then_some(
-                "in no group or in several, and Moodle shares one upload among all such students; \
-                 put the student in one group, or set the mark with an adjustment",
-            );
+            return has_work.then(|| msg!("remark-no-group"));
         }
 
         if self.has_unread_attempts(&self.owner(user)) {
-            return Some("Moodle has earlier attempts that are not fetched yet");
+            return Some(msg!("remark-unfetched-attempts"));
         }
 
         let stamp = self.submission(user).and_then(Submission::stamp);
         let has_this_upload = stamp.is_some_and(|stamp| stored.contains(&&stamp));
         match stage {
-            Stage::Submitted if !has_this_upload => {
-                Some("Moodle has an upload that is not fetched yet")
-            }
-            Stage::Unsubmitted if stored.is_empty() => Some(
-                "uploaded to Moodle, but never submitted; submit the draft for the student, or set \
-                 the mark with an adjustment",
-            ),
-            _ if self.is_last_upload_removed(user, stored) => Some(
-                "the upload was removed in Moodle; wait for the next, or set the mark with an \
-                 adjustment",
-            ),
+            Stage::Submitted if !has_this_upload => Some(msg!("remark-unfetched-upload")),
+            Stage::Unsubmitted if stored.is_empty() => Some(msg!("remark-never-submitted")),
+            _ if self.is_last_upload_removed(user, stored) => Some(msg!("remark-removed-upload")),
             _ => None,
         }
     }

@@ -69,7 +69,7 @@ impl Class {
                 uploads.push(match submission {
                     Ok(submission) => self.store_upload(version, &submission)?,
                     Err(reason) => Upload {
-                        error: Some(reason.to_string()),
+                        error: Some(reason.describe()),
                         ..describe_upload(version)
                     },
                 });

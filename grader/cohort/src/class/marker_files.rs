@@ -21,6 +21,8 @@ pub(crate) mod entry;
 use entry::{Entry, History, MarkerName};
 
 use moulinette_model::clutter;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The file of deductions in a marker's folder.
 pub(crate) const DEDUCTIONS_FILE: &str = "deductions.jsonl";
@@ -113,17 +115,23 @@ impl MarkerFiles {
                         continue;
                     }
 
-                    let place = || format!("line {number} of {MARKS}/{marker}/{file}");
+                    let place = || {
+                        msg!(
+                            "remark-line-of",
+                            number = number.to_string(),
+                            path = format!("{MARKS}/{marker}/{file}")
+                        )
+                    };
                     match serde_json::from_slice::<Entry>(line.as_bytes()) {
                         Ok(entry) if entry.marker.as_str() == marker => history.entries.push(entry),
-                        Ok(Entry { marker: author, .. }) => history.problems.push(format!(
-                            "{} is by {author}; keep it only in {MARKS}/{author}",
-                            place()
+                        Ok(Entry { marker: author, .. }) => history.problems.push(msg!(
+                            "remark-other-marker",
+                            place = place(),
+                            author = author.as_str()
                         )),
-                        Err(_) => history.problems.push(format!(
-                            "{} is damaged; get the file from its marker again, or delete the line",
-                            place()
-                        )),
+                        Err(_) => history
+                            .problems
+                            .push(msg!("remark-damaged-line", place = place())),
                     }
                 }
             }
@@ -166,7 +174,7 @@ impl MarkerFiles {
         &self,
         dir: &Path,
         students: impl Iterator<Item = &'a Student>,
-    ) -> io::Result<Vec<String>> {
+    ) -> io::Result<Vec<Message>> {
         // A marker's files are used if they are about one of the students or their teams, or define
         // deductions.
         let mut used_files: BTreeSet<String> = students.flat_map(files_about).collect();
@@ -178,23 +186,15 @@ impl MarkerFiles {
             for (marker, text) in texts_by_marker {
                 let path = format!("{MARKS}/{marker}/{file}");
                 if !used_files.contains(file) {
-                    remarks.push(format!(
-                        "{path} is for nobody in the class; if an ID or a team's name has changed, \
-                         rename the file"
-                    ));
+                    remarks.push(msg!("remark-marks-of-nobody", path = path));
                 } else if without_cut_entry(text) != text {
-                    remarks.push(format!(
-                        "{path} ends in the middle of an entry, which is left out; if it is a \
-                         copy, copy it again"
-                    ));
+                    remarks.push(msg!("remark-cut-entry", path = path));
                 }
             }
         }
 
         for path in list_misplaced(dir)? {
-            remarks.push(format!(
-                "{MARKS}/{path} is not read; a marker's folder belongs directly in {MARKS}/"
-            ));
+            remarks.push(msg!("remark-misplaced-marks", path = path));
         }
         Ok(remarks)
     }

@@ -26,6 +26,7 @@ use crate::{Attention, Author, Class, ClassState, CohortError, Concern, Found, I
 use moulinette_course::catalog::Catalog;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_submission::load::Submission;
 
@@ -61,9 +62,9 @@ pub struct Participant {
     /// The time by which the latest upload missed Moodle's due date, if it did.
     pub delay: Option<SignedDuration>,
     /// The reason why the student's mark cannot be trusted yet, with its remedy.
-    pub doubt: Option<String>,
+    pub doubt: Option<Message>,
     /// The reason why the latest attempt must not get a grade, with its remedy.
-    pub grading_obstacle: Option<&'static str>,
+    pub grading_obstacle: Option<Message>,
     /// Moodle's own late penalty, if the student may get that penalty.
     pub penalty: Option<MoodlePenalty>,
     /// Whether Moodle has a grade for the student, on any attempt.
@@ -107,16 +108,15 @@ impl Participant {
         }
 
         if let Some(doubt) = &self.doubt {
-            student.hold_back(doubt);
+            student.hold_back(doubt.clone());
         } else if self.stage == Stage::Unsubmitted {
-            let text = "the latest attempt is a draft; the mark of the last submitted upload is \
-                        sent only with `--export-anyway unsubmitted`";
+            let text = msg!("remark-later-draft");
             let remark = Attention::new(Concern::Unsubmitted, text);
             student.attention.push(remark);
-        } else if let Some(obstacle) = self.grading_obstacle
+        } else if let Some(obstacle) = &self.grading_obstacle
             && !self.has_grade
         {
-            let remark = Attention::new(Concern::Attempts, obstacle);
+            let remark = Attention::new(Concern::Attempts, obstacle.clone());
             student.attention.push(remark);
         }
 
@@ -139,7 +139,7 @@ impl Participant {
 
 impl Student {
     /// Lists the student for attention with `reason`, and holds back their grade.
-    pub(crate) fn hold_back(&mut self, reason: &str) {
+    pub(crate) fn hold_back(&mut self, reason: Message) {
         let remark = Attention::new(Concern::Conflict, reason);
         if !self.attention.contains(&remark) {
             self.attention.push(remark);

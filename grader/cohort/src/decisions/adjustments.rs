@@ -17,6 +17,8 @@ use crate::{Attention, Class, ClassState, CohortError, Concern, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::scale::Scale;
 
 mod conversion;
@@ -180,7 +182,7 @@ pub(crate) fn select(
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
     if has_choice && valid_choice(state, decisions, student).is_none() {
-        attention.push(report_renumbered("the `[[choice]]`"));
+        attention.push(report_renumbered(msg!("remark-choice")));
     }
 
     let mut comparer = WorkComparer::new(class);
@@ -196,12 +198,12 @@ pub(crate) fn select(
         }
 
         // The adjustment does not apply. A number that it names may now stand for another upload.
-        let description = format!("the manual adjustment ({})", describe(adjustment));
+        let description = msg!("remark-adjustment", change = describe(adjustment));
         if adjustment.attempt.is_none() {
             let work = describe_work(state, student, &judged_versions, number);
-            attention.push(report_other_work(&description, &work, number));
+            attention.push(report_other_work(description, work, number));
         } else if judged_versions.is_empty() {
-            attention.push(report_renumbered(&description));
+            attention.push(report_renumbered(description));
         } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
             // If the best attempt counts, a penalty can also make an earlier attempt the best.
             let is_penalty = matches!(adjustment.change, Change::Subtract(_));
@@ -212,7 +214,7 @@ pub(crate) fn select(
                 .iter()
                 .any(|other| other.attempt == number && describe(other) == describe(adjustment));
             if would_end && !has_successor {
-                attention.push(report_other_attempt(&description, named, counted));
+                attention.push(report_other_attempt(description, named, counted));
             }
         }
     }
@@ -254,35 +256,34 @@ pub(crate) fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) ->
 
 /// Reports an `adjustment` that was made for other `work` than the attempt with the number
 /// `counted`. An absentee has no such number.
-fn report_other_work(adjustment: &str, work: &str, counted: Option<usize>) -> Attention {
+fn report_other_work(adjustment: Message, work: Message, counted: Option<usize>) -> Attention {
     let remedy = match counted {
-        Some(number) => format!(
-            "add `attempt = {number}` to the adjustment in {ADJUSTMENTS} to keep the adjustment, \
-             or else delete the adjustment"
-        ),
-        None => format!("delete the adjustment from {ADJUSTMENTS}, or give it an `attempt`"),
+        Some(number) => msg!("remark-keep-adjustment", number = number.to_string()),
+        None => msg!("remark-delete-adjustment"),
     };
-    let text = format!(
-        "{adjustment} was made for {work}, and does not apply to the work that counts; {remedy}"
+    let text = msg!(
+        "remark-adjustment-of-other-work",
+        adjustment = adjustment,
+        work = work,
+        remedy = remedy
     );
     Attention::new(Concern::Decision, text)
 }
 
 /// Reports an `adjustment` for the attempt `named`, although the attempt `counted` counts. The mark
 /// waits, because a student could otherwise end a penalty by uploading again.
-fn report_other_attempt(adjustment: &str, named: usize, counted: usize) -> Attention {
-    let text = format!(
-        "{adjustment} is for attempt {named} alone, but attempt {counted} counts; repeat the \
-         adjustment with `attempt = {counted}` in {ADJUSTMENTS} to keep it, or else delete it"
+fn report_other_attempt(adjustment: Message, named: usize, counted: usize) -> Attention {
+    let text = msg!(
+        "remark-adjustment-of-other-attempt",
+        adjustment = adjustment,
+        named = named.to_string(),
+        counted = counted.to_string()
     );
     Attention::new(Concern::Decision, text)
 }
 
-fn report_renumbered(decision: &str) -> Attention {
-    let text = format!(
-        "{decision} does not apply, because its `attempt` did not stand for this work when you \
-         wrote it; take it out of {ADJUSTMENTS}, apply that, and write it again if you mean that work"
-    );
+fn report_renumbered(decision: Message) -> Attention {
+    let text = msg!("remark-renumbered", decision = decision);
     Attention::new(Concern::Decision, text)
 }
 
@@ -294,7 +295,7 @@ fn describe_work(
     student: &Student,
     judged_versions: &[String],
     counted_number: Option<usize>,
-) -> String {
+) -> Message {
     let index = student.attempts.iter().rposition(|attempt| {
         let upload = state.upload_of(attempt);
         judged_versions

@@ -220,7 +220,7 @@ impl Marking {
                 .map(|(entry, remark)| Comment::new(entry, remark))
                 .collect(),
             earlier: standing.describe_earlier(&self.class),
-            problems: history.problems.clone(),
+            problems: history.problems.iter().map(ToString::to_string).collect(),
         })
     }
 

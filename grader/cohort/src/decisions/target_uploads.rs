@@ -4,6 +4,8 @@
 use crate::class::judgement::with_attempt;
 use crate::uploads::work::{self, NO_UPLOAD};
 use crate::{ClassState, Student};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 impl ClassState {
     /// Returns the versions of the uploads that a decision about `student` is for. `name` is the
@@ -76,14 +78,14 @@ pub(crate) fn name_work(
     number: Option<usize>,
     was_absent: bool,
     counted_number: Option<usize>,
-) -> String {
+) -> Message {
     match number {
         Some(number) if Some(number) == counted_number => {
-            format!("attempt {number} before the exercises changed")
+            msg!("remark-attempt-before-change", number = number.to_string())
         }
-        Some(number) => format!("attempt {number}"),
-        None if was_absent => "an absentee".to_owned(),
-        None => "another upload".to_owned(),
+        Some(number) => msg!("remark-attempt", number = number.to_string()),
+        None if was_absent => msg!("remark-absentee"),
+        None => msg!("remark-another-upload"),
     }
 }
 

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::layout::LEDGER;
 use super::storage::{self, Format};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The name of the file that lists the exports which moulinette wrote. Exports have a ledger of
 /// their own because only some runs write an export, and the other runs must not remove it.
@@ -73,7 +75,7 @@ impl Ledger {
 
 /// Replaces the export `file` in `dir`. If the instructor had written or edited that file, keeps a
 /// copy and returns a message that says where the copy is.
-pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
+pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<Message>> {
     let mut ledger = Ledger::read_file(&dir.join(EXPORTS));
 
     let mut message = None;
@@ -102,8 +104,8 @@ pub(crate) fn read_export(dir: &Path, file: &str) -> io::Result<Option<Vec<u8>>>
 }
 
 /// Tells the instructor where their version of `file` is now.
-pub(crate) fn describe_copy(file: &str, copy: &str) -> String {
-    format!("`{file}` had contents of yours, which are now in `{copy}`")
+pub(crate) fn describe_copy(file: &str, copy: &str) -> Message {
+    msg!("remark-kept", file = file, copy = copy)
 }
 
 impl Writer {

@@ -15,10 +15,9 @@ use crate::class::teachers_grades::convert_to_mark;
 use crate::decisions::adjustments;
 use crate::{Attention, Class, CohortError, Concern, Row, Status, StudentId};
 use moulinette_model::exact::Exact;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
-
-/// Describes a [`Cause::Withdrawal`].
-pub(super) const WITHDRAWN: &str = "the grade has been cleared in the LMS";
 
 /// A fact about one student in the LMS that did not come from an export.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -95,55 +94,55 @@ impl Dispute {
     }
 
     /// Returns the fact, with the ways to settle it for the student with this `row`.
-    pub(super) fn describe(&self, row: &Row<'_>) -> String {
+    pub(super) fn describe(&self, row: &Row<'_>) -> Message {
         let keep = match self.grade {
             Some(grade) => advise_on_keeping(grade, self.maximum, row),
-            None => "set the mark with an adjustment".to_owned(),
+            None => msg!("remark-set-mark"),
         };
         let remedy = match self.cause {
-            Cause::Grade => format!(
-                "{keep}; otherwise enter the right grade in the LMS, or clear the grade there and \
-                 add `--export-anyway overwrite`"
-            ),
-            Cause::EarlierGrade => format!("{keep}; otherwise add `--export-anyway overwrite`"),
+            Cause::Grade => msg!("remark-keep-or-correct", keep = keep),
+            Cause::EarlierGrade => msg!("remark-keep-or-overwrite", keep = keep),
             Cause::Lock | Cause::Override => {
-                format!("{keep}; otherwise undo that in Moodle, and send the grades again")
+                msg!("remark-keep-or-unlock", keep = keep)
             }
-            Cause::Withdrawal => "to send a grade all the same, add `--export-anyway overwrite`; \
-                otherwise enter a grade in the LMS, or excuse the student"
-                .to_owned(),
-            Cause::Excuse => format!("excuse the student here too, or {keep}"),
+            Cause::Withdrawal => msg!("remark-send-or-excuse"),
+            Cause::Excuse => msg!("remark-excuse-or-keep", keep = keep),
         };
-        format!("{}; {remedy}", self.describe_fact())
+        msg!("joined", first = self.describe_fact(), second = remedy)
     }
 
     /// Returns the fact alone.
-    fn describe_fact(&self) -> String {
-        let maximum = self.maximum;
+    fn describe_fact(&self) -> Message {
+        let maximum = self.maximum.to_string();
         match (self.cause, self.grade) {
             (Cause::Grade, Some(grade)) => {
-                format!("the LMS has the grade {grade:.2} of {maximum}, which somebody saved there")
+                msg!(
+                    "remark-saved-grade",
+                    grade = format!("{grade:.2}"),
+                    maximum = maximum
+                )
             }
             (Cause::EarlierGrade, _) => {
-                "the LMS shows an earlier grade from here, which a teacher may have put back".to_owned()
+                msg!("remark-earlier-grade")
             }
-            (Cause::Lock | Cause::Override, Some(grade)) => format!(
-                "Moodle's gradebook has the locked or overridden grade {grade:.2} of {maximum}"
+            (Cause::Lock | Cause::Override, Some(grade)) => msg!(
+                "remark-locked-grade",
+                grade = format!("{grade:.2}"),
+                maximum = maximum
             ),
             (Cause::Grade | Cause::Lock | Cause::Override, None) => {
-                "the grade is locked or overridden in Moodle's gradebook, and may differ from the mark"
-                    .to_owned()
+                msg!("remark-unknown-locked-grade")
             }
-            (Cause::Withdrawal, _) => WITHDRAWN.to_owned(),
-            (Cause::Excuse, _) => "excused in Canvas".to_owned(),
+            (Cause::Withdrawal, _) => msg!("remark-cleared-grade"),
+            (Cause::Excuse, _) => msg!("remark-excused-in-canvas"),
         }
     }
 }
 
 /// Says how to make the mark of `row` agree with `grade`, which the LMS has out of `maximum`.
-pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> String {
+pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> Message {
     let mark = convert_to_mark(grade, maximum, row.scale).number();
-    format!("to keep that grade, add an adjustment with `mark = {mark}`")
+    msg!("remark-keep-grade", mark = mark.to_string())
 }
 
 impl Class {

@@ -174,7 +174,7 @@ impl SentGrades {
 
         let has_unread_upload = row.student.has_concern(Concern::Failed);
         if (row.student.is_held_back || has_unread_upload) && !row.is_set_by_hand {
-            let remarks = row.student.attention.iter().map(|it| it.text.as_str());
+            let remarks = row.student.attention.iter().map(|it| it.text.text.as_str());
             return Decision::Refuse(Vec::from_iter(remarks).join("; "));
         }
 
@@ -209,10 +209,10 @@ impl SentGrades {
         }
         if let Some(obstacle) = row
             .wrong_penalty
-            .as_deref()
-            .or(participant.grading_obstacle)
+            .as_ref()
+            .or(participant.grading_obstacle.as_ref())
         {
-            return Decision::Refuse(obstacle.to_owned());
+            return Decision::Refuse(obstacle.to_string());
         }
         Decision::Send(grade)
     }
@@ -237,7 +237,7 @@ impl SentGrades {
             return None;
         }
 
-        let mut reason = dispute.describe(row);
+        let mut reason = dispute.describe(row).text;
         if let Some(remark) = row
             .attention
             .iter()

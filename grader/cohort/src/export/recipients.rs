@@ -7,7 +7,7 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 
-use super::disputes::{self, Cause, WITHDRAWN};
+use super::disputes::{self, Cause};
 use super::history::{History, LmsGrade, Standing};
 use super::{Dispute, Filled, Withheld};
 use crate::disk::sheet::{self, Sheet};
@@ -17,6 +17,8 @@ use crate::uploads::roster::{self, Line, RosterError};
 use crate::uploads::worksheet_wording::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
 use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId, escape_cell};
 use moulinette_model::exact::Exact;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 /// The most lines that one warning suggests for a student.
@@ -65,27 +67,26 @@ pub(super) enum Refusal {
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
     #[error(
-        "the LMS has the grade {old:.2}, which is not the last export, so {new:.2} is not sent; add \
-         `--export-anyway overwrite` to replace it; {advice}"
+        "{}", describe_foreign_grade(*old, *new, advice)
     )]
-    ForeignGrade { old: f64, new: f64, advice: String },
-    #[error("{WITHDRAWN}; to send a grade all the same, add `--export-anyway overwrite`")]
+    ForeignGrade { old: f64, new: f64, advice: Message },
+    #[error(
+        "{}; to send a grade all the same, add `--export-anyway overwrite`",
+        msg!("remark-cleared-grade")
+    )]
     Withdrawn,
     #[error(
-        "Moodle shows a later submission than the graded one, and that submission is late; grade a new \
-         download with this worksheet. If the files are the same, give the worksheet as `--roster` without a \
-         download to use its time, or add `--export-anyway late` to keep the earlier time"
+        "{}", msg!("remark-later-submission")
     )]
     LaterSubmission { student: StudentId },
     #[error(
-        "an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`"
+        "{}", msg!("remark-outdated-sheet")
     )]
     OutdatedSheet { student: StudentId },
     #[error("the attempt was reopened and is still empty; a grade could use it up")]
     Reopened,
     #[error(
-        "the attempt of another member of the group was reopened, and a grade could use it up; export again \
-         once the group has handed in"
+        "{}", msg!("remark-group-reopened")
     )]
     GroupReopened { student: StudentId },
     #[error("it is locked in Moodle")]
@@ -97,6 +98,16 @@ pub(super) enum Refusal {
          worksheet as `--roster`"
     )]
     OtherGroup { group: String },
+}
+
+/// Says that the grade `old` in the LMS keeps the grade `new` from being sent.
+fn describe_foreign_grade(old: f64, new: f64, advice: &Message) -> Message {
+    msg!(
+        "remark-foreign-grade",
+        old = format!("{old:.2}"),
+        new = format!("{new:.2}"),
+        advice = advice.clone()
+    )
 }
 
 /// Says why a mark is left out of an export for the reason `kind`, and what the instructor can do
@@ -336,7 +347,7 @@ impl Table {
         format!(
             "{} has a mark but no row{suggestion}: {}; give their `email` or `lms_id` in the roster",
             student.label(),
-            failure.doubt
+            failure.doubt.describe()
         )
     }
 }
@@ -370,7 +381,7 @@ pub(super) fn choose_row<'a>(
     };
     if row.mark.is_none() {
         return Err(Refusal::NoMark {
-            reason: row.reason.clone(),
+            reason: row.reason.to_string(),
         });
     }
 
@@ -396,7 +407,7 @@ pub(super) fn require_decided(row: &Row<'_>) -> Result<(), Refusal> {
     let mut remarks = row.attention.iter();
     match remarks.find(|remark| remark.concern == Concern::Decision) {
         Some(remark) => Err(Refusal::Undecided {
-            remark: remark.text.clone(),
+            remark: remark.text.to_string(),
         }),
         None => Ok(()),
     }
@@ -437,27 +448,28 @@ impl Recipients<'_> {
             let dispute = self.disputes[line].as_ref();
 
             // The refusal of a teacher's grade says more than its dispute does.
-            let student = match (recipient, dispute) {
-                (Err(Refusal::ForeignGrade { .. }), Some(dispute))
+            let refusal = match (recipient, dispute) {
+                (Err(Refusal::ForeignGrade { old, new, advice }), Some(dispute))
                     if dispute.cause == Cause::Grade =>
                 {
-                    Some(&dispute.student)
+                    Some((&dispute.student, describe_foreign_grade(*old, *new, advice)))
                 }
-                (
-                    Err(
-                        Refusal::OutdatedSheet { student }
-                        | Refusal::GroupReopened { student }
-                        | Refusal::LaterSubmission { student },
-                    ),
-                    _,
-                ) => Some(student),
+                (Err(Refusal::OutdatedSheet { student }), _) => {
+                    Some((student, msg!("remark-outdated-sheet")))
+                }
+                (Err(Refusal::GroupReopened { student }), _) => {
+                    Some((student, msg!("remark-group-reopened")))
+                }
+                (Err(Refusal::LaterSubmission { student }), _) => {
+                    Some((student, msg!("remark-later-submission")))
+                }
                 _ => None,
             };
 
-            if let Err(refusal) = recipient
-                && let Some(index) = rows.iter().position(|row| Some(&row.student.id) == student)
+            if let Some((student, text)) = refusal
+                && let Some(index) = rows.iter().position(|row| row.student.id == *student)
             {
-                let remark = Attention::new(Concern::Conflict, refusal.to_string());
+                let remark = Attention::new(Concern::Conflict, text);
                 remarks.push((index, remark));
             } else if let Some(dispute) = dispute {
                 remarks.extend(dispute.review(rows));

@@ -8,6 +8,7 @@ use super::*;
 use crate::uploads::matching;
 use crate::uploads::matching::tests::{roster, upload};
 use crate::{Platform, Row, Status, Student, Upload};
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 mod rounds;
@@ -36,19 +37,15 @@ pub(crate) fn rows<'a>(students: &'a [Student], marks: &[f64]) -> Vec<Row<'a>> {
     let mut rows = Vec::new();
     for student in students {
         let Some(attempt) = student.attempts.last() else {
-            rows.push(Row::unmarked(
-                student,
-                Status::Absent,
-                "no upload".to_owned(),
-            ));
+            rows.push(Row::unmarked(student, Status::Absent, "no upload".into()));
             continue;
         };
         rows.push(match marks.get(attempt.upload) {
             Some(&mark) => Row {
                 mark: Some(Points::rounded(mark)),
-                ..Row::unmarked(student, Status::Graded, String::new())
+                ..Row::unmarked(student, Status::Graded, Message::default())
             },
-            None => Row::unmarked(student, Status::Failed, "disk full".to_owned()),
+            None => Row::unmarked(student, Status::Failed, "disk full".into()),
         });
     }
     rows

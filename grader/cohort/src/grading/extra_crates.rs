@@ -12,6 +12,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_course::manifest::table_at;
 use moulinette_model::crates::{CrateRequest, RequestKind};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_score::scorecard::Scorecard;
 
 /// Missing crates, each with the exercise that lacks it.
@@ -76,26 +77,25 @@ pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Attention> {
 }
 
 fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Attention> {
+    let id = id.as_str();
     let problem = match request.kind() {
-        RequestKind::Crate => "needs a crate that the course lacks",
-        RequestKind::Folder => "needs a folder that the upload lacks",
-        RequestKind::OtherSource => "needs something that is not from crates.io",
-        RequestKind::Excluded => "has a shared crate that needs one of its `excluded_crates`",
-        RequestKind::Edition => "has another edition than the course, and no test compiles",
+        RequestKind::Crate => msg!("remark-crate", id = id),
+        RequestKind::Folder => msg!("remark-folder", id = id),
+        RequestKind::OtherSource => msg!("remark-source", id = id),
+        RequestKind::Excluded => msg!("remark-excluded-crate", id = id),
+        RequestKind::Edition => msg!("remark-edition", id = id),
         RequestKind::LaterRelease => return None,
     };
 
-    let refuse = format!("`--refuse-crate {request}`");
+    let option = format!("`--refuse-crate {request}`");
     let step = if request.is_from_registry() {
         let name = request.name_to_allow();
-        format!("give `cohort` the option `--allow-crate {name}` or {refuse}")
+        msg!("remark-allow-crate", name = name, option = option)
     } else {
-        format!("wait for another upload, or give `cohort` the option {refuse}")
+        msg!("remark-refuse-crate", option = option)
     };
-    Some(Attention::new(
-        Concern::Provisional,
-        format!("{id} {problem}; {step}"),
-    ))
+    let text = msg!("joined", first = problem, second = step);
+    Some(Attention::new(Concern::Provisional, text))
 }
 
 /// Returns the text of the `manifest` of an exercise's extra crates, with `request` added. A crate

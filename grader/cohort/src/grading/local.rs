@@ -14,6 +14,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{BuildPhase, Grader, Request};
 use moulinette_engine::run::RunError;
 use moulinette_host::signals;
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::skipped_budgets;
 use moulinette_submission::load::LoadOutcome;
@@ -254,7 +255,7 @@ impl Class {
     async fn grade_one(&self, upload: &Upload, grader: &Grader, catalog: &Arc<Catalog>) -> Record {
         let submission = match self.submission(&upload.key) {
             Ok(submission) => submission,
-            Err(error) => return Record::Failed(error.to_string()),
+            Err(error) => return Record::Failed(error.to_string().into()),
         };
         let request = Request {
             loaded: Some(Arc::new(submission)),
@@ -265,8 +266,8 @@ impl Class {
         let run = AssertUnwindSafe(grader.run(catalog, &request));
         match run.catch_unwind().await {
             Ok(Ok(grading)) => Record::Graded(Box::new(grading)),
-            Ok(Err(error)) => Record::Failed(error.to_string()),
-            Err(_panic) => Record::Failed(crate::PANICKED.to_owned()),
+            Ok(Err(error)) => Record::Failed(error.to_string().into()),
+            Err(_panic) => Record::Failed(msg!("remark-panicked")),
         }
     }
 }

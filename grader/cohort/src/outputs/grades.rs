@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
+use csv::StringRecord;
 use jiff::tz::TimeZone;
 
 use crate::{Row, Status, Upload, escape_cell};
@@ -48,7 +49,7 @@ pub(super) fn exercise_columns(exercises: usize) -> Range<usize> {
 }
 
 /// Returns the type of each column of `header`, which has columns for this number of `exercises`.
-pub(super) fn list_cell_types(header: &csv::StringRecord, exercises: usize) -> Vec<CellType> {
+pub(super) fn list_cell_types(header: &StringRecord, exercises: usize) -> Vec<CellType> {
     let exercise_columns = exercise_columns(exercises);
 
     let mut types = Vec::new();
@@ -72,19 +73,20 @@ pub(crate) fn writer() -> csv::Writer<Vec<u8>> {
 /// Returns two cells for the student: `attention`, with the kinds of attention, and `notes`, with
 /// their texts.
 fn attention_cells(row: &Row<'_>) -> [String; 2] {
-    let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
+    let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.text.as_str()));
     [row.list_concerns(), notes.join("; ")]
 }
 
-/// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
+/// Returns the header and a line for each of `rows`, in English and without escapes. There is a
+/// column for each of `exercises`, and times are in `zone`.
 ///
 /// While hand marks are awaited, the column `automatic_part` is added. It comes last, so that the
 /// other columns keep their positions.
-pub(crate) fn render(
+pub(super) fn tabulate(
     rows: &[Row<'_>],
     exercises: &[ExerciseId],
     zone: &TimeZone,
-) -> io::Result<Vec<u8>> {
+) -> (StringRecord, Vec<StringRecord>) {
     let mut header = Vec::from(COLUMNS_BEFORE_EXERCISES);
     header.extend(exercises.iter().map(ExerciseId::as_str));
     header.extend(COLUMNS_AFTER_EXERCISES);
@@ -93,14 +95,29 @@ pub(crate) fn render(
         header.push("automatic_part");
     }
 
-    let mut csv = writer();
-    csv.write_record(header)?;
+    let mut lines = Vec::new();
     for row in rows {
         let mut cells = cells(row, exercises, zone);
         if has_automatic_parts {
             cells.push(mark_cell(row.automatic_part));
         }
-        csv.write_record(cells.iter().map(|cell| escape_cell(cell)))?;
+        lines.push(StringRecord::from(cells));
+    }
+    (StringRecord::from(header), lines)
+}
+
+/// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
+pub(crate) fn render(
+    rows: &[Row<'_>],
+    exercises: &[ExerciseId],
+    zone: &TimeZone,
+) -> io::Result<Vec<u8>> {
+    let (header, lines) = tabulate(rows, exercises, zone);
+
+    let mut csv = writer();
+    csv.write_record(&header)?;
+    for line in &lines {
+        csv.write_record(line.iter().map(escape_cell))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
 }

@@ -9,7 +9,7 @@ use maud::html;
 use crate::disk::ledger::Writer;
 use crate::scoring::entry::{Entry, Scorer};
 use crate::{Attempt, AttentionList, Class, ClassState, Concern};
-use moulinette_model::locale::{self, Language, tr, translate_remark};
+use moulinette_model::locale::{self, tr, translate_stored};
 use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, layout};
 use moulinette_report::markup::prose;
@@ -29,7 +29,7 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
         id: student.id.to_string(),
         name: student.name_or_id().to_owned(),
         report: student.report_path(),
-        note: translate_remark(&row.reason, language),
+        note: locale::with(language, || translate_stored(&row.reason)),
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
@@ -70,7 +70,7 @@ pub(crate) fn render(
             write_similarity_placeholder(&class.dir.join(SIMILARITY_FOLDER))?;
         }
 
-        page.attention = list_attention(attention, class.state.language);
+        page.attention = list_attention(attention);
         page.assignment = name_assignment(&class.state);
         Ok(page.render(&similarity))
     })
@@ -107,13 +107,13 @@ fn name_assignment(state: &ClassState) -> String {
     ids.join(", ")
 }
 
-/// Returns the list of what needs attention, as a page shows it.
-fn list_attention(attention: &AttentionList<'_>, language: Language) -> Vec<class::Attention> {
+/// Returns the list of what needs attention, in the current language.
+fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
     let mut items = Vec::new();
     for (item, students) in attention {
         items.push(class::Attention {
             kind: name_concern(item.concern),
-            text: translate_remark(&item.text, language),
+            text: translate_stored(&item.text),
             students: students
                 .iter()
                 .map(|student| student.id.to_string())

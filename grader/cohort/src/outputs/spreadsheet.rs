@@ -1,4 +1,4 @@
-//! `grades.ods`: a copy of `grades.csv` as an OpenDocument spreadsheet (ODF 1.2, parts 1 and 3).
+//! `grades.ods`: the table of `grades.csv` as an OpenDocument spreadsheet (ODF 1.2, parts 1 and 3).
 //!
 //! No CSV file opens rightly in a French LibreOffice (7.4): `7.47` stays text, and the ID `00123`
 //! becomes 123, even in quotes. A spreadsheet states the type of each cell.
@@ -6,38 +6,118 @@
 use std::io::{self, Cursor, Write};
 
 use csv::StringRecord;
+use jiff::tz::TimeZone;
 use maud::{Markup, PreEscaped, html};
 use zip::write::SimpleFileOptions;
-use zip::{CompressionMethod, DateTime, ZipWriter};
+use zip::{CompressionMethod, DateTime, ZipArchive, ZipWriter};
 
-use super::grades::{CellType, exercise_columns, list_cell_types};
-use moulinette_model::locale::{self, tr, translate_remark};
+use super::grades::{CellType, exercise_columns, list_cell_types, tabulate};
+use crate::Row;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::{tr, translate_stored};
 
 const MEDIA_TYPE: &str = "application/vnd.oasis.opendocument.spreadsheet";
 const DECLARATION: PreEscaped<&str> = PreEscaped(r#"<?xml version="1.0" encoding="UTF-8"?>"#);
 /// The most characters that a column is made wide enough for.
 const MAX_COLUMN_CHARS: usize = 40;
 
-/// Converts the contents of `grades.csv`, which has columns for this number of `exercises`. The
-/// result is in the current language. The same contents give the same bytes.
-pub(super) fn convert(grades: &[u8], exercises: usize) -> io::Result<Vec<u8>> {
-    let mut reader = csv::Reader::from_reader(grades);
-    let header = reader.headers()?.clone();
-    let types = list_cell_types(&header, exercises);
+/// The cells of the spreadsheet.
+struct Sheet {
+    header: StringRecord,
+    types: Vec<CellType>,
+    lines: Vec<StringRecord>,
+}
 
-    let mut lines = Vec::new();
-    for line in reader.records() {
-        lines.push(translate_line(&line?, &header, &types));
+impl Sheet {
+    fn new(rows: &[Row<'_>], exercises: &[ExerciseId], zone: &TimeZone) -> Self {
+        let (header, english_lines) = tabulate(rows, exercises, zone);
+        let types = list_cell_types(&header, exercises.len());
+
+        let mut lines = Vec::new();
+        for (row, line) in rows.iter().zip(&english_lines) {
+            lines.push(translate_line(row, line, &header, &types));
+        }
+        Self {
+            header: translate_header(&header, exercises.len()),
+            types,
+            lines,
+        }
     }
-    let header = translate_header(&header, exercises);
+}
 
+/// Returns the spreadsheet in the current language, with a column for each of `exercises` and times
+/// in `zone`. The same rows give the same bytes.
+pub(super) fn render(
+    rows: &[Row<'_>],
+    exercises: &[ExerciseId],
+    zone: &TimeZone,
+) -> io::Result<Vec<u8>> {
+    pack(&Sheet::new(rows, exercises, zone))
+}
+
+/// Returns the `old` spreadsheet, in which `rows` replace their students' lines. This saves scoring
+/// the other students. Returns `None` if `old` lacks a line or a column.
+pub(super) fn replace_lines(
+    old: &[u8],
+    rows: &[Row<'_>],
+    exercises: &[ExerciseId],
+    zone: &TimeZone,
+) -> Option<Vec<u8>> {
+    let (header, mut lines) = unpack(old)?;
+    let new = Sheet::new(rows, exercises, zone);
+
+    // Only the last column, `automatic_part`, comes and goes.
+    if new.header.len() > header.len() {
+        return None;
+    }
+    let mut types = new.types;
+    types.resize(header.len(), CellType::Mark);
+
+    for mut line in new.lines {
+        if line.len() < header.len() {
+            line.push_field("");
+        }
+        let replaced = lines.iter_mut().find(|it| it.get(0) == line.get(0))?;
+        *replaced = line;
+    }
+    pack(&Sheet {
+        header,
+        types,
+        lines,
+    })
+    .ok()
+}
+
+/// Returns the header and the lines of a file that [`pack`] has written, and nobody has edited.
+fn unpack(bytes: &[u8]) -> Option<(StringRecord, Vec<StringRecord>)> {
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
+    let xml = io::read_to_string(archive.by_name("content.xml").ok()?).ok()?;
+
+    let mut lines = xml.split("<table:table-row>").skip(1).map(|row| {
+        let cells = row.split("<table:table-cell").skip(1);
+        StringRecord::from_iter(cells.map(read_cell))
+    });
+    Some((lines.next()?, lines.collect()))
+}
+
+/// Returns the text in the `xml` of a [`cell`].
+fn read_cell(xml: &str) -> String {
+    let paragraph = xml.split("<text:p>").nth(1).unwrap_or_default();
+    let text = paragraph.split('<').next().unwrap_or_default();
+    text.replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&quot;", "\"")
+        .replace("&amp;", "&")
+}
+
+fn pack(sheet: &Sheet) -> io::Result<Vec<u8>> {
     // The media type must come first, and must not be compressed.
     let files = [
         ("mimetype", MEDIA_TYPE.to_owned()),
         ("META-INF/manifest.xml", manifest().into_string()),
         (
             "content.xml",
-            content(&header, &lines, &types).into_string(),
+            content(&sheet.header, &sheet.lines, &sheet.types).into_string(),
         ),
     ];
     let options = SimpleFileOptions::default()
@@ -64,8 +144,14 @@ fn translate_header(header: &StringRecord, exercises: usize) -> StringRecord {
     translated
 }
 
-/// Translates the cells that hold the program's own words. `header` is that of `grades.csv`.
-fn translate_line(line: &StringRecord, header: &StringRecord, types: &[CellType]) -> StringRecord {
+/// Translates the cells that hold the program's own words. `line` is the English line of `row`,
+/// and `header` is that of `grades.csv`.
+fn translate_line(
+    row: &Row<'_>,
+    line: &StringRecord,
+    header: &StringRecord,
+    types: &[CellType],
+) -> StringRecord {
     let mut translated = StringRecord::new();
     for ((text, title), kind) in line.iter().zip(header).zip(types) {
         let text = match (kind, title) {
@@ -74,7 +160,12 @@ fn translate_line(line: &StringRecord, header: &StringRecord, types: &[CellType]
                 let concerns = text.split_whitespace();
                 Vec::from_iter(concerns.map(|it| tr!("class-concern", kind = it))).join(", ")
             }
-            (CellType::Text, "notes") => translate_remark(text, locale::current()),
+            (CellType::Text, "notes") => {
+                let notes = row.attention.iter().map(|it| translate_stored(&it.text));
+                let joined =
+                    notes.reduce(|first, second| tr!("joined", first = first, second = second));
+                joined.unwrap_or_default()
+            }
             _ => text.to_owned(),
         };
         translated.push_field(&text);
@@ -143,8 +234,9 @@ fn styles(header: &StringRecord, lines: &[StringRecord]) -> Markup {
 }
 
 fn cell(text: &str, kind: CellType) -> Markup {
-    // XML has no way to write these two characters, and `grades.csv` has no control characters.
+    // XML has no way to write these two characters, nor most control characters.
     let text = text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
+    let text = text.replace(char::is_control, " ");
     let style = (kind == CellType::Mark).then_some("mark");
 
     html! {
@@ -163,42 +255,98 @@ fn cell(text: &str, kind: CellType) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Attention, Concern, Status, Student, StudentId};
+    use moulinette_model::locale::{self, Language, msg};
+    use moulinette_model::message::Message;
+    use moulinette_model::points::Points;
 
-    #[test]
-    fn marks_are_numbers_and_ids_are_text() {
-        let grades = "\u{feff}id,name,email,team,status,mark,mark_at_most,letter,passed,name,\
-            submitted_at,days_late,attempt,attempts,upload,attention,notes\n\
-            00123,Zoé <Example>,,7,graded,7.50,,F,false,7.47,,2,1,1,00123,,\n";
+    /// The only exercise is named like another column.
+    fn exercises() -> [ExerciseId; 1] {
+        ["notes".parse().unwrap()]
+    }
 
-        let bytes = convert(grades.as_bytes(), 1).unwrap();
+    fn student(id: &str) -> Student {
+        Student {
+            id: StudentId::new(id),
+            name: "Zoé <Example> \"&lt;\"".to_owned(),
+            team: "-A".to_owned(),
+            ..Student::default()
+        }
+    }
 
-        let mut archive = zip::ZipArchive::new(Cursor::new(&bytes)).unwrap();
-        let xml = io::read_to_string(archive.by_name("content.xml").unwrap()).unwrap();
-        let numbers = xml.split("office:value=\"").skip(1);
-        let numbers = Vec::from_iter(numbers.map(|it| it.split('"').next().unwrap()));
-        assert_eq!(numbers, ["7.50", "7.47", "2", "1", "1"]);
-        assert!(xml.contains(">00123<") && xml.contains(">Zoé &lt;Example&gt;<"));
-        assert_eq!(bytes, convert(grades.as_bytes(), 1).unwrap());
+    fn graded(student: &Student) -> Row<'_> {
+        Row {
+            mark: Some(Points::FULL),
+            passed: Some(false),
+            exercises: exercises().map(|id| (id, Points::ZERO)).into(),
+            attempt: Some(1),
+            ..Row::unmarked(student, Status::Graded, Message::default())
+        }
+    }
+
+    fn in_french(rows: &[Row<'_>]) -> Vec<u8> {
+        locale::with(Language::French, || {
+            render(rows, &exercises(), &TimeZone::UTC)
+        })
+        .unwrap()
     }
 
     #[test]
-    fn only_the_programs_words_are_translated() {
-        let grades = "id,name,email,team,status,mark,mark_at_most,letter,passed,notes,\
-            submitted_at,days_late,attempt,attempts,upload,attention,notes\n\
-            empty,,,,graded,7.50,,F,false,7.47,,,,1,,capped time,no upload\n";
+    fn marks_are_numbers_and_ids_are_text() {
+        let student = student("00123");
+        let bytes = in_french(&[graded(&student)]);
 
-        let french = locale::Language::French;
-        let bytes = locale::with(french, || convert(grades.as_bytes(), 1)).unwrap();
-
-        let mut archive = zip::ZipArchive::new(Cursor::new(&bytes)).unwrap();
+        let mut archive = ZipArchive::new(Cursor::new(&bytes)).unwrap();
         let xml = io::read_to_string(archive.by_name("content.xml").unwrap()).unwrap();
-        let cells = xml.split("<text:p>").skip(1);
-        let cells = Vec::from_iter(cells.map(|it| it.split('<').next().unwrap()));
+        let numbers = xml.split("office:value=\"").skip(1);
+        let numbers = Vec::from_iter(numbers.map(|it| it.split('"').next().unwrap()));
+        assert_eq!(numbers, ["100.00", "0.00", "1", "0"]);
+        assert!(xml.contains(">00123<") && xml.contains(">Zoé &lt;Example&gt; "));
+        assert_eq!(bytes, in_french(&[graded(&student)]));
+    }
+
+    #[test]
+    fn only_the_programs_words_are_translated_and_no_cell_is_escaped() {
+        let student = student("empty");
+        let mut row = graded(&student);
+        row.attention = vec![
+            Attention::new(Concern::Capped, Message::from("no\u{1}upload")),
+            Attention::new(Concern::Time, msg!("remark-absent")),
+        ];
+
+        let (header, lines) = unpack(&in_french(&[row])).unwrap();
+
         assert_eq!(
-            cells.join("|"),
+            Vec::from_iter(&header).join("|"),
             "identifiant|nom|courriel|équipe|état|note|note au plus|lettre|validé|notes|rendu le|\
-             jours de retard|tentative|tentatives|dépôt|à examiner|remarques|\
-             empty|noté|7.50|F|non|7.47|1|plafonné, date|aucun dépôt"
+             jours de retard|tentative|tentatives|dépôt|à examiner|remarques"
         );
+        assert_eq!(
+            Vec::from_iter(&lines[0]).join("|"),
+            "empty|Zoé <Example> \"&lt;\"||-A|noté|100.00|||non|0.00|||1|0||plafonné, date|\
+             no upload ; aucun dépôt"
+        );
+    }
+
+    #[test]
+    fn replacing_a_line_gives_the_spreadsheet_of_the_whole_class() {
+        let [ada, bob, cy] = ["ada", "bob", "cy"].map(student);
+        let absent = Row::unmarked(&ada, Status::Absent, Message::default());
+        let awaiting = Row {
+            automatic_part: Some(Points::FULL),
+            ..graded(&bob)
+        };
+        let old = in_french(&[absent, awaiting.clone()]);
+        let replace = |row| {
+            locale::with(Language::French, || {
+                replace_lines(&old, &[row], &exercises(), &TimeZone::UTC)
+            })
+        };
+
+        assert_eq!(
+            replace(graded(&ada)),
+            Some(in_french(&[graded(&ada), awaiting]))
+        );
+        assert_eq!(replace(graded(&cy)), None);
     }
 }

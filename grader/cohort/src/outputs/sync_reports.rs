@@ -145,7 +145,12 @@ impl<'a> Reports<'a> {
         let submitted_at = upload.found.submitted_at;
 
         if let Some(reason) = &upload.error {
-            let text = || tr!("upload-unreadable", reason = reason);
+            let text = || {
+                tr!(
+                    "upload-unreadable",
+                    reason = locale::translate_stored(reason)
+                )
+            };
             return Ok(Some(self.render_notice(submitted_at, text)));
         }
 

@@ -5,9 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::attention::{Separator, join};
 use crate::grading::extra_crates::ask_about_crates;
 use crate::{Attention, Class, Concern, Outcome, Status, Student};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::repetition::RepetitionCause;
@@ -41,7 +43,7 @@ pub struct Row<'a> {
     /// The phase that grading reached.
     pub(crate) status: Status,
     /// The explanation of the status, which is empty for the status `graded`.
-    pub(crate) reason: String,
+    pub(crate) reason: Message,
     /// The scale of the marks.
     pub(crate) scale: Scale,
     /// The lowest passing mark on the course's scale.
@@ -66,7 +68,7 @@ pub struct Row<'a> {
     /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
     /// The reason why Moodle's own late penalty would be wrong for this mark, with its remedy.
-    pub(crate) wrong_penalty: Option<String>,
+    pub(crate) wrong_penalty: Option<Message>,
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Attention>,
 }
@@ -74,7 +76,7 @@ pub struct Row<'a> {
 impl<'a> Row<'a> {
     /// Returns the line in the table of grades for a student who has no mark. `reason` explains the
     /// `status`.
-    pub(crate) fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+    pub(crate) fn unmarked(student: &'a Student, status: Status, reason: Message) -> Self {
         Self {
             student,
             status,
@@ -102,7 +104,7 @@ impl<'a> Row<'a> {
             mark: outcome.marks.overall,
             scale: rules.scale,
             pass_mark: rules.scale.threshold(rules.pass_mark),
-            ..Self::unmarked(student, outcome.status, String::new())
+            ..Self::unmarked(student, outcome.status, Message::default())
         }
     }
 
@@ -165,7 +167,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+    fn unmarked(student: &'a Student, status: Status, reason: Message) -> Self {
         let row = Row::unmarked(student, status, reason);
         Self { row, card: None }
     }
@@ -212,16 +214,16 @@ impl<'a> Entry<'a> {
 
 /// Returns the status of a student who has this scorecard, and an explanation of the status for the
 /// instructor. The explanation is empty for the status `graded`.
-fn status_of(card: &Scorecard) -> (Status, String) {
+fn status_of(card: &Scorecard) -> (Status, Message) {
     let is_empty = card
         .exercises
         .iter()
         .all(|exercise| exercise.state == State::Missing);
     if is_empty {
         // The scorecard's notes, if there are any, say why no exercise was found in the upload.
-        let notes = Message::join(&card.notes, "; ");
-        let reason = if notes.is_empty() {
-            "the upload has none of the exercises; check that it is for this assignment".to_owned()
+        let notes = join(&card.notes, Separator::Semicolon);
+        let reason = if notes.text.is_empty() {
+            msg!("remark-empty")
         } else {
             notes
         };
@@ -233,36 +235,28 @@ fn status_of(card: &Scorecard) -> (Status, String) {
     }
 
     if let Some(message) = card.list_low_limits().first() {
-        return (Status::Provisional, message.text.clone());
+        return (Status::Provisional, Message::clone(message));
     }
 
     // An unsteady check gave different verdicts when it was repeated.
     if let Some(check) = unsteady_check(card) {
-        let reason = format!(
-            "{check} both failed and passed without a fault of the host, so the mark is a range; \
-             look for code that depends on timing or chance before you grade again"
-        );
+        let reason = msg!("remark-unsteady", check = check);
         return (Status::Provisional, reason);
     }
     if card.has_inconclusive_check() {
-        let reason =
-            "a check was inconclusive, so the mark is a range; the next grading tries it again";
-        return (Status::Provisional, reason.to_owned());
-    }
-    if let Some(exercise) = card.exercises.iter().find(|it| it.awaits_completion()) {
-        let reason = format!(
-            "{} lacks the declarations of its completion, so the mark is a range; ask for a new \
-             upload, or give `rescore` the option `--require-completions` to make the lower bound final",
-            exercise.id
-        );
+        let reason = msg!("remark-inconclusive");
         return (Status::Provisional, reason);
     }
-    (Status::Graded, String::new())
+    if let Some(exercise) = card.exercises.iter().find(|it| it.awaits_completion()) {
+        let reason = msg!("remark-completion", id = exercise.id.as_str());
+        return (Status::Provisional, reason);
+    }
+    (Status::Graded, Message::default())
 }
 
 /// Names the first check that is inconclusive because it both failed and passed when it was run
 /// again, without a known cause.
-fn unsteady_check(card: &Scorecard) -> Option<String> {
+fn unsteady_check(card: &Scorecard) -> Option<Message> {
     for exercise in &card.exercises {
         let Some(exercise_timing) = card.timing.exercises.get(&exercise.id) else {
             continue;
@@ -276,7 +270,11 @@ fn unsteady_check(card: &Scorecard) -> Option<String> {
             let mut repetitions = timing.repetitions.iter();
             let has_unknown_cause = repetitions.any(|run| run.cause == RepetitionCause::Unknown);
             if check.verdict == Verdict::Inconclusive && has_unknown_cause {
-                return Some(format!("`{}` of {}", check.id, exercise.id));
+                return Some(msg!(
+                    "remark-check-of",
+                    check = check.id.to_string(),
+                    id = exercise.id.as_str()
+                ));
             }
         }
     }

@@ -11,6 +11,8 @@ use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::{
     BROKEN_PROGRAM, CHANGED_SIGNATURE, MISPLACED_ENTRY, UNCHANGED_STARTER, UNPLACED_FILE, Verdict,
@@ -62,7 +64,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     }
 
     if scorer.class.state.unlisted.contains(&student.id) {
-        let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
+        let text = msg!("remark-unlisted");
         items.push(Attention::new(Concern::Roster, text));
     }
 
@@ -127,9 +129,10 @@ pub(crate) fn review_forgotten_assignment(
     let example = graded.find(|id| !assignment.exercises.contains(id))?;
 
     let name = &assignment.name;
-    let text = format!(
-        "no upload has an exercise outside `{name}`, but others such as {example} count as 0; \
-         to grade only that assignment, add `--assignment {name} --confirm`"
+    let text = msg!(
+        "remark-forgotten-assignment",
+        name = name.as_str(),
+        id = example.as_str()
     );
     Some(Attention::new(Concern::Empty, text))
 }
@@ -140,10 +143,7 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let mut items = Vec::new();
 
     if !state.ignored_paths.is_empty() {
-        let text = format!(
-            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
-            state.ignored_paths.join(", ")
-        );
+        let text = msg!("remark-not-uploads", text = state.ignored_paths.join(", "));
         items.push(Attention::new(Concern::Ignored, text));
     }
 
@@ -152,11 +152,7 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let lacking = state.lacking_exercises(&catalog.rules);
     if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
-        let text = format!(
-            "the course now also has {}, which this class leaves out; when you next grade it, name the \
-             exercises that count with `--exercise`",
-            ids.join(", ")
-        );
+        let text = msg!("remark-new-exercises", ids = ids.join(", "));
         items.push(Attention::new(Concern::Ignored, text));
     }
 
@@ -165,29 +161,26 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
         .iter()
         .any(|student| student.extension_days > 0 || student.due.is_some());
     if has_extensions && !has_due_date(catalog) {
-        let text = "extensions have no effect, because course.toml sets no due date";
+        let text = msg!("remark-no-due-date");
         items.push(Attention::new(Concern::Ignored, text));
     }
 
     for student in &state.removed {
         if is_in_latest_input(state, student) {
             let id = &student.id;
-            let text = format!(
-                "{id} was removed, but is in the latest download or roster; `--reinstate {id}` undoes that"
-            );
+            let text = msg!("remark-removed", id = id.as_str());
             items.push(Attention::new(Concern::Ignored, text));
         }
     }
 
     if let Some(roster) = &state.roster {
         for warning in &roster.warnings {
-            items.push(Attention::new(Concern::Roster, warning));
+            items.push(Attention::new(Concern::Roster, warning.clone()));
         }
     }
 
     if state.platform == Platform::Classroom50 {
-        let text = "the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in \
-                    a roster replaces them";
+        let text = msg!("remark-commit-dates");
         items.push(Attention::new(Concern::Time, text));
     }
     items
@@ -217,9 +210,10 @@ fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
         .students
         .iter()
         .find(|other| other.team == student.team && state.unlisted.contains(&other.id))?;
-    let text = format!(
-        "{} is missing from the latest roster, but still counts as a member of team {}",
-        former.id, student.team
+    let text = msg!(
+        "remark-former-member",
+        id = former.id.as_str(),
+        text = student.team.as_str()
     );
     Some(Attention::new(Concern::Roster, text))
 }
@@ -231,23 +225,21 @@ fn review_early_files(row: &Row<'_>) -> Option<Attention> {
         return None;
     }
 
-    let text = "the submission was saved after the due date, but its files are older; if the work \
-                was on time, grant an extension in Moodle";
+    let text = msg!("remark-early-files");
     Some(Attention::new(Concern::Time, text))
 }
 
 /// Returns the reason why the mark of `row` must not get Moodle's own late penalty, if sending the
 /// mark would bring that penalty.
-fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<String> {
+fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Message> {
     let late_save = row.student.moodle_penalty?.late_save?;
     row.mark?;
 
     let counted = row.attempt.map(|number| row.student.attempt(number));
     let problem = if counted.and_then(|attempt| attempt.submitted_at) < Some(late_save) {
-        "Moodle's late penalty would go by the date on which the latest attempt was opened or \
-         saved, and not by the work that counts"
+        msg!("remark-penalty-by-other-date")
     } else if row.days_late == 0 && has_due_date(catalog) {
-        "the work is on time for the course, but Moodle would deduct its late penalty"
+        msg!("remark-penalty-on-time")
     } else {
         return None;
     };
@@ -255,9 +247,7 @@ fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<String> {
     // Moodle's form for extensions has no seconds.
     let next_minute = dates::round_to_minute(late_save, RoundMode::Ceil);
     let date = dates::show(next_minute, &catalog.rules.time_zone);
-    Some(format!(
-        "{problem}; grant an extension until {date}, or enter the grade in Moodle's gradebook"
-    ))
+    Some(msg!("remark-wrong-penalty", problem = problem, date = date))
 }
 
 /// Returns a remark if a wrong penalty keeps the student from getting a first grade.
@@ -267,7 +257,7 @@ fn review_penalty(row: &Row<'_>) -> Option<Attention> {
     }
     Some(Attention::new(
         Concern::Attempts,
-        row.wrong_penalty.as_deref()?,
+        row.wrong_penalty.clone()?,
     ))
 }
 
@@ -286,7 +276,7 @@ fn review_status(row: &Row<'_>) -> Option<Attention> {
         Status::Failed => Concern::Failed,
         Status::Conflict => Concern::Conflict,
     };
-    Some(Attention::new(concern, &row.reason))
+    Some(Attention::new(concern, row.reason.clone()))
 }
 
 /// Returns a remark for the instructor if `exercise` was not compiled because it breaks the policy.
@@ -298,10 +288,14 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         let reason = exercise
             .findings
             .first()
-            .map_or("", |finding| finding.message.text.as_str());
+            .map(|finding| finding.message.clone());
         return Some(Attention::new(
             Concern::Refused,
-            format!("{id} was not compiled: {reason}"),
+            msg!(
+                "remark-refused",
+                id = id.as_str(),
+                text = reason.unwrap_or_default()
+            ),
         ));
     }
 
@@ -317,7 +311,11 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         .find(|finding| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()))?;
     Some(Attention::new(
         Concern::Ignored,
-        format!("{id}: {}", misplaced.message.text),
+        msg!(
+            "labelled",
+            label = id.as_str(),
+            text = misplaced.message.clone()
+        ),
     ))
 }
 
@@ -330,27 +328,34 @@ fn review_compilation(exercise: &ExerciseScore) -> Option<Attention> {
     }
 
     let tests = Vec::from_iter(exercise.checks.iter().filter(|it| it.id.kind().is_test()));
-    let problem = if let Some(error) = exercise.errors.first() {
-        let outcome = match exercise.state {
-            State::Graded => "was graded without the code that does not compile",
-            _ => "does not compile",
-        };
-        format!(
-            "{outcome}: {}:{}: {}",
-            error.file, error.line, error.message
-        )
+    let id = exercise.id.as_str();
+    let mut text = if let Some(error) = exercise.errors.first() {
+        let error = format!("{}:{}: {}", error.file, error.line, error.message);
+        match exercise.state {
+            State::Graded => msg!("remark-partly-graded", id = id, text = error),
+            _ => msg!("remark-uncompiled", id = id, text = error),
+        }
     } else if let Some(finding) = find(BROKEN_PROGRAM) {
-        format!("compiles in part: {}", finding.message.text)
+        msg!(
+            "remark-partly-compiled",
+            id = id,
+            text = finding.message.clone()
+        )
     } else if tests.iter().all(|it| it.verdict == Verdict::NotCompiled) {
-        format!("compiles with no test: {}", tests.first()?.detail)
+        msg!(
+            "remark-no-test",
+            id = id,
+            text = tests.first()?.detail.clone()
+        )
     } else {
         return None;
     };
 
-    let mut text = format!("{} {problem}", exercise.id);
     if let Some(request) = exercise.suspected_release() {
-        text += &format!(
-            "; if cargo builds the work, give `cohort` the option `--allow-crate {request}`"
+        text = msg!(
+            "remark-later-release",
+            problem = text,
+            name = request.to_string()
         );
     }
     Some(Attention::new(Concern::Uncompiled, text))
@@ -367,7 +372,7 @@ fn review_upload(row: &Row<'_>, card: &Scorecard) -> Vec<Attention> {
     card.notes
         .iter()
         .filter(|note| is_about_ungraded_work(note))
-        .map(|note| Attention::new(Concern::Ignored, &note.text))
+        .map(|note| Attention::new(Concern::Ignored, note.clone()))
         .collect()
 }
 
@@ -378,9 +383,10 @@ fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
     let mut findings = exercise.findings.iter();
     let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;
 
-    let text = format!(
-        "{}: read the code before you accept the mark; the report says: {}",
-        exercise.id, first.message.text
+    let text = msg!(
+        "remark-signature",
+        id = exercise.id.as_str(),
+        text = first.message.clone()
     );
     Some(Attention::new(Concern::Signature, text))
 }
@@ -391,7 +397,11 @@ fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
     let students_card = card.before_due.as_ref()?;
     let time = students_card.withheld_until.as_ref()?;
     let command = advise!("rescore {} --apply", class.dir.display());
-    let text = format!("the report leaves out hidden checks; run `{command}` after {time}");
+    let text = msg!(
+        "remark-withheld",
+        command = command.to_string(),
+        time = time.to_string()
+    );
     Some(Attention::new(Concern::Withheld, text))
 }
 

@@ -5,9 +5,10 @@ use std::io;
 use super::Update;
 use crate::class::marker_files::MarkerFiles;
 use crate::decisions::adjustments;
-use crate::disk::layout::MARKS;
+
 use crate::{ClassState, CohortError, Concern};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::locale::msg;
 
 impl Update {
     /// Copies the markers' files in `marks/` into the state. When an earlier state is being
@@ -16,7 +17,7 @@ impl Update {
         let on_disk = MarkerFiles::read(&self.class.dir)?;
         if self.is_restoring() {
             if on_disk != self.class.state.marks_files {
-                let text = format!("the next run applies the files in {MARKS}/ again");
+                let text = msg!("remark-unrestored-marks");
                 self.note(Concern::Ignored, text);
             }
             return Ok(());

@@ -227,7 +227,7 @@ impl Update {
                     && is_withdrawal(recorded, &outcome)
                     && !lacks_added_exercise
                 {
-                    withdrawn.push((id.clone(), row.reason));
+                    withdrawn.push((id.clone(), row.reason.text));
                 }
                 marks.insert(id.clone(), outcome);
                 Ok(())

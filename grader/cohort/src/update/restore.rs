@@ -8,6 +8,7 @@ use crate::class::history;
 use crate::disk::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::disk::storage;
 use crate::{Class, ClassState, CohortError, Concern, state_numbers};
+use moulinette_model::locale::msg;
 
 impl Update {
     /// Locks the class in `dir`, and begins an update that returns the class to state `number`.
@@ -67,7 +68,7 @@ impl Update {
         self.class.write(ADJUSTMENTS, restored)?;
         self.note(
             Concern::Ignored,
-            format!("{ADJUSTMENTS} was restored; your file is now `{copy}`"),
+            msg!("remark-restored-adjustments", copy = copy),
         );
         Ok(())
     }

@@ -5,6 +5,7 @@ use crate::class::{ClassError, state_diff};
 use crate::disk::layout::APPLIED_RUBRICS;
 use crate::{CohortError, Concern};
 use moulinette_course::Course;
+use moulinette_model::locale::msg;
 
 impl Update {
     /// Returns `course` as it scores the class: with Moodle's due date, and with the rubrics of a
@@ -50,10 +51,11 @@ impl Update {
         names.dedup();
 
         for name in names {
-            let text = format!(
-                "the next run reads `{}`, which was not restored; the restored text is in `{}`",
-                course.label(&format!("rubrics/{name}")),
-                self.class.dir.join(APPLIED_RUBRICS).join(&name).display()
+            let copy = self.class.dir.join(APPLIED_RUBRICS).join(&name);
+            let text = msg!(
+                "remark-unrestored-rubric",
+                file = course.label(&format!("rubrics/{name}")),
+                copy = copy.display().to_string()
             );
             self.note(Concern::Ignored, text);
         }

@@ -20,6 +20,7 @@ use crate::scoring::review;
 use crate::uploads::roster::{GroupChange, Line};
 use crate::{Class, ClassState, CohortError, Outcome, Status, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::locale::msg;
 
 /// The command's name in the history.
 const COMMAND: &str = "sync";
@@ -153,10 +154,7 @@ impl Update {
                 .get(user)
                 .and_then(|old| state.find_group_change(old, line));
             if line.group_change.is_some() {
-                line.student.hold_back(
-                    "the student's group has changed since the work was uploaded; move the student \
-                     back, wait for the new group's next upload, or set the mark with an adjustment",
-                );
+                line.student.hold_back(msg!("remark-changed-group"));
             }
         }
         state.replace_lines(&lines);
@@ -172,10 +170,7 @@ impl Update {
             return;
         }
         for (user, mut line) in moved {
-            line.student.hold_back(
-                "the student's group has changed in Moodle, but an adjustment or a choice needs \
-                 an earlier group or its attempts; take that decision out, and apply the change",
-            );
+            line.student.hold_back(msg!("remark-needed-group"));
             lines.insert(user, line);
         }
         self.class.state.replace_lines(&lines);

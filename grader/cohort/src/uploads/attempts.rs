@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use crate::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
+use moulinette_model::locale::msg;
 
 /// The facts about the current update of a class that decide to which uploads the roster's
 /// submission times apply.
@@ -240,10 +241,7 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arriv
             let is_later = attempts.all(|other| stored_time(student, other, uploads) < Some(time));
             student.has_later_submission = is_later && arrival.dated_by_lms.contains(&student.id);
 
-            let text = format!(
-                "the roster gives the time {time}, but the class has no upload from then; grade a download that \
-                 has it, or give the roster without a download to correct the last upload's time"
-            );
+            let text = msg!("remark-unused-time", time = time.to_string());
             student.attention.push(Attention::new(Concern::Time, text));
             return;
         }
@@ -356,10 +354,11 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
             Ordering::Equal => Concern::Ignored,
             Ordering::Greater => Concern::Failed,
         };
-        let reason = upload.error.as_deref().unwrap_or_default();
-        let text = format!(
-            "`{}` is not an attempt, and the mark is for other work: {reason}",
-            upload.name
+        let reason = upload.error.clone().unwrap_or_default();
+        let text = msg!(
+            "remark-no-attempt",
+            name = upload.name.as_str(),
+            text = reason
         );
         student.attention.push(Attention::new(concern, text));
     }

@@ -8,9 +8,11 @@ use jiff::tz::TimeZone;
 
 use super::found::Part;
 use super::roster::RosterError;
-use crate::{Author, CohortError, Found, PANICKED, Platform, Roster, Student};
+use crate::{Author, CohortError, Found, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_submission::archive::ArchiveError;
 use moulinette_submission::load::{self, LoadError, LoadLimits, Submission};
 
@@ -83,20 +85,34 @@ impl Author {
 pub(crate) type Loaded = (Found, Result<Submission, UploadError>);
 
 /// The reason why the files of one upload cannot be read.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 pub(crate) enum UploadError {
-    #[error("the download has no files for this upload; look at it in the LMS")]
     NoFiles,
-    #[error("this part of the download is damaged ({0}); download it again")]
     Damaged(String),
-    #[error("cannot extract the upload: {0}")]
-    Extract(ArchiveError),
-    #[error("cannot read the upload: {0}")]
+    UnsupportedArchive,
+    TooLarge,
     Io(io::Error),
-    #[error(transparent)]
-    Load(LoadError),
-    #[error("{PANICKED}")]
+    Read { path: PathBuf, source: io::Error },
     Panicked,
+}
+
+impl UploadError {
+    /// Says what went wrong, and what to do.
+    pub(crate) fn describe(&self) -> Message {
+        match self {
+            Self::NoFiles => msg!("remark-no-files"),
+            Self::Damaged(reason) => msg!("remark-damaged-download", reason = reason.as_str()),
+            Self::UnsupportedArchive => msg!("remark-unsupported-archive"),
+            Self::TooLarge => msg!("remark-large-archive"),
+            Self::Io(source) => msg!("remark-unreadable-upload", reason = source.to_string()),
+            Self::Read { path, source } => msg!(
+                "remark-unreadable-file",
+                path = path.display().to_string(),
+                reason = source.to_string()
+            ),
+            Self::Panicked => msg!("remark-panicked"),
+        }
+    }
 }
 
 impl From<ArchiveError> for UploadError {
@@ -104,7 +120,8 @@ impl From<ArchiveError> for UploadError {
         match error {
             ArchiveError::Host(source) => Self::Io(source),
             ArchiveError::Damaged(reason) => Self::Damaged(reason),
-            _ => Self::Extract(error),
+            ArchiveError::Unsupported => Self::UnsupportedArchive,
+            ArchiveError::TooLarge => Self::TooLarge,
         }
     }
 }
@@ -113,7 +130,7 @@ impl From<LoadError> for UploadError {
     fn from(error: LoadError) -> Self {
         match error {
             LoadError::Extract(source) | LoadError::Unreadable { source, .. } => Self::Io(source),
-            LoadError::Read { .. } => Self::Load(error),
+            LoadError::Read { path, source } => Self::Read { path, source },
         }
     }
 }

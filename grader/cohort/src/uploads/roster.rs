@@ -9,6 +9,8 @@ use super::worksheet_wording::{Stage, Status};
 use crate::Student;
 use crate::disk::sheet::{Sheet, SheetError};
 use moulinette_model::dates;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 
 mod columns;
@@ -45,7 +47,8 @@ pub struct Roster {
     /// The students, in the order of the file.
     pub(crate) lines: Vec<Line>,
     /// Problems that concern the whole roster, such as unknown columns.
-    pub(crate) warnings: Vec<String>,
+    #[serde(deserialize_with = "crate::attention::stored::list")]
+    pub(crate) warnings: Vec<Message>,
     /// The name of the zone in which the roster's times were read, if `--time-zone` gave one.
     pub(crate) time_zone: Option<String>,
     /// The name of the course's zone when the roster was read, if a time in the roster depends on
@@ -112,20 +115,20 @@ impl Roster {
         self.time_zone.as_deref().or(self.course_zone.as_deref())
     }
 
-    /// Returns `"time zone"` or `"due date"` if that setting of the course has changed since the
+    /// Names the time zone or the due date if that setting of the course has changed since the
     /// roster was read, so that the roster would now be read differently. `due` is a student's
     /// current due date.
     pub(crate) fn changed_time_setting(
         &self,
         rules: &CourseRules,
         due: Timestamp,
-    ) -> Option<&'static str> {
+    ) -> Option<Message> {
         // Times without an offset were read in the zone that the course had then.
         if self.time_zone.is_none()
             && let Some(zone_when_read) = &self.course_zone
             && zone_when_read != name_zone(&rules.time_zone)
         {
-            return Some("time zone");
+            return Some(msg!("remark-time-zone"));
         }
 
         // Moodle's due date was dropped because the course had the same date. If the course's date
@@ -133,7 +136,7 @@ impl Roster {
         if let Some(dropped_due) = self.course_due
             && dropped_due.duration_since(due) > TOLERANCE
         {
-            return Some("due date");
+            return Some(msg!("remark-due-date"));
         }
         None
     }
@@ -162,9 +165,7 @@ impl Roster {
             warnings.push(warning);
         }
         if let Some(text) = first_unknown_status(&sheet, &columns, zone) {
-            warnings.push(format!(
-                "the status `{text}` is unknown, so unsubmitted uploads and extensions may go unnoticed; check them in Moodle"
-            ));
+            warnings.push(msg!("remark-unknown-status", text = text));
         }
 
         // The caller records the time zones, and whether the roster came with a download. The teams

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::work::{self, NO_UPLOAD, OtherTexts, Work};
 use crate::{Attention, Concern, Found, Platform};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 
 /// The maximum length of a [`StudentId`] in bytes.
@@ -242,8 +243,12 @@ pub struct Upload {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
     /// The reason why the upload could not be read, if it could not.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) error: Option<String>,
+    #[serde(
+        default,
+        skip_serializing_if = "Option::is_none",
+        deserialize_with = "crate::attention::stored::optional"
+    )]
+    pub(crate) error: Option<Message>,
     /// The number of the download that first brought this upload, from 1. Only downloads that
     /// brought a new upload are counted.
     #[serde(rename = "download")]

@@ -33,22 +33,6 @@ pub fn translate_phrase(text: &str) -> String {
     Translator::new(&Phrases::new(), current()).translate(text)
 }
 
-/// Returns a `remark` that a class stores for its instructor in `language`, as far as the attributes
-/// of the message `class-phrases` cover the remark.
-pub fn translate_remark(remark: &str, language: Language) -> String {
-    static PHRASES: OnceLock<Phrases> = OnceLock::new();
-    if language == Language::English || remark.is_empty() {
-        return remark.to_owned();
-    }
-
-    let phrases = PHRASES.get_or_init(|| {
-        let list = |it| attributes("class-phrases", it);
-        let entries = |it| std::iter::zip(list(Language::English), list(it)).collect();
-        Phrases::from(Language::ALL.map(|it| (it, entries(it))))
-    });
-    Translator::new(phrases, language).translate(remark)
-}
-
 /// Returns whether `translation` has exactly the variables of the phrase `original`.
 pub fn have_same_variables(original: &str, translation: &str) -> bool {
     Pattern::new(original, translation).is_some()

@@ -117,7 +117,7 @@ fn a_stored_message_is_the_same_in_every_locale_and_translates_its_parts() {
     };
     let json = serde_json::to_string(&with(Language::French, create)).unwrap();
     let message: Message = serde_json::from_str(&json).unwrap();
-    assert_eq!(message, create());
+    assert_eq!(json, serde_json::to_string(&create()).unwrap());
     assert_eq!(
         message.text,
         "cannot read the entry file: it is larger than 512 KiB"
@@ -172,34 +172,16 @@ fn every_runtime_phrase_is_in_the_code() {
     assert_eq!(missing, [""; 0]);
 }
 
-/// A remark that is reworded in the code would otherwise lose its translation unnoticed.
 #[test]
-fn every_class_phrase_is_in_the_code() {
-    let code = String::from_iter(code().split("\\\n").map(str::trim_start));
-    let is_in_code = |part: &str| code.contains(part.trim_matches([' ', ':', ';']));
-
-    let mut missing = attributes("class-phrases", Language::English);
-    missing.retain(|phrase| {
-        let Template { start, variables } = Template::parse(phrase);
-        !is_in_code(&start) || variables.iter().any(|it| !is_in_code(&it.following))
-    });
-    assert_eq!(missing, [""; 0]);
-}
-
-#[test]
-fn a_remark_of_a_class_is_translated_around_its_quotations() {
-    for (english, french) in [
-        ("no upload", "aucun dépôt"),
-        ("excused: was ill", "dispense : was ill"),
-        (
-            "ex00 does not compile: src/lib.rs:3: expected `;`, found `)`",
-            "ex00 ne compile pas : src/lib.rs:3: expected `;`, found `)`",
-        ),
-        ("an unknown remark", "an unknown remark"),
-    ] {
-        assert_eq!(translate_remark(english, Language::French), french);
-        assert_eq!(translate_remark(english, Language::English), english);
-    }
+fn a_message_on_one_line_has_no_line_break_in_any_language() {
+    let message = msg!(
+        "labelled",
+        label = "ex00",
+        text = "failed:\n\n  disk full\n"
+    )
+    .on_one_line();
+    assert_eq!(message.text, "ex00: failed: disk full");
+    assert_eq!(in_french(&message), "ex00 : failed: disk full");
 }
 
 #[test]

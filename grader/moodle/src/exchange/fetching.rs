@@ -11,6 +11,8 @@ use crate::settings::first_due;
 use crate::snapshot::DEFAULT_GROUP;
 use moulinette_cohort::{Class, Stamp};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::HiddenResults;
 
 impl Exchange<'_> {
@@ -107,11 +109,11 @@ impl Exchange<'_> {
 
     /// Like [`Connection::read_due_date`](crate::Connection::read_due_date), but a fault that
     /// concerns only `user` holds back that student, and does not end the round.
-    fn read_due_date(&mut self, user: u64) -> Result<Result<i64, String>, SyncError> {
+    fn read_due_date(&mut self, user: u64) -> Result<Result<i64, Message>, SyncError> {
         match self.moodle.read_due_date(user) {
             Err(error) if self.moodle.concerns_one_student(&error) => {
                 self.fault = Some(error);
-                Ok(Err("the student's dates are not read yet".to_owned()))
+                Ok(Err(msg!("remark-unread-dates")))
             }
             result => result,
         }

@@ -189,7 +189,7 @@ impl Exchange<'_> {
             let own = stored.get(participant.owner.as_str());
             let own: &[&Stamp] = own.map_or(&[], Vec::as_slice);
             if let Some(doubt) = self.snapshot.find_doubt(user, own) {
-                participant.doubt = Some(doubt.to_owned());
+                participant.doubt = Some(doubt);
             }
         }
         participants

@@ -10,6 +10,7 @@ use jiff::tz::TimeZone;
 use super::Sender;
 use crate::SyncError;
 use moulinette_model::dates;
+use moulinette_model::message::Message;
 
 /// The facts on which the release of final reports depends. Students are given by Moodle's ID of
 /// the user, and times are in seconds since 1970.
@@ -22,7 +23,7 @@ pub(crate) struct Release {
     pub(crate) course_due: i64,
     pub(crate) zone: TimeZone,
     /// The due dates that were read so far, or the reasons why they cannot be read.
-    pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
+    pub(crate) due_dates: BTreeMap<u64, Result<i64, Message>>,
 }
 
 /// The state of one student's due date.
@@ -32,7 +33,7 @@ enum Deadline {
     /// The student can upload until this date, which is formatted for the log.
     Upcoming(String),
     /// The date cannot be read.
-    Unknown { reason: String },
+    Unknown { reason: Message },
 }
 
 impl Sender<'_> {
@@ -52,7 +53,7 @@ impl Sender<'_> {
                 Deadline::Upcoming(date) => {
                     return Ok(Some(format!("the work is not due until {date}")));
                 }
-                Deadline::Unknown { reason } => return Ok(Some(reason)),
+                Deadline::Unknown { reason } => return Ok(Some(reason.text)),
             }
         }
         Ok(None)

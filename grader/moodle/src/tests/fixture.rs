@@ -476,7 +476,7 @@ fn grade(source: &str, version: u8) -> Record {
         .next()
         .and_then(|it| it.parse::<u8>().ok())
     {
-        Some(99) => return Record::Failed(format!("the judge panicked on {PRIVATE_INPUT}")),
+        Some(99) => return Record::Failed(format!("the judge panicked on {PRIVATE_INPUT}").into()),
         Some(passes) => RunResults::graded(records(passes ^ (version % 2)), Vec::new()),
         None => RunResults::Missing,
     };

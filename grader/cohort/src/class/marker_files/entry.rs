@@ -9,6 +9,7 @@ use crate::StudentId;
 use crate::disk::storage::Format;
 use moulinette_model::comment::Place;
 use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 /// The maximum length of a marker's name, and of an ID that a marker chooses, in bytes.
@@ -153,7 +154,7 @@ pub(crate) struct Definition {
 pub(crate) struct History {
     pub(crate) entries: Vec<Entry>,
     /// A message for each line of a file that cannot be used.
-    pub(crate) problems: Vec<String>,
+    pub(crate) problems: Vec<Message>,
 }
 
 impl Entry {

@@ -6,7 +6,8 @@ use crate::decisions::adjustments;
 use crate::uploads::work::NO_UPLOAD;
 use crate::{Attention, Class, CohortError, Concern, Student};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
-use moulinette_model::locale::{self, tr};
+use moulinette_model::locale::{self, msg, tr};
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 impl TeachersGrade {
@@ -19,20 +20,23 @@ impl TeachersGrade {
         student: &Student,
         applied: &mut Vec<Adjustment>,
     ) -> Result<Attention, CohortError> {
-        let remark = |effect: &str| {
-            let text = format!("a teacher's grade in Moodle, {self}, {effect}");
+        let remark = |effect: Message| {
+            let grade = msg!(
+                "part-of",
+                part = format!("{:.2}", self.grade),
+                total = self.maximum.to_string()
+            );
+            let text = msg!("remark-teachers-grade", grade = grade, effect = effect);
             Ok(Attention::new(Concern::Teacher, text))
         };
         if !self.is_for_present_work(class, decisions, student)? {
-            return remark("was given before the last upload");
+            return remark(msg!("remark-grade-is-older"));
         }
 
         let mark = convert_to_mark(self.grade, self.maximum, class.state.rubrics.scale());
         if let Some(adjustment) = applied.iter().find(|it| self.conflicts_with(it, mark)) {
             let adjustment = adjustments::describe(adjustment);
-            return remark(&format!(
-                "counts only if you delete the adjustment ({adjustment})"
-            ));
+            return remark(msg!("remark-grade-is-adjusted", adjustment = adjustment));
         }
 
         applied.push(Adjustment {
@@ -41,7 +45,7 @@ impl TeachersGrade {
             change: Change::Set(mark),
             reason: locale::with(class.state.language, || tr!("reason-teachers-grade")),
         });
-        remark("is the mark")
+        remark(msg!("remark-grade-counts"))
     }
 
     /// Returns whether the teacher could have seen the attempt that the instructor has chosen, or

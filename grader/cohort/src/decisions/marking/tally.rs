@@ -7,6 +7,8 @@ use super::views::{Deduction, Given, Stage};
 use crate::class::marker_files::entry::{Action, Entry, MarkerName, Remark};
 use crate::decisions::manual_criterion::ManualCriterion;
 use moulinette_model::ids::CriterionId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 /// The manual criteria and the deductions of a class, which are needed to work out points from the
@@ -47,43 +49,67 @@ pub(super) struct Start {
 /// Each marker's starting points and deductions for one criterion, by the marker's name.
 type Assessments<'a> = BTreeMap<&'a MarkerName, Assessment<'a>>;
 
-/// A reason why one marker's [`Assessment`] of a criterion gives no points. The message ends with
-/// the remedy.
-#[derive(Debug, thiserror::Error)]
+/// A reason why one marker's [`Assessment`] of a criterion gives no points.
+#[derive(Debug)]
 pub(super) enum Obstacle {
-    #[error(
-        "they are out of {marked_maximum}, but the rubric now gives {current_maximum}; give them \
-         again"
-    )]
     OtherMaximum {
         marked_maximum: Points,
         current_maximum: Points,
     },
-    #[error(
-        "the deduction {name} is out of {marked_maximum}, but the rubric now gives \
-         {current_maximum}; save it again"
-    )]
     DeductionForOtherMaximum {
         name: String,
         marked_maximum: Points,
         current_maximum: Points,
     },
-    #[error("two markers gave the deduction {name} different points; save it again")]
-    DisputedDeduction { name: String },
-    #[error("the rubric and a marker have both changed the deduction {name}; save it again")]
-    DisputedPreparedDeduction { name: String },
-    #[error(
-        "the rubric no longer has the deduction `{id}`; put it back, and then delete it on the \
-         marking page if nobody should have it"
-    )]
-    UnknownPreparedDeduction { id: String },
-    #[error("a deduction is in no marker's file; copy the folder of the marker who made it")]
+    DisputedDeduction {
+        name: String,
+    },
+    DisputedPreparedDeduction {
+        name: String,
+    },
+    UnknownPreparedDeduction {
+        id: String,
+    },
     UnknownDeduction,
-    #[error("{0}")]
-    DamagedDeductions(String),
+    DamagedDeductions(Message),
 }
 
 impl Obstacle {
+    /// Gives the reason, followed by the remedy.
+    fn describe(&self) -> Message {
+        match self {
+            Self::OtherMaximum {
+                marked_maximum,
+                current_maximum,
+            } => msg!(
+                "remark-other-maximum",
+                marked = marked_maximum.to_string(),
+                current = current_maximum.to_string()
+            ),
+            Self::DeductionForOtherMaximum {
+                name,
+                marked_maximum,
+                current_maximum,
+            } => msg!(
+                "remark-deduction-maximum",
+                name = name.as_str(),
+                marked = marked_maximum.to_string(),
+                current = current_maximum.to_string()
+            ),
+            Self::DisputedDeduction { name } => {
+                msg!("remark-disputed-deduction", name = name.as_str())
+            }
+            Self::DisputedPreparedDeduction { name } => {
+                msg!("remark-changed-deduction", name = name.as_str())
+            }
+            Self::UnknownPreparedDeduction { id } => {
+                msg!("remark-removed-deduction", id = id.as_str())
+            }
+            Self::UnknownDeduction => msg!("remark-unknown-deduction"),
+            Self::DamagedDeductions(problem) => problem.clone(),
+        }
+    }
+
     /// Returns how a criterion is shown when a marker's points cannot be used for this reason: as
     /// outdated or as disputed.
     pub(super) fn stage(&self) -> Stage {
@@ -270,7 +296,7 @@ impl<'a> Assessment<'a> {
             marker: self.marker().clone(),
             time: times.max().expect("an assessment has an entry"),
             start: self.start.map(|start| start.points),
-            problem: points.as_ref().err().map(Obstacle::to_string),
+            problem: points.as_ref().err().map(Obstacle::describe),
             needs_page: matches!(points, Err(Obstacle::UnknownPreparedDeduction { .. })),
             points: points.ok(),
             overruled_by: self.overruled_by.iter().copied().cloned().collect(),

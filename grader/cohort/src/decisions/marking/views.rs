@@ -12,6 +12,7 @@ use crate::StudentId;
 use crate::class::marker_files::entry::{Entry, MarkerName, Remark};
 use moulinette_model::comment::Place;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
 /// The progress of marking one student.
@@ -84,7 +85,8 @@ pub struct Given {
     /// The starting points minus the marker's deductions, or `None` if there is a `problem`.
     pub(super) points: Option<Points>,
     /// The reason why the points cannot be used, if there is one.
-    pub(super) problem: Option<String>,
+    #[serde(serialize_with = "serialize_english")]
+    pub(super) problem: Option<Message>,
     /// Whether the remedy in `problem` refers to the marking page.
     #[serde(skip)]
     pub(super) needs_page: bool,
@@ -195,4 +197,12 @@ pub struct Effect {
     /// The student's points after the change. `None` if the markers' entries would then give no
     /// usable points.
     pub after: Option<Points>,
+}
+
+/// Writes only the English text of `message`, since the marking page is in English.
+fn serialize_english<S: serde::Serializer>(
+    message: &Option<Message>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    message.as_ref().map(|it| &it.text).serialize(serializer)
 }

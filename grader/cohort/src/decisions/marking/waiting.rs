@@ -4,11 +4,14 @@ use std::collections::BTreeSet;
 
 use super::standing::{OtherWork, Standing};
 use super::views::Stage;
+use crate::attention::{Separator, join};
 use crate::class::marker_files::entry::Action;
 use crate::decisions::manual_criterion::ManualCriterion;
 use crate::{Attention, Concern};
 use moulinette_model::adjustment::Adjustment;
 use moulinette_model::advise;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 impl<'a> Standing<'a> {
     /// Returns the names of the criteria that are at this `stage`, leaving out each exercise whose
@@ -45,7 +48,7 @@ impl<'a> Standing<'a> {
 
     /// Returns messages for the instructor about the markers' points for `criterion` on the current
     /// upload: one for each marker whose points cannot be used, and one if the markers disagree.
-    fn describe_unusable_points(&self, criterion: &ManualCriterion) -> Vec<String> {
+    fn describe_unusable_points(&self, criterion: &ManualCriterion) -> Vec<Message> {
         let mut counting = self.criterion_marks(criterion).given;
         counting.retain(|given| given.overruled_by.is_empty());
 
@@ -55,23 +58,37 @@ impl<'a> Standing<'a> {
         for given in &counting {
             if let Some(problem) = &given.problem {
                 let marker = &given.marker;
-                let mut text = format!("the points of {marker} for {criterion} wait: {problem}");
+                let mut text = msg!(
+                    "remark-unusable-points",
+                    marker = marker.as_str(),
+                    criterion = criterion.to_string(),
+                    problem = problem.clone()
+                );
                 if given.needs_page {
-                    text += &format!("; `{}` serves that page", self.mark_command());
+                    text = msg!(
+                        "remark-serve-page",
+                        text = text,
+                        command = self.mark_command()
+                    );
                 }
                 texts.push(text);
             }
             if let Some(points) = given.points {
                 distinct_points.insert(points);
-                opinions.push(format!("{points} from {}", given.marker));
+                opinions.push(msg!(
+                    "remark-points-from",
+                    points = points.to_string(),
+                    marker = given.marker.as_str()
+                ));
             }
         }
 
         if distinct_points.len() > 1 {
-            texts.push(format!(
-                "{criterion} has {}; settle it with `{}`",
-                opinions.join(" and "),
-                self.mark_command()
+            texts.push(msg!(
+                "remark-disagreement",
+                criterion = criterion.to_string(),
+                opinions = join(&opinions, Separator::And),
+                command = self.mark_command()
             ));
         }
         texts
@@ -84,29 +101,29 @@ impl<'a> Standing<'a> {
 
     /// Says which marks in `group` wait, if any, and what to do. `group` has the entries on one
     /// other version of an exercise. `attempt` is the number of the current upload.
-    fn describe_waiting(&self, group: &OtherWork<'a>, attempt: Option<usize>) -> Option<String> {
+    fn describe_waiting(&self, group: &OtherWork<'a>, attempt: Option<usize>) -> Option<Message> {
         // An attempt that is later than the current attempt may still count after a choice, so its
         // comments are kept silently.
         let is_later_attempt = group.attempt > attempt;
         let has_comments = !is_later_attempt && !self.waiting_comments(group).is_empty();
 
         let marks = match (self.has_waiting_points(group), has_comments) {
-            (true, true) => "points and comments",
-            (true, false) => "points",
-            (false, true) => "comments",
+            (true, true) => msg!("remark-points-and-comments"),
+            (true, false) => msg!("remark-points"),
+            (false, true) => msg!("remark-comments"),
             (false, false) => return None,
         };
-        Some(format!(
-            "{} has changed since it was marked, so its {marks} wait; with `{}`, carry the marks \
-             over or mark it afresh",
-            group.exercise,
-            self.mark_command()
+        Some(msg!(
+            "remark-changed-work",
+            id = group.exercise.as_str(),
+            marks = marks,
+            command = self.mark_command()
         ))
     }
 
     /// Returns a message for each criterion that has points or comments on the current upload, but
     /// that the rubric does not have as a manual criterion.
-    fn describe_unknown_criteria(&self) -> Vec<String> {
+    fn describe_unknown_criteria(&self) -> Vec<Message> {
         let mut texts = Vec::new();
         for (exercise, tally) in &self.current {
             // A criterion whose points were all withdrawn is not in use.
@@ -124,9 +141,9 @@ impl<'a> Standing<'a> {
 
             for id in used_ids {
                 if self.find_criterion(exercise, id).is_none() {
-                    texts.push(format!(
-                        "{exercise}/{id} is no criterion with `manual = true`, so the markers' \
-                         points and comments for it are not used"
+                    texts.push(msg!(
+                        "remark-unknown-criterion",
+                        criterion = format!("{exercise}/{id}")
                     ));
                 }
             }

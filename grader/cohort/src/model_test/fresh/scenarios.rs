@@ -119,7 +119,11 @@ fn waiting_points_are_not_called_missing() {
     let catalog = PLAN.catalog(&[]);
     let scorer = Scorer::new(&class, &catalog).unwrap();
     let row = scorer.mark(&class.state.students[0]).unwrap().row;
-    assert!(row.reason.contains("points that wait"), "{}", row.reason);
+    assert!(
+        row.reason.text.contains("points that wait"),
+        "{}",
+        row.reason
+    );
     assert_eq!(row.attention.len(), 1);
 }
 

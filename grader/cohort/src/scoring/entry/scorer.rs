@@ -3,6 +3,7 @@
 use jiff::Timestamp;
 
 use super::Entry;
+use crate::attention::{Separator, join};
 use crate::decisions::adjustments;
 use crate::decisions::marking::Store;
 use crate::uploads::attempts;
@@ -11,6 +12,8 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
 use moulinette_model::attempts::AttemptRule;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
@@ -61,7 +64,7 @@ impl<'a> Scorer<'a> {
     /// stored results cannot be read.
     pub(crate) fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
         if let Some(excuse) = self.decisions.excused.get(student.id.as_str()) {
-            let reason = format!("excused: {excuse}");
+            let reason = msg!("remark-excused", text = excuse.as_str());
             return Ok(Entry::unmarked(student, Status::Excused, reason));
         }
 
@@ -169,7 +172,7 @@ impl<'a> Scorer<'a> {
         let mut entry = if let Some(reason) = self.describe_missing_exercise(student, number) {
             Entry::unmarked(student, Status::Pending, reason)
         } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
-            Entry::unmarked(student, Status::Failed, reason)
+            Entry::unmarked(student, Status::Failed, reason.on_one_line())
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
                 adjustments::select(self.class, &self.decisions, student, Some(number))?;
@@ -179,7 +182,7 @@ impl<'a> Scorer<'a> {
             graded.row.attention = attention;
             graded
         } else {
-            Entry::unmarked(student, Status::Pending, "not graded yet".to_owned())
+            Entry::unmarked(student, Status::Pending, msg!("remark-pending"))
         };
 
         entry.row.attempt = Some(number);
@@ -196,7 +199,7 @@ impl<'a> Scorer<'a> {
         &self,
         student: &Student,
         number: usize,
-    ) -> Option<String> {
+    ) -> Option<Message> {
         let state = &self.class.state;
         let upload = state.upload_of(student.attempt(number));
         let exercise = upload.unread(self.catalog.packages.keys())?;
@@ -205,9 +208,7 @@ impl<'a> Scorer<'a> {
         if !is_latest && self.choice(student) == Choice::Rule(AttemptRule::Best) {
             return None;
         }
-        Some(format!(
-            "the upload was stored before {exercise} was added to the class; grade a download that has it"
-        ))
+        Some(msg!("remark-added-exercise", id = exercise.as_str()))
     }
 
     /// Returns the course's rules with the student's own due dates.
@@ -245,7 +246,7 @@ impl<'a> Scorer<'a> {
 
     /// Returns the message that asks the instructor to choose among `candidates`, the attempts that
     /// may each be the latest.
-    fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+    fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> Message {
         let is_synced = self.class.state.is_synced();
         let mut options = Vec::new();
         for Entry { row, .. } in candidates {
@@ -257,21 +258,20 @@ impl<'a> Scorer<'a> {
                     upload.label()
                 };
                 let mark = mark.number();
-                options.push(format!("`attempt = {number}` for `{name}` (mark {mark})"));
+                options.push(msg!(
+                    "remark-attempt-option",
+                    number = number.to_string(),
+                    name = name,
+                    mark = mark.to_string()
+                ));
             }
         }
 
-        let choice = format!(
-            "add a `[[choice]]` to adjustments.toml with {}",
-            options.join(" or ")
-        );
+        let choice = msg!("remark-add-choice", options = join(&options, Separator::Or));
         if !is_synced {
-            return format!("the latest upload is not known; {choice}");
+            return msg!("remark-unknown-latest", choice = choice);
         }
-        format!(
-            "the last upload has several versions of the work; wait for the next upload, or \
-             {choice}. These numbers count the versions of all uploads, and not Moodle's attempts"
-        )
+        msg!("remark-unknown-version", choice = choice)
     }
 }
 
@@ -298,7 +298,7 @@ fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     if highest_bound > own_bound {
         best.row.status = Status::Provisional;
         best.row.mark_at_most = highest_bound;
-        best.row.reason = format!("another attempt may be the best: {cause}");
+        best.row.reason = msg!("remark-other-attempt", cause = cause);
     }
     Some(best)
 }
@@ -313,9 +313,9 @@ fn without_attempts(student: &Student) -> Entry<'_> {
     }
 
     let reason = if student.attempts.is_empty() {
-        "no upload"
+        msg!("remark-absent")
     } else {
-        "no accepted upload"
+        msg!("remark-not-accepted")
     };
-    Entry::unmarked(student, Status::Absent, reason.to_owned())
+    Entry::unmarked(student, Status::Absent, reason)
 }

@@ -6,6 +6,8 @@ use crate::uploads::attempts;
 use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// An attempt with its number, from 1, and its upload.
 struct Numbered<'a> {
@@ -66,32 +68,30 @@ pub(super) fn review_choice(
 
 /// Returns a warning if one of the student's `others` attempts came in a later download than the
 /// attempt that the instructor has `chosen`.
-fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
+fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<Message> {
     let later = others
         .iter()
         .find(|other| other.upload.download_number > chosen.upload.download_number)?;
-    Some(format!(
-        "attempt {} counts by your choice, although attempt {} arrived later",
-        chosen.number, later.number
+    Some(msg!(
+        "remark-later-attempt",
+        chosen = chosen.number.to_string(),
+        number = later.number.to_string()
     ))
 }
 
 /// Returns a warning if one of the student's attempts was stored before an exercise was added. That
 /// attempt earns nothing for the exercise, so it might otherwise be the best.
-fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> {
+fn describe_incomplete(state: &ClassState, student: &Student) -> Option<Message> {
     let exercise = student.attempts.iter().find_map(|attempt| {
         let upload = state.upload_of(attempt);
         upload.unread(state.settings.exercises.keys())
     })?;
-    Some(format!(
-        "the best attempt counts, but one was stored before {exercise} was added, and earns nothing for it; \
-         grade a download that has it, or add a `[[choice]]` to adjustments.toml"
-    ))
+    Some(msg!("remark-incomplete-attempt", id = exercise.as_str()))
 }
 
 /// Returns a warning if `student` seems to have left a team. The upload that counts has several
 /// authors, and the latest download has new work by some of them, but no work by `student`.
-fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
+fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<Message> {
     let team = &counted.found.authors;
     let mut attempts = student.attempts.iter();
     let is_in_latest_download =
@@ -105,9 +105,10 @@ fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -
     let successor = uploads.find(|upload| {
         upload.is_in_latest_download && upload.found.authors.iter().any(is_teammate)
     })?;
-    Some(format!(
-        "`{}` counts, but its other authors have handed in `{}` without this student; check the team",
-        counted.name, successor.name
+    Some(msg!(
+        "remark-left-team",
+        name = counted.name.as_str(),
+        other = successor.name.as_str()
     ))
 }
 
@@ -117,7 +118,7 @@ fn describe_returned_attempt(
     state: &ClassState,
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
-) -> Option<String> {
+) -> Option<Message> {
     if counted.upload.is_in_latest_download {
         return None;
     }
@@ -126,10 +127,10 @@ fn describe_returned_attempt(
         other.upload.is_in_latest_download
             && attempts::order(other.attempt, counted.attempt, &state.uploads).is_lt()
     })?;
-    Some(format!(
-        "the latest download has the earlier attempt {}, and attempt {} still counts; a \
-         `[[choice]]` in adjustments.toml changes that",
-        earlier.number, counted.number
+    Some(msg!(
+        "remark-earlier-attempt",
+        earlier = earlier.number.to_string(),
+        counted = counted.number.to_string()
     ))
 }
 
@@ -140,7 +141,7 @@ fn describe_team_uploads(
     rule: AttemptRule,
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
-) -> Option<String> {
+) -> Option<Message> {
     // Gradescope gives each submission of the same people another name.
     let has_several_names = others.iter().any(|other| {
         let is_resubmission = other.upload.found.authors.len() > 1
@@ -150,11 +151,16 @@ fn describe_team_uploads(
     if student.team.is_empty() || !has_several_names {
         return None;
     }
-    Some(format!(
-        "team {} has several uploads, and the {rule} counts: attempt {} (`{}`)",
-        student.team,
-        counted.number,
-        counted.upload.label()
+    let rule = match rule {
+        AttemptRule::Latest => msg!("remark-latest"),
+        AttemptRule::Best => msg!("remark-best"),
+    };
+    Some(msg!(
+        "remark-team-uploads",
+        team = student.team.as_str(),
+        rule = rule,
+        number = counted.number.to_string(),
+        name = counted.upload.label()
     ))
 }
 
@@ -171,15 +177,14 @@ pub(super) fn review_time(
 
     // Without a time, the work counts as on time. That matters only if it could be late.
     if time.is_none() && counted.upload.found.late {
-        let text = "late according to the LMS, but nothing is deducted without `submitted_at`";
+        let text = msg!("remark-late-in-lms");
         return Some(Attention::new(Concern::Time, text));
     }
     if !has_due_date(scorer.catalog) {
         return None;
     }
     if time.is_none() {
-        let text =
-            "no submission time, so the work counts as on time; give `submitted_at` in a roster";
+        let text = msg!("remark-no-time");
         return Some(Attention::new(Concern::Time, text));
     }
 
@@ -192,9 +197,7 @@ pub(super) fn review_time(
         && let Some(roster) = &state.roster
         && let Some(setting) = roster.changed_time_setting(rules, due)
     {
-        let text = format!(
-            "the course's {setting} has changed since the roster or the worksheet was read; give it again"
-        );
+        let text = msg!("remark-changed-setting", setting = setting);
         return Some(Attention::new(Concern::Time, text));
     }
 
@@ -204,7 +207,7 @@ pub(super) fn review_time(
     for other in counted.alternatives(state, student) {
         let arrived_earlier = other.upload.download_number < counted.upload.download_number;
         if arrived_earlier && other.attempt.submitted_at == time {
-            let text = "the attempt that counts has the time of an earlier one; give a roster with its own time";
+            let text = msg!("remark-same-time");
             return Some(Attention::new(Concern::Time, text));
         }
     }

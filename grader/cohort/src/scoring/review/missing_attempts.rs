@@ -10,6 +10,7 @@ use jiff::Timestamp;
 use crate::{Attention, ClassState, Concern, Platform, Student};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
+use moulinette_model::locale::msg;
 
 /// An attempt that a platform lists, and whose files no download has brought.
 struct MissingAttempt {
@@ -39,17 +40,17 @@ pub(super) fn review(
 
     let problem = if is_later {
         let time = missing.time;
-        format!("the download lacks the files of a later attempt ({time:.0})")
+        msg!("remark-missing-later", time = format!("{time:.0}"))
     } else if choice == Choice::Rule(AttemptRule::Best) {
-        "the best attempt counts, but the download lacks the files of an earlier attempt".to_owned()
+        msg!("remark-missing-earlier")
     } else {
         return None;
     };
     let remedy = match missing.platform {
-        Platform::Gradescope => "activate it in Gradescope and export again",
-        _ => "check out its commit in the clone and grade the download again",
+        Platform::Gradescope => msg!("remark-activate-attempt"),
+        _ => msg!("remark-check-out-attempt"),
     };
-    let text = format!("{problem}; to grade that attempt, {remedy}");
+    let text = msg!("remark-missing-attempt", problem = problem, remedy = remedy);
     Some(Attention::new(Concern::Attempts, text))
 }
 

@@ -10,6 +10,7 @@ use super::{Found, Loaded, Part};
 use crate::uploads::work;
 use crate::{Attention, Concern, Platform};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
 use moulinette_submission::load::Versions;
 
 /// The difference in [`Found::sequence`] between one Canvas file ID and the next. The gap leaves
@@ -142,18 +143,12 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
         for version in &all.versions {
             folders.extend_from_slice(&version.folders);
         }
-        let text = format!(
-            "the upload has several versions of the work, and nothing says which is the latest: {}",
-            quote_all(&folders)
-        );
+        let text = msg!("remark-several-versions", text = quote_all(&folders));
         remarks.push(Attention::new(Concern::Conflict, text));
     }
 
     if !all.passed_over.is_empty() {
-        let text = format!(
-            "the upload has other sources in {}, which were not graded; check that they are not the work",
-            quote_all(&all.passed_over)
-        );
+        let text = msg!("remark-other-sources", text = quote_all(&all.passed_over));
         remarks.push(Attention::new(Concern::Attempts, text));
     }
     remarks
@@ -187,10 +182,7 @@ pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
         .iter()
         .map(|(attempt, _)| attempt.version.clone())
         .collect();
-    let text = format!(
-        "the upload has several attempts, oldest first: {}",
-        quote_all(&versions)
-    );
+    let text = msg!("remark-several-attempts", text = quote_all(&versions));
     let remark = Attention::new(Concern::Attempts, text);
 
     let mut previous_sequence = 0_u64;

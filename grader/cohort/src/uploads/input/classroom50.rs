@@ -10,6 +10,7 @@ use std::io::{self, BufRead};
 use super::tree::{Entries, Tree};
 use super::{Author, Found, Part};
 use crate::{Attention, Concern};
+use moulinette_model::locale::msg;
 
 mod scores;
 
@@ -193,9 +194,10 @@ fn check_repositories(
         .iter()
         .map(|score| &score.repository)
         .find(|&repository| *repository != lower_name && clones.contains(repository))?;
-    let text = format!(
-        "Classroom 50 has scores from `{other}`, but `{name}` is graded; to change that, fill in the roster's \
-         `upload` column"
+    let text = msg!(
+        "remark-other-repository",
+        other = other.as_str(),
+        name = name
     );
     Some(Attention::new(Concern::Conflict, text))
 }
@@ -216,12 +218,11 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
 
     let is_head_unlisted = head.is_some() && head_score.is_none();
     if is_head_unlisted && newest.is_some() {
-        let text = "scores.csv lacks the clone's commit, which may be later than the time that is \
-                    used; collect the scores and download again, or give `submitted_at` in a roster";
+        let text = msg!("remark-unlisted-commit");
         notes.push(Attention::new(Concern::Time, text));
     }
     if scores.iter().any(|score| score.is_overridden) {
-        let text = "the score is overridden in Classroom 50, which has no effect here; use adjustments.toml";
+        let text = msg!("remark-overridden-score");
         notes.push(Attention::new(Concern::Ignored, text));
     }
 

@@ -314,7 +314,7 @@ fn describe_class(files: &[(&str, &[u8])], roster: Option<&str>) -> Vec<String> 
     }
     let given_roster = roster.map(matching::tests::roster);
     let roster = given_roster.or(input.roster().unwrap()).unwrap();
-    assert_eq!(roster.warnings, [""; 0]);
+    assert_eq!(roster.warnings, []);
 
     let students = matching::students(&uploads, Some(&roster));
     students

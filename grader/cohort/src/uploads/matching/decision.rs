@@ -6,6 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::candidate::Candidate;
 use super::fit::{self, Claim, Evidence, Fit};
 use crate::Platform;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The kind of evidence that made a match certain: an identifier, a student's name or a team's
 /// name.
@@ -17,20 +19,34 @@ pub(super) enum Basis {
 }
 
 /// The reason why an identity, such as the author of an upload, has no certain match in the roster.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Doubt {
-    #[display("no identifier or name fits")]
+    /// No identifier or name fits.
     Unknown,
-    #[display("the fit is not exact, or a number, name or email address differs")]
+    /// The fit is not exact, or a number, name or email address differs.
     Inexact,
-    #[display("several students or teams fit")]
+    /// Several students or teams fit.
     Ambiguous,
-    #[display("the name is that of a team and of a student")]
+    /// The name is that of a team and of a student.
     TeamOrStudent,
-    #[display("that team name stands for having no team")]
+    /// That team name stands for having no team.
     Placeholder,
-    #[display("the same name appears with different numbers or addresses")]
+    /// The same name appears with different numbers or addresses.
     Namesakes,
+}
+
+impl Doubt {
+    /// Gives the reason as a part of a sentence.
+    pub(crate) fn describe(self) -> Message {
+        match self {
+            Self::Unknown => msg!("remark-no-fit"),
+            Self::Inexact => msg!("remark-inexact"),
+            Self::Ambiguous => msg!("remark-several-fit"),
+            Self::TeamOrStudent => msg!("remark-team-and-student"),
+            Self::Placeholder => msg!("remark-no-team"),
+            Self::Namesakes => msg!("remark-namesakes"),
+        }
+    }
 }
 
 /// The result of seeking one identity, such as the author of an upload, in the roster.

@@ -7,6 +7,7 @@ use super::decision::Basis;
 use super::{Authorship, NO_UPLOAD};
 use crate::uploads::roster::Line;
 use crate::{Attention, Author, Concern, Platform, Student, Upload, escape_cell};
+use moulinette_model::locale::msg;
 
 /// A set of indices into the class's list of uploads.
 pub(super) type UploadSet = BTreeSet<usize>;
@@ -97,7 +98,7 @@ fn resolve_upload_cell(
     for name in cell.split('|').map(str::trim) {
         let named = uploads_named(name, uploads);
         if named.is_empty() {
-            let text = format!("there is no upload `{name}`; correct the roster's `upload` column");
+            let text = msg!("remark-unknown-upload", name = name);
             attention.push(Attention::new(Concern::Roster, text));
         }
         all_named.extend(named);
@@ -122,7 +123,7 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
     if student.name.is_empty() && !author.is_anonymous() {
         // The roster has no name to compare, so only the number can have matched.
         if platform == Platform::Moodle {
-            let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
+            let text = msg!("remark-number-alone");
             student
                 .attention
                 .push(Attention::new(Concern::Roster, text));

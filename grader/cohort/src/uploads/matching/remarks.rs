@@ -6,6 +6,8 @@ use super::{Authorship, NO_UPLOAD};
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
 use crate::{Attention, Concern, Platform, Student, Upload};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The most students that one message names.
 const MAX_NAMED: usize = 5;
@@ -30,20 +32,21 @@ pub(super) fn suggest_owners(
     let mut possible_owners = decision.fitting_lines.clone();
     possible_owners.retain(|&index| lines[index].upload != NO_UPLOAD);
     if possible_owners.is_empty() {
-        let text = format!(
-            "`{name}` fits nobody on the roster; to assign it, name it in the roster's `upload` column"
-        );
+        let text = msg!("remark-no-owner", name = name.as_str());
         return Attention::new(Concern::Unmatched, text);
     }
 
     let ids = list_ids(&possible_owners, students);
     let reason = match decision.outcome {
         // The match was certain, so only the `upload` column can have prevented it.
-        Ok(_) => "the roster names other uploads".to_owned(),
-        Err(doubt) => doubt.to_string(),
+        Ok(_) => msg!("remark-other-uploads"),
+        Err(doubt) => doubt.describe(),
     };
-    let text = format!(
-        "`{name}` may be the work of {ids}, but {reason}; to confirm, name it in the roster's `upload` column"
+    let text = msg!(
+        "remark-possible-owner",
+        name = name.as_str(),
+        ids = ids,
+        reason = reason
     );
     let remark = Attention::new(Concern::Unmatched, text);
 
@@ -58,15 +61,18 @@ pub(super) fn suggest_owners(
 }
 
 /// Lists the IDs of the students at `indices`, as in `ada, bob, cy, di, eve, 2 more`.
-fn list_ids(indices: &[usize], students: &[Student]) -> String {
+fn list_ids(indices: &[usize], students: &[Student]) -> Message {
     let mut ids = Vec::new();
     for &index in indices.iter().take(MAX_NAMED) {
         ids.push(students[index].id.to_string());
     }
-    if indices.len() > MAX_NAMED {
-        ids.push(format!("{} more", indices.len() - MAX_NAMED));
+
+    let ids = ids.join(", ");
+    if indices.len() <= MAX_NAMED {
+        return Message::from(ids);
     }
-    ids.join(", ")
+    let count = indices.len() - MAX_NAMED;
+    msg!("remark-more-ids", ids = ids, count = count.to_string())
 }
 
 /// Completes the value that is suggested to the instructor for the student's `upload` cell in the
@@ -103,22 +109,16 @@ pub(super) fn check_moodle_status(
     let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
 
     let remark = match stage {
-        Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => Attention::new(
-            Concern::Unsubmitted,
-            "uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`",
-        ),
-        Stage::Reopened => Attention::new(
-            Concern::Attempts,
-            "reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted",
-        ),
-        Stage::Submitted if is_absent => Attention::new(
-            Concern::Conflict,
-            "submitted according to Moodle, but no upload matches; download the submissions again",
-        ),
-        Stage::Missing if is_from_moodle => Attention::new(
-            Concern::Conflict,
-            "there is an upload, but no submission according to Moodle; download the worksheet again",
-        ),
+        Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => {
+            Attention::new(Concern::Unsubmitted, msg!("remark-draft"))
+        }
+        Stage::Reopened => Attention::new(Concern::Attempts, msg!("remark-reopened")),
+        Stage::Submitted if is_absent => {
+            Attention::new(Concern::Conflict, msg!("remark-lost-upload"))
+        }
+        Stage::Missing if is_from_moodle => {
+            Attention::new(Concern::Conflict, msg!("remark-unsubmitted"))
+        }
         _ => return None,
     };
     Some(remark)

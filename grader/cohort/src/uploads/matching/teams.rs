@@ -8,6 +8,7 @@ use super::candidate::Candidate;
 use super::ownership::UploadSet;
 use crate::uploads::roster::Line;
 use crate::{Attempt, Attention, Concern, Student};
+use moulinette_model::locale::msg;
 
 /// Sets each student's attempts to their own uploads and those of their team. A member without a
 /// submission time gets the team's latest time.
@@ -44,10 +45,7 @@ pub(super) fn give_attempts(
                 student.submitted_at = student.submitted_at.or(team_time);
             } else if own_uploads[member].is_empty() && !attempts.is_empty() {
                 // The student would have had work if this were a team, so tell the instructor.
-                let text = format!(
-                    "`{team}` is not taken as a team, so its uploads are not shared; if it is one, rename it or \
-                     fill in the roster's `upload` column"
-                );
+                let text = msg!("remark-placeholder-team", team = team);
                 student
                     .attention
                     .push(Attention::new(Concern::Roster, text));

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Authorship;
 use crate::{Attempt, Attention, Author, Concern, Platform, Student, StudentId, Upload};
+use moulinette_model::locale::msg;
 
 /// The authors who are not on the roster, in order of arrival.
 pub(super) struct UnlistedAuthors {
@@ -114,9 +115,10 @@ impl UnlistedAuthors {
         if platform == Platform::Folders
             && let Some(other) = self.students.iter().find(has_similar_id)
         {
-            let text = format!(
-                "`{}` may be more work of {}; if so, name both uploads in a roster's `upload` column",
-                upload.name, other.id
+            let text = msg!(
+                "remark-more-work",
+                name = upload.name.as_str(),
+                id = other.id.as_str()
             );
             student
                 .attention

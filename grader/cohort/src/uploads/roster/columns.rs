@@ -2,8 +2,11 @@
 
 use super::RosterError;
 use crate::Platform;
+use crate::attention::{Separator, join};
 use crate::disk::sheet::{Sheet, is_one_of, normalize};
 use crate::uploads::worksheet_wording;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The meaning of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -213,7 +216,7 @@ impl Columns {
 
     /// Returns a warning that names the roster's unknown columns, if there are any. A column
     /// without a heading is named only if it has text. `sheet` is the roster's CSV table.
-    pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
+    pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<Message> {
         let mut unknown = Vec::new();
         for (index, meaning) in self.meanings.iter().enumerate() {
             if *meaning != Column::Unknown {
@@ -221,13 +224,16 @@ impl Columns {
             }
             let heading = sheet.header[index].trim();
             if !heading.is_empty() {
-                unknown.push(format!("`{heading}`"));
+                unknown.push(Message::from(format!("`{heading}`")));
             } else if sheet
                 .lines
                 .iter()
                 .any(|line| !line[index].trim().is_empty())
             {
-                unknown.push(format!("column {} (no heading)", index + 1));
+                unknown.push(msg!(
+                    "remark-nameless-column",
+                    number = (index + 1).to_string()
+                ));
             }
         }
         if unknown.is_empty() {
@@ -238,10 +244,10 @@ impl Columns {
         if self.is_french {
             known.extend(FRENCH.map(|(titles, _)| titles[0]));
         }
-        Some(format!(
-            "ignoring unknown roster columns: {}; the known ones are {}",
-            unknown.join(", "),
-            known.join(", ")
+        Some(msg!(
+            "remark-unknown-columns",
+            text = join(&unknown, Separator::Comma),
+            names = known.join(", ")
         ))
     }
 }

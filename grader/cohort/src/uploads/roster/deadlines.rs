@@ -11,6 +11,8 @@ use super::{Line, Roster};
 use crate::uploads::worksheet_wording::{Stage, Status};
 use crate::{Attention, Concern};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 
 /// The difference up to which two times count as equal. Moodle's times lack their seconds, and
@@ -61,11 +63,11 @@ impl Roster {
             self.warn_of_late_work_without_due_date();
             return;
         };
-        let remedy = format!(
-            "if the time zone of your Moodle profile is not {}, give it with `--time-zone`; otherwise check \
-             the due date",
-            zone.iana_name().unwrap_or("the course's")
-        );
+        let zone_name = match zone.iana_name() {
+            Some(name) => Message::from(name),
+            None => msg!("remark-zone-of-course"),
+        };
+        let remedy = msg!("remark-check-zone", zone = zone_name);
 
         // Warn once for the whole class if no line of the worksheet has the course's due date.
         if let Some(moodle_due) = self.conflicting_due(&course_dues, last_course_due) {
@@ -96,7 +98,7 @@ impl Roster {
             if let Some(problem) = problem {
                 attention.push(Attention::new(
                     Concern::Time,
-                    format!("{problem}; {remedy}"),
+                    msg!("joined", first = problem, second = remedy.clone()),
                 ));
             }
         }
@@ -104,8 +106,8 @@ impl Roster {
 
     fn warn_of_late_work_without_due_date(&mut self) {
         if self.lines.iter().any(Line::is_late_in_moodle) {
-            let warning = "Moodle shows late work, but nothing is deducted: `rubrics/course.toml` sets no due date";
-            self.warnings.push(warning.to_owned());
+            let warning = msg!("remark-moodle-late");
+            self.warnings.push(warning);
         }
     }
 
@@ -148,18 +150,21 @@ fn describe_conflict(
     moodle_due: Timestamp,
     course_due: Timestamp,
     zone: &TimeZone,
-    zone_remedy: &str,
-) -> String {
+    zone_remedy: &Message,
+) -> Message {
     let moodle_text = moodle_due.to_zoned(zone.clone()).strftime("%F %R");
     let course_text = course_due.to_zoned(zone.clone()).strftime("%F %R");
     let difference = moodle_due.duration_since(course_due).abs();
     let remedy = if difference <= MAX_ZONE_DIFFERENCE {
-        zone_remedy
+        zone_remedy.clone()
     } else {
-        "check the due date"
+        msg!("remark-check-due-date")
     };
-    format!(
-        "the worksheet implies that the work was due around {moodle_text}, but the course says {course_text}; {remedy}"
+    msg!(
+        "remark-other-due-date",
+        moodle = moodle_text.to_string(),
+        course = course_text.to_string(),
+        remedy = remedy
     )
 }
 
@@ -187,7 +192,7 @@ fn implied_due(status: &Status) -> Option<Interval> {
 ///
 /// Returns `None` if the delays agree, if Moodle's status is not known, or if the instructor gave a
 /// submission time. Delays of up to `grace` count as being on time.
-fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Option<&'static str> {
+fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Option<Message> {
     let status = line.moodle.as_ref()?;
     let from_instructor = &line.student;
     if status.stage == Stage::Unknown || from_instructor.submitted_at.is_some() {
@@ -207,10 +212,10 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
 
     // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
     let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
-        return is_late.then_some("on time according to Moodle, but late by the course's due date");
+        return is_late.then(|| msg!("remark-late-for-course"));
     };
     if is_late && delay > greatest_in_moodle + TOLERANCE {
-        return Some("later by the course's due date than according to Moodle");
+        return Some(msg!("remark-later-for-course"));
     }
 
     // Report a delay that is clearly shorter than Moodle's, unless the instructor's own extension
@@ -218,7 +223,7 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
     let is_extended = from_instructor.extension_days > 0 || from_instructor.due.is_some();
     let is_late_in_moodle = least_in_moodle > grace;
     if !is_extended && is_late_in_moodle && delay < least_in_moodle - 2 * TOLERANCE {
-        return Some("later according to Moodle than by the course's due date");
+        return Some(msg!("remark-later-for-moodle"));
     }
     None
 }

@@ -128,7 +128,7 @@ fn extensions_overrides_and_unsubmitted_uploads_are_read_in_both_languages() {
         .map(|number| upload(Platform::Moodle, &format!("Example {number}_{number}")));
     for text in [worksheet(ENGLISH, &english), worksheet(FRENCH, &french)] {
         let roster = read(Some(&text), None, None, None);
-        assert_eq!(roster.warnings, [""; 0]);
+        assert_eq!(roster.warnings, []);
         let students = matching::students(&uploads, Some(&roster));
         let facts = students
             .iter()
@@ -204,7 +204,7 @@ fn a_time_zone_that_contradicts_the_statuses_is_reported() {
         ];
         let text = worksheet(ENGLISH, &lines);
         let roster = read(Some(&text), None, None, None);
-        assert!(roster.warnings[0].contains("`--time-zone`"), "{zone}");
+        assert!(roster.warnings[0].text.contains("`--time-zone`"), "{zone}");
         let is_flagged = |line: &Line| concerns(&line.student) == [Concern::Time];
         assert_eq!(
             Vec::from_iter(roster.lines.iter().map(is_flagged)),
@@ -236,7 +236,7 @@ fn a_worksheet_completes_a_roster() {
         let bob = roster.lines[1].to_student();
         assert_eq!((ada.lms_id.as_str(), ada.due), ("1", time("09T17:00")));
         assert_eq!((bob.lms_id.as_str(), bob.due), ("", None));
-        assert!(roster.warnings[0].contains("that of bob"));
+        assert!(roster.warnings[0].text.contains("that of bob"));
     }
     let confirmed = read(
         Some("Identifier,upload\nParticipant 2,mine"),
@@ -271,7 +271,11 @@ fn unknown_columns_are_named_in_every_layout() {
         assert_eq!(roster.lines[0].student.extension_days, 3);
         let column = heading.matches(',').count() + 4;
         let names = format!("columns: `Extra time`, column {column} (no heading);");
-        assert!(roster.warnings[0].contains(&names), "{:?}", roster.warnings);
+        assert!(
+            roster.warnings[0].text.contains(&names),
+            "{:?}",
+            roster.warnings
+        );
     }
 }
 
@@ -283,7 +287,7 @@ fn french_headings_name_the_columns_and_put_the_day_first() {
     let roster = read(Some(text), None, None, None);
 
     let student = &roster.lines[0].student;
-    assert_eq!(roster.warnings, [""; 0]);
+    assert_eq!(roster.warnings, []);
     assert!(!roster.has_worksheet());
     assert_eq!(
         [student.id.as_str(), &student.name, &student.team],
@@ -330,8 +334,8 @@ fn a_tutorial_group_is_no_team() {
     let roster = read(Some("nom;groupe\nada;TD1"), None, None, None);
 
     assert_eq!(roster.lines[0].student.team, "");
-    assert!(roster.warnings[0].contains("`groupe`"));
-    assert!(roster.warnings[0].contains("rendu le"));
+    assert!(roster.warnings[0].text.contains("`groupe`"));
+    assert!(roster.warnings[0].text.contains("rendu le"));
 }
 
 #[test]
@@ -368,7 +372,10 @@ fn roster_is_outdated_by_another_zone_or_an_earlier_due_date() {
     for (submitted_at, expected) in [("17:30", Some("time zone")), ("17:30Z", None)] {
         let text = format!("id,submitted_at\nada,2027-03-05T{submitted_at}");
         let roster = read(Some(&text), None, None, None);
-        assert_eq!(roster.changed_time_setting(&rules, due), expected);
+        assert_eq!(
+            roster.changed_time_setting(&rules, due),
+            expected.map(Into::into)
+        );
     }
 
     let line = ["No submission", "Friday, 5 March 2027, 6:00 PM", "-"];
@@ -378,6 +385,6 @@ fn roster_is_outdated_by_another_zone_or_an_earlier_due_date() {
     let earlier = time("04T17:00").unwrap();
     assert_eq!(
         roster.changed_time_setting(&rules, earlier),
-        Some("due date")
+        Some("due date".into())
     );
 }

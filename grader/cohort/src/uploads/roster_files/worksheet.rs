@@ -5,6 +5,8 @@
 use crate::uploads::matching;
 use crate::uploads::roster::{Line, Roster};
 use crate::{Attention, Concern, Platform, Student};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// Combines the instructor's `roster` and Moodle's `worksheet`, as given in this run, into one
 /// roster. Returns `None` if the run has neither. A worksheet that comes alone updates the
@@ -79,18 +81,15 @@ impl Roster {
             // A student needs exactly one line.
             match matched.as_deref() {
                 Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
-                _ if line.moodle.is_some() => line.warn(
-                    "not on the latest Moodle worksheet, so the group and the times of an earlier one apply",
-                ),
+                _ if line.moodle.is_some() => line.warn(msg!("remark-not-on-worksheet")),
                 _ => unmatched_ids.push(line.student.id.to_string()),
             }
         }
 
         if !unmatched_ids.is_empty() {
-            self.warnings.push(format!(
-                "no line of the Moodle worksheet is certainly that of {}, so its times and extensions do not \
-                 apply to them; give their `email` or `lms_id` in the roster",
-                unmatched_ids.join(", ")
+            self.warnings.push(msg!(
+                "remark-no-worksheet-line",
+                ids = unmatched_ids.join(", ")
             ));
         }
         self.warnings.extend(worksheet.warnings.iter().cloned());
@@ -107,7 +106,7 @@ impl Line {
 
     /// Adds `text` to this student's attention items, as a problem with the roster. Does nothing if
     /// the student has that item already.
-    fn warn(&mut self, text: &str) {
+    fn warn(&mut self, text: Message) {
         let item = Attention::new(Concern::Roster, text);
         if !self.student.attention.contains(&item) {
             self.student.attention.push(item);
@@ -143,10 +142,7 @@ impl Line {
             // which cells are the instructor's. A team that differs is therefore kept and reported.
             self.student.attention.clear();
             if !self.student.team.is_empty() && self.student.team != participant.team {
-                self.warn(
-                    "the team in the roster is not the group in the latest Moodle worksheet; give the roster \
-                     again along with the worksheet",
-                );
+                self.warn(msg!("remark-other-group"));
             }
         }
 

@@ -1,7 +1,7 @@
 //! Keeps an upload from counting if it may profit from the private results in a final report.
 
 use super::Scorer;
-use crate::disk::layout::ADJUSTMENTS;
+
 use crate::scoring::entry::Entry;
 use crate::{Attention, CohortError, Concern, Student};
 use moulinette_model::adjustment::Choice;
@@ -47,15 +47,15 @@ impl Scorer<'_> {
 
         let refusal = match entry.row.attempt {
             Some(_) if matches!(self.choice(student), Choice::Attempt(_)) => return Ok(()),
-            Some(number) => format!("choose `attempt = {number}`"),
+            Some(number) => msg!("remark-choose-attempt", number = number.to_string()),
             None if entry.row.is_set_by_hand => return Ok(()),
-            None => "add an adjustment with `mark = 0`".to_owned(),
+            None => msg!("remark-give-zero"),
         };
         let last = student.attempts.len();
-        let text = format!(
-            "attempt {last} came after the first final report, and does not count; to accept the \
-             upload, add a `[[choice]]` with `attempt = {last}` to {ADJUSTMENTS}, or grant an \
-             extension; to refuse the upload, {refusal}"
+        let text = msg!(
+            "remark-unaccepted",
+            last = last.to_string(),
+            refusal = refusal
         );
         entry
             .row

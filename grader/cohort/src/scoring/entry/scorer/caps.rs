@@ -4,6 +4,8 @@ use super::Scorer;
 use crate::scoring::entry::Entry;
 use crate::{Attention, CohortError, Concern};
 use moulinette_model::exact::Exact;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::ExerciseScore;
 
@@ -35,16 +37,17 @@ impl Scorer<'_> {
             return Ok(None);
         }
 
-        let mut place = list_capped(&uncapped).join(", ");
+        let mut place = Message::from(list_capped(&uncapped).join(", "));
         if let Some(number) = uncapped.row.attempt
             && uncapped.row.attempt != entry.row.attempt
         {
-            place += &format!(" of attempt {number}");
+            place = msg!(
+                "remark-place-of-attempt",
+                place = place,
+                number = number.to_string()
+            );
         }
-        let text = format!(
-            "fails only because of the cap in {place}; read the failed critical checks, and add an \
-             adjustment if the work should pass"
-        );
+        let text = msg!("remark-capped", place = place);
         Ok(Some(Attention::new(Concern::Capped, text)))
     }
 }

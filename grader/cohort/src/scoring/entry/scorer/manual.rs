@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::Scorer;
+use crate::attention::{Separator, join};
 use crate::class::ResultsError;
 use crate::decisions::adjustments;
 use crate::decisions::marking::{Stage, Standing};
@@ -11,6 +12,8 @@ use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
 use moulinette_model::advise;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
@@ -62,7 +65,7 @@ impl Scorer<'_> {
             // The student is absent, and nobody has entered anything for them.
             automatic
         } else {
-            let text = "no upload, so the mark is the one that you gave";
+            let text = msg!("remark-given-mark");
             attention.push(Attention::new(Concern::Absent, text));
             self.mark_absentee(student, rules, marks, &applied)
         };
@@ -72,8 +75,7 @@ impl Scorer<'_> {
             if let Some(card) = &mut entry.card {
                 standing.add_comments(card);
             } else if standing.has_comments() {
-                let text =
-                    "there is no upload and no mark, so the markers' comments are in no report";
+                let text = msg!("remark-unused-comments");
                 attention.push(Attention::new(Concern::Decision, text));
             }
         }
@@ -92,12 +94,11 @@ impl Scorer<'_> {
         standing: &Standing<'_>,
         marks: &HandMarks,
         adjustments: &[Adjustment],
-    ) -> Option<String> {
+    ) -> Option<Message> {
         let disputed = standing.criteria_at(Stage::Disputed, adjustments);
         if !disputed.is_empty() {
-            let reason =
-                "awaiting hand marks: some points disagree, have a mistake, or must be given again";
-            return Some(reason.to_owned());
+            let reason = msg!("remark-disputed");
+            return Some(reason);
         }
 
         // Points that wait hold back the mark even where no points are needed, as for an exercise
@@ -160,7 +161,7 @@ impl Scorer<'_> {
 
         let mut entry = Entry::marked(student, card);
         entry.row.status = Status::Graded;
-        entry.row.reason = String::new();
+        entry.row.reason = Message::default();
         entry
     }
 }
@@ -195,30 +196,31 @@ fn awaited_criteria(
 /// Tells the instructor what to do about the manual criteria that still need points, in the class
 /// in `dir`. Both lists have names such as `ex00/design`. The `unmarked` criteria have no points.
 /// The `outdated` criteria have points for other work, or out of another maximum.
-fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> String {
+fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> Message {
     let mut tasks = Vec::new();
     if !unmarked.is_empty() {
         let names = unmarked.join(", ");
-        tasks.push(format!(
-            "fill in {names} with `{}`",
-            advise!("mark {}", dir.display())
+        tasks.push(msg!(
+            "remark-fill-in",
+            names = names,
+            command = advise!("mark {}", dir.display()).to_string()
         ));
     }
     if !outdated.is_empty() {
         let names = outdated.join(", ");
-        tasks.push(format!("check the points that wait for {names}"));
+        tasks.push(msg!("remark-waiting-points", names = names));
     }
-    format!(
-        "awaiting hand marks: {}, then run `{}`",
-        tasks.join(" and "),
-        advise!("rescore {} --apply", dir.display())
+    msg!(
+        "remark-awaiting",
+        tasks = join(&tasks, Separator::And),
+        command = advise!("rescore {} --apply", dir.display()).to_string()
     )
 }
 
 /// Returns a student's result with the status `awaiting`, for this `reason`. The result has no
 /// mark, but keeps the scorecard of `automatic`, the result from the checks alone, so that the
 /// student still gets feedback.
-fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
+fn withhold_mark(automatic: Entry<'_>, reason: Message) -> Entry<'_> {
     let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
     row.days_late = automatic.row.days_late;
     Entry {

@@ -1,0 +1,227 @@
+### The remarks on a class, for its instructor, in English. These messages continue `en.ftl`.
+
+## Lists
+
+remark-and = { $first } and { $second }
+remark-or = { $first } or { $second }
+remark-comma = { $first }, { $second }
+
+## Statuses
+
+remark-empty = the upload has none of the exercises; check that it is for this assignment
+remark-unsteady = { $check } both failed and passed without a fault of the host, so the mark is a range; look for code that depends on timing or chance before you grade again
+remark-check-of = `{ $check }` of { $id }
+remark-inconclusive = a check was inconclusive, so the mark is a range; the next grading tries it again
+remark-completion = { $id } lacks the declarations of its completion, so the mark is a range; ask for a new upload, or give `rescore` the option `--require-completions` to make the lower bound final
+remark-excused = excused: { $text }
+remark-pending = not graded yet
+remark-added-exercise = the upload was stored before { $id } was added to the class; grade a download that has it
+remark-attempt-option = `attempt = { $number }` for `{ $name }` (mark { $mark })
+remark-add-choice = add a `[[choice]]` to adjustments.toml with { $options }
+remark-unknown-latest = the latest upload is not known; { $choice }
+remark-unknown-version = the last upload has several versions of the work; wait for the next upload, or { $choice }. These numbers count the versions of all uploads, and not Moodle's attempts
+remark-other-attempt = another attempt may be the best: { $cause }
+remark-absent = no upload
+remark-not-accepted = no accepted upload
+remark-panicked = moulinette failed on this upload; please report this as a bug
+remark-place-of-attempt = { $place } of attempt { $number }
+remark-capped = fails only because of the cap in { $place }; read the failed critical checks, and add an adjustment if the work should pass
+
+## Compilation and crates
+
+remark-crate = { $id } needs a crate that the course lacks
+remark-folder = { $id } needs a folder that the upload lacks
+remark-source = { $id } needs something that is not from crates.io
+remark-excluded-crate = { $id } has a shared crate that needs one of its `excluded_crates`
+remark-edition = { $id } has another edition than the course, and no test compiles
+remark-allow-crate = give `cohort` the option `--allow-crate { $name }` or { $option }
+remark-refuse-crate = wait for another upload, or give `cohort` the option { $option }
+remark-refused = { $id } was not compiled: { $text }
+remark-uncompiled = { $id } does not compile: { $text }
+remark-partly-graded = { $id } was graded without the code that does not compile: { $text }
+remark-partly-compiled = { $id } compiles in part: { $text }
+remark-no-test = { $id } compiles with no test: { $text }
+remark-later-release = { $problem }; if cargo builds the work, give `cohort` the option `--allow-crate { $name }`
+remark-signature = { $id }: read the code before you accept the mark; the report says: { $text }
+
+## The class
+
+remark-withheld = the report leaves out hidden checks; run `{ $command }` after { $time }
+remark-unlisted = missing from the latest roster, and kept; `--remove ID` takes a student out of the class
+remark-forgotten-assignment = no upload has an exercise outside `{ $name }`, but others such as { $id } count as 0; to grade only that assignment, add `--assignment { $name } --confirm`
+remark-not-uploads = these entries are not uploads: { $text }; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs
+remark-new-exercises = the course now also has { $ids }, which this class leaves out; when you next grade it, name the exercises that count with `--exercise`
+remark-no-due-date = extensions have no effect, because course.toml sets no due date
+remark-removed = { $id } was removed, but is in the latest download or roster; `--reinstate { $id }` undoes that
+remark-former-member = { $id } is missing from the latest roster, but still counts as a member of team { $text }
+remark-kept = `{ $file }` had contents of yours, which are now in `{ $copy }`
+remark-restored-adjustments = adjustments.toml was restored; your file is now `{ $copy }`
+remark-unrestored-rubric = the next run reads `{ $file }`, which was not restored; the restored text is in `{ $copy }`
+remark-unrestored-marks = the next run applies the files in marks/ again
+
+## Times
+
+remark-commit-dates = the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in a roster replaces them
+remark-early-files = the submission was saved after the due date, but its files are older; if the work was on time, grant an extension in Moodle
+remark-penalty-by-other-date = Moodle's late penalty would go by the date on which the latest attempt was opened or saved, and not by the work that counts
+remark-penalty-on-time = the work is on time for the course, but Moodle would deduct its late penalty
+remark-wrong-penalty = { $problem }; grant an extension until { $date }, or enter the grade in Moodle's gradebook
+remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`
+remark-no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
+remark-same-time = the attempt that counts has the time of an earlier one; give a roster with its own time
+remark-changed-setting = the course's { $setting } has changed since the roster or the worksheet was read; give it again
+remark-time-zone = time zone
+remark-due-date = due date
+remark-unused-time = the roster gives the time { $time }, but the class has no upload from then; grade a download that has it, or give the roster without a download to correct the last upload's time
+remark-unlisted-commit = scores.csv lacks the clone's commit, which may be later than the time that is used; collect the scores and download again, or give `submitted_at` in a roster
+remark-check-zone = if the time zone of your Moodle profile is not { $zone }, give it with `--time-zone`; otherwise check the due date
+remark-zone-of-course = the course's
+remark-moodle-late = Moodle shows late work, but nothing is deducted: `rubrics/course.toml` sets no due date
+remark-check-due-date = check the due date
+remark-other-due-date = the worksheet implies that the work was due around { $moodle }, but the course says { $course }; { $remedy }
+remark-late-for-course = on time according to Moodle, but late by the course's due date
+remark-later-for-course = later by the course's due date than according to Moodle
+remark-later-for-moodle = later according to Moodle than by the course's due date
+
+## Attempts
+
+remark-later-attempt = attempt { $chosen } counts by your choice, although attempt { $number } arrived later
+remark-incomplete-attempt = the best attempt counts, but one was stored before { $id } was added, and earns nothing for it; grade a download that has it, or add a `[[choice]]` to adjustments.toml
+remark-left-team = `{ $name }` counts, but its other authors have handed in `{ $other }` without this student; check the team
+remark-earlier-attempt = the latest download has the earlier attempt { $earlier }, and attempt { $counted } still counts; a `[[choice]]` in adjustments.toml changes that
+remark-team-uploads = team { $team } has several uploads, and the { $rule } counts: attempt { $number } (`{ $name }`)
+remark-latest = latest
+remark-best = best
+remark-missing-later = the download lacks the files of a later attempt ({ $time })
+remark-missing-earlier = the best attempt counts, but the download lacks the files of an earlier attempt
+remark-activate-attempt = activate it in Gradescope and export again
+remark-check-out-attempt = check out its commit in the clone and grade the download again
+remark-missing-attempt = { $problem }; to grade that attempt, { $remedy }
+remark-choose-attempt = choose `attempt = { $number }`
+remark-give-zero = add an adjustment with `mark = 0`
+remark-unaccepted = attempt { $last } came after the first final report, and does not count; to accept the upload, add a `[[choice]]` with `attempt = { $last }` to adjustments.toml, or grant an extension; to refuse the upload, { $refusal }
+remark-several-versions = the upload has several versions of the work, and nothing says which is the latest: { $text }
+remark-other-sources = the upload has other sources in { $text }, which were not graded; check that they are not the work
+remark-several-attempts = the upload has several attempts, oldest first: { $text }
+
+## Uploads that cannot be read
+
+remark-no-attempt = `{ $name }` is not an attempt, and the mark is for other work: { $text }
+remark-no-files = the download has no files for this upload; look at it in the LMS
+remark-damaged-download = this part of the download is damaged ({ $reason }); download it again
+remark-unsupported-archive = cannot extract the upload: its contents are not a .zip, .tar.gz or .tar archive, whatever its name says; submit one of these, or a folder
+remark-large-archive = cannot extract the upload: it is too large or has too many files; submit the source code only, without `target/`
+remark-unreadable-upload = cannot read the upload: { $reason }
+remark-unreadable-file = cannot read `{ $path }`: { $reason }; no mark is given, so check the disk and the permissions, and try again
+
+## The roster and the owners of uploads
+
+remark-no-owner = `{ $name }` fits nobody on the roster; to assign it, name it in the roster's `upload` column
+remark-possible-owner = `{ $name }` may be the work of { $ids }, but { $reason }; to confirm, name it in the roster's `upload` column
+remark-other-uploads = the roster names other uploads
+remark-more-ids = { $ids }, { $count } more
+remark-no-fit = no identifier or name fits
+remark-inexact = the fit is not exact, or a number, name or email address differs
+remark-several-fit = several students or teams fit
+remark-team-and-student = the name is that of a team and of a student
+remark-no-team = that team name stands for having no team
+remark-namesakes = the same name appears with different numbers or addresses
+remark-suggested = to confirm the suggested owners, check `{ $path }` and give it as `--roster`
+remark-more-work = `{ $name }` may be more work of { $id }; if so, name both uploads in a roster's `upload` column
+remark-placeholder-team = `{ $team }` is not taken as a team, so its uploads are not shared; if it is one, rename it or fill in the roster's `upload` column
+remark-unknown-upload = there is no upload `{ $name }`; correct the roster's `upload` column
+remark-number-alone = matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm
+remark-other-repository = Classroom 50 has scores from `{ $other }`, but `{ $name }` is graded; to change that, fill in the roster's `upload` column
+remark-overridden-score = the score is overridden in Classroom 50, which has no effect here; use adjustments.toml
+remark-unknown-columns = ignoring unknown roster columns: { $text }; the known ones are { $names }
+remark-nameless-column = column { $number } (no heading)
+remark-unknown-status = the status `{ $text }` is unknown, so unsubmitted uploads and extensions may go unnoticed; check them in Moodle
+remark-no-worksheet-line = no line of the Moodle worksheet is certainly that of { $ids }, so its times and extensions do not apply to them; give their `email` or `lms_id` in the roster
+remark-other-group = the team in the roster is not the group in the latest Moodle worksheet; give the roster again along with the worksheet
+
+## Hand marks
+
+remark-given-mark = no upload, so the mark is the one that you gave
+remark-unused-comments = there is no upload and no mark, so the markers' comments are in no report
+remark-disputed = awaiting hand marks: some points disagree, have a mistake, or must be given again
+remark-awaiting = awaiting hand marks: { $tasks }, then run `{ $command }`
+remark-fill-in = fill in { $names } with `{ $command }`
+remark-waiting-points = check the points that wait for { $names }
+remark-unusable-points = the points of { $marker } for { $criterion } wait: { $problem }
+remark-serve-page = { $text }; `{ $command }` serves that page
+remark-points-from = { $points } from { $marker }
+remark-disagreement = { $criterion } has { $opinions }; settle it with `{ $command }`
+remark-changed-work = { $id } has changed since it was marked, so its { $marks } wait; with `{ $command }`, carry the marks over or mark it afresh
+remark-points-and-comments = points and comments
+remark-points = points
+remark-comments = comments
+remark-unknown-criterion = { $criterion } is no criterion with `manual = true`, so the markers' points and comments for it are not used
+remark-other-maximum = they are out of { $marked }, but the rubric now gives { $current }; give them again
+remark-deduction-maximum = the deduction { $name } is out of { $marked }, but the rubric now gives { $current }; save it again
+remark-disputed-deduction = two markers gave the deduction { $name } different points; save it again
+remark-changed-deduction = the rubric and a marker have both changed the deduction { $name }; save it again
+remark-removed-deduction = the rubric no longer has the deduction `{ $id }`; put it back, and then delete it on the marking page if nobody should have it
+remark-unknown-deduction = a deduction is in no marker's file; copy the folder of the marker who made it
+remark-line-of = line { $number } of { $path }
+remark-other-marker = { $place } is by { $author }; keep it only in marks/{ $author }
+remark-damaged-line = { $place } is damaged; get the file from its marker again, or delete the line
+remark-marks-of-nobody = { $path } is for nobody in the class; if an ID or a team's name has changed, rename the file
+remark-cut-entry = { $path } ends in the middle of an entry, which is left out; if it is a copy, copy it again
+remark-misplaced-marks = marks/{ $path } is not read; a marker's folder belongs directly in marks/
+
+## Adjustments
+
+remark-choice = the `[[choice]]`
+remark-adjustment = the manual adjustment ({ $change })
+remark-keep-adjustment = add `attempt = { $number }` to the adjustment in adjustments.toml to keep the adjustment, or else delete the adjustment
+remark-delete-adjustment = delete the adjustment from adjustments.toml, or give it an `attempt`
+remark-adjustment-of-other-work = { $adjustment } was made for { $work }, and does not apply to the work that counts; { $remedy }
+remark-adjustment-of-other-attempt = { $adjustment } is for attempt { $named } alone, but attempt { $counted } counts; repeat the adjustment with `attempt = { $counted }` in adjustments.toml to keep it, or else delete it
+remark-renumbered = { $decision } does not apply, because its `attempt` did not stand for this work when you wrote it; take it out of adjustments.toml, apply that, and write it again if you mean that work
+remark-attempt-before-change = attempt { $number } before the exercises changed
+remark-attempt = attempt { $number }
+remark-absentee = an absentee
+remark-another-upload = another upload
+
+## Grades in the LMS
+
+remark-teachers-grade = a teacher's grade in Moodle, { $grade }, { $effect }
+remark-grade-is-older = was given before the last upload
+remark-grade-is-adjusted = counts only if you delete the adjustment ({ $adjustment })
+remark-grade-counts = is the mark
+remark-saved-grade = the LMS has the grade { $grade } of { $maximum }, which somebody saved there
+remark-earlier-grade = the LMS shows an earlier grade from here, which a teacher may have put back
+remark-locked-grade = Moodle's gradebook has the locked or overridden grade { $grade } of { $maximum }
+remark-unknown-locked-grade = the grade is locked or overridden in Moodle's gradebook, and may differ from the mark
+remark-cleared-grade = the grade has been cleared in the LMS
+remark-excused-in-canvas = excused in Canvas
+remark-keep-grade = to keep that grade, add an adjustment with `mark = { $mark }`
+remark-set-mark = set the mark with an adjustment
+remark-keep-or-correct = { $keep }; otherwise enter the right grade in the LMS, or clear the grade there and add `--export-anyway overwrite`
+remark-keep-or-overwrite = { $keep }; otherwise add `--export-anyway overwrite`
+remark-keep-or-unlock = { $keep }; otherwise undo that in Moodle, and send the grades again
+remark-send-or-excuse = to send a grade all the same, add `--export-anyway overwrite`; otherwise enter a grade in the LMS, or excuse the student
+remark-excuse-or-keep = excuse the student here too, or { $keep }
+remark-foreign-grade = the LMS has the grade { $old }, which is not the last export, so { $new } is not sent; add `--export-anyway overwrite` to replace it; { $advice }
+remark-later-submission = Moodle shows a later submission than the graded one, and that submission is late; grade a new download with this worksheet. If the files are the same, give the worksheet as `--roster` without a download to use its time, or add `--export-anyway late` to keep the earlier time
+remark-outdated-sheet = an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`
+remark-group-reopened = the attempt of another member of the group was reopened, and a grade could use it up; export again once the group has handed in
+
+## Submissions in Moodle
+
+remark-draft = uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`
+remark-reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
+remark-lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
+remark-unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
+remark-later-draft = the latest attempt is a draft; the mark of the last submitted upload is sent only with `--export-anyway unsubmitted`
+remark-changed-group = the student's group has changed since the work was uploaded; move the student back, wait for the new group's next upload, or set the mark with an adjustment
+remark-needed-group = the student's group has changed in Moodle, but an adjustment or a choice needs an earlier group or its attempts; take that decision out, and apply the change
+remark-unused-attempt = the new attempt is unused, and a grade could use it up; wait for an upload, or set "Grant attempts" to "Manually"
+remark-no-group = in no group or in several, and Moodle shares one upload among all such students; put the student in one group, or set the mark with an adjustment
+remark-unfetched-attempts = Moodle has earlier attempts that are not fetched yet
+remark-unfetched-upload = Moodle has an upload that is not fetched yet
+remark-never-submitted = uploaded to Moodle, but never submitted; submit the draft for the student, or set the mark with an adjustment
+remark-removed-upload = the upload was removed in Moodle; wait for the next, or set the mark with an adjustment
+remark-no-own-due-date = an override removes the student's due date; give it a date
+remark-unread-dates = the student's dates are not read yet
+remark-not-on-worksheet = not on the latest Moodle worksheet, so the group and the times of an earlier one apply

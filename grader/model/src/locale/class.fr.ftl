@@ -1,0 +1,227 @@
+### The remarks on a class, for its instructor, in French. These messages continue `fr.ftl`.
+
+## Lists
+
+remark-and = { $first } et { $second }
+remark-or = { $first } ou { $second }
+remark-comma = { $first }, { $second }
+
+## Statuses
+
+remark-empty = le dépôt ne contient aucun des exercices ; vérifiez qu'il concerne ce devoir
+remark-unsteady = { $check } a tantôt échoué, tantôt réussi, sans incident de la machine ; la note est donc un intervalle ; cherchez du code qui dépend du temps ou du hasard avant de relancer la correction
+remark-check-of = `{ $check }` de { $id }
+remark-inconclusive = une vérification est indécise ; la note est donc un intervalle ; la prochaine correction réessaiera
+remark-completion = il manque à { $id } les déclarations de son complément ; la note est donc un intervalle ; demandez un nouveau dépôt, ou donnez à `rescore` l'option `--require-completions` pour rendre la borne basse définitive
+remark-excused = dispense : { $text }
+remark-pending = pas encore corrigé
+remark-added-exercise = le dépôt a été enregistré avant l'ajout de { $id } à la classe ; corrigez un téléchargement qui contient cet exercice
+remark-attempt-option = `attempt = { $number }` pour `{ $name }` (note { $mark })
+remark-add-choice = ajoutez un `[[choice]]` à adjustments.toml avec { $options }
+remark-unknown-latest = on ne sait pas quel dépôt est le dernier ; { $choice }
+remark-unknown-version = le dernier dépôt contient plusieurs versions du travail ; attendez le prochain dépôt, ou { $choice }. Ces numéros comptent les versions de tous les dépôts, et non les tentatives de Moodle
+remark-other-attempt = une autre tentative est peut-être la meilleure : { $cause }
+remark-absent = aucun dépôt
+remark-not-accepted = aucun dépôt accepté
+remark-panicked = moulinette a échoué sur ce dépôt ; merci de signaler ce bogue
+remark-place-of-attempt = { $place } de la tentative { $number }
+remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vérifications critiques en échec, et ajoutez un ajustement si le travail doit être validé
+
+## Compilation and crates
+
+remark-crate = { $id } a besoin d'une crate que le cours ne propose pas
+remark-folder = { $id } a besoin d'un dossier qui manque au dépôt
+remark-source = { $id } a une dépendance qui ne vient pas de crates.io
+remark-excluded-crate = { $id } a une crate partagée qui a besoin de l'une de ses `excluded_crates`
+remark-edition = { $id } a une autre édition que le cours, et aucun test ne compile
+remark-allow-crate = donnez à `cohort` l'option `--allow-crate { $name }` ou { $option }
+remark-refuse-crate = attendez un autre dépôt, ou donnez à `cohort` l'option { $option }
+remark-refused = { $id } n'a pas été compilé : { $text }
+remark-uncompiled = { $id } ne compile pas : { $text }
+remark-partly-graded = { $id } a été noté sans le code qui ne compile pas : { $text }
+remark-partly-compiled = { $id } ne compile qu'en partie : { $text }
+remark-no-test = { $id } ne compile avec aucun test : { $text }
+remark-later-release = { $problem } ; si cargo compile le travail, donnez à `cohort` l'option `--allow-crate { $name }`
+remark-signature = { $id } : lisez le code avant d'accepter la note ; le rapport indique : { $text }
+
+## The class
+
+remark-withheld = le rapport omet les vérifications cachées ; lancez `{ $command }` après { $time }
+remark-unlisted = absent de la dernière liste, et conservé ; `--remove ID` retire un étudiant de la classe
+remark-forgotten-assignment = aucun dépôt n'a d'exercice hors de `{ $name }`, mais d'autres, comme { $id }, comptent pour 0 ; pour ne corriger que ce devoir, ajoutez `--assignment { $name } --confirm`
+remark-not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour corriger un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
+remark-new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
+remark-no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
+remark-removed = { $id } a été retiré, mais figure dans le dernier téléchargement ou la dernière liste ; `--reinstate { $id }` annule ce retrait
+remark-former-member = { $id } est absent de la dernière liste, mais compte encore dans l'équipe { $text }
+remark-kept = `{ $file }` contenait vos modifications, qui sont maintenant dans `{ $copy }`
+remark-restored-adjustments = adjustments.toml a été restauré ; votre fichier est maintenant `{ $copy }`
+remark-unrestored-rubric = la prochaine exécution lira `{ $file }`, qui n'a pas été restauré ; le texte restauré est dans `{ $copy }`
+remark-unrestored-marks = la prochaine exécution appliquera de nouveau les fichiers de marks/
+
+## Times
+
+remark-commit-dates = les dates de remise de Classroom 50 sont celles des commits, que les étudiants peuvent choisir ; la colonne « rendu le » de la liste les remplace
+remark-early-files = le travail a été enregistré après l'échéance, mais ses fichiers sont plus anciens ; s'il était à l'heure, accordez une prolongation dans Moodle
+remark-penalty-by-other-date = la pénalité de retard de Moodle dépendrait de la date d'ouverture ou d'enregistrement de la dernière tentative, et non du travail qui compte
+remark-penalty-on-time = le travail est à l'heure pour le cours, mais Moodle déduirait sa pénalité de retard
+remark-wrong-penalty = { $problem } ; accordez une prolongation jusqu'au { $date }, ou saisissez la note dans le carnet de notes de Moodle
+remark-late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne « rendu le »
+remark-no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
+remark-same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
+remark-changed-setting = { $setting } du cours a changé depuis la lecture de la liste ou de la feuille d'évaluation ; donnez-la de nouveau
+remark-time-zone = le fuseau horaire
+remark-due-date = l'échéance
+remark-unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; corrigez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
+remark-unlisted-commit = scores.csv ne contient pas le commit du clone, qui est peut-être postérieur à la date retenue ; collectez les scores et téléchargez de nouveau, ou indiquez la date dans la colonne « rendu le » de la liste
+remark-check-zone = si le fuseau horaire de votre profil Moodle n'est pas { $zone }, indiquez-le avec `--time-zone` ; sinon, vérifiez l'échéance
+remark-zone-of-course = celui du cours
+remark-moodle-late = Moodle signale des retards, mais rien n'est déduit : `rubrics/course.toml` ne fixe aucune échéance
+remark-check-due-date = vérifiez l'échéance
+remark-other-due-date = d'après la feuille d'évaluation, l'échéance était vers le { $moodle }, mais le cours indique le { $course } ; { $remedy }
+remark-late-for-course = à l'heure d'après Moodle, mais en retard d'après l'échéance du cours
+remark-later-for-course = plus en retard d'après l'échéance du cours que d'après Moodle
+remark-later-for-moodle = plus en retard d'après Moodle que d'après l'échéance du cours
+
+## Attempts
+
+remark-later-attempt = la tentative { $chosen } compte selon votre choix, bien que la tentative { $number } soit arrivée plus tard
+remark-incomplete-attempt = la meilleure tentative compte, mais l'une d'elles a été enregistrée avant l'ajout de { $id }, et ne rapporte rien pour cet exercice ; corrigez un téléchargement qui le contient, ou ajoutez un `[[choice]]` à adjustments.toml
+remark-left-team = `{ $name }` compte, mais ses autres auteurs ont rendu `{ $other }` sans cet étudiant ; vérifiez l'équipe
+remark-earlier-attempt = le dernier téléchargement contient la tentative antérieure { $earlier }, et la tentative { $counted } compte toujours ; un `[[choice]]` dans adjustments.toml permet de changer cela
+remark-team-uploads = l'équipe { $team } a plusieurs dépôts, et le { $rule } compte : tentative { $number } (`{ $name }`)
+remark-latest = dernier
+remark-best = meilleur
+remark-missing-later = les fichiers d'une tentative ultérieure ({ $time }) manquent au téléchargement
+remark-missing-earlier = la meilleure tentative compte, mais les fichiers d'une tentative antérieure manquent au téléchargement
+remark-activate-attempt = activez-la dans Gradescope et exportez de nouveau
+remark-check-out-attempt = placez le clone sur son commit et corrigez de nouveau le téléchargement
+remark-missing-attempt = { $problem } ; pour corriger cette tentative, { $remedy }
+remark-choose-attempt = choisissez `attempt = { $number }`
+remark-give-zero = ajoutez un ajustement avec `mark = 0`
+remark-unaccepted = la tentative { $last } est arrivée après le premier rapport final, et ne compte pas ; pour accepter ce dépôt, ajoutez un `[[choice]]` avec `attempt = { $last }` à adjustments.toml, ou accordez une prolongation ; pour le refuser, { $refusal }
+remark-several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique la plus récente : { $text }
+remark-other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été corrigées ; vérifiez qu'il ne s'agit pas du travail
+remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus ancienne à la plus récente : { $text }
+
+## Uploads that cannot be read
+
+remark-no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
+remark-no-files = le téléchargement ne contient aucun fichier pour ce dépôt ; consultez-le sur la plateforme
+remark-damaged-download = cette partie du téléchargement est endommagée ({ $reason }) ; téléchargez-la de nouveau
+remark-unsupported-archive = impossible d'extraire le dépôt : quel que soit son nom, ce n'est pas une archive .zip, .tar.gz ou .tar ; rendez une telle archive, ou un dossier
+remark-large-archive = impossible d'extraire le dépôt : il est trop gros ou contient trop de fichiers ; ne rendez que le code source, sans `target/`
+remark-unreadable-upload = impossible de lire le dépôt : { $reason }
+remark-unreadable-file = impossible de lire `{ $path }` : { $reason } ; aucune note n'est donnée ; vérifiez le disque et les droits, puis réessayez
+
+## The roster and the owners of uploads
+
+remark-no-owner = `{ $name }` ne correspond à personne dans la liste ; pour attribuer ce dépôt, nommez-le dans la colonne `upload` de la liste
+remark-possible-owner = `{ $name }` est peut-être le travail de { $ids }, mais { $reason } ; pour confirmer, nommez ce dépôt dans la colonne `upload` de la liste
+remark-other-uploads = la liste nomme d'autres dépôts
+remark-more-ids = { $ids } et { $count } de plus
+remark-no-fit = aucun identifiant ni aucun nom ne correspond
+remark-inexact = la correspondance n'est pas exacte, ou un numéro, un nom ou une adresse diffère
+remark-several-fit = plusieurs étudiants ou équipes correspondent
+remark-team-and-student = ce nom est celui d'une équipe et d'un étudiant
+remark-no-team = ce nom d'équipe signifie l'absence d'équipe
+remark-namesakes = le même nom figure avec des numéros ou des adresses différents
+remark-suggested = pour confirmer les attributions proposées, vérifiez `{ $path }` et donnez ce fichier à `--roster`
+remark-more-work = `{ $name }` est peut-être aussi un travail de { $id } ; si oui, nommez les deux dépôts dans la colonne `upload` d'une liste
+remark-placeholder-team = `{ $team }` n'est pas considéré comme une équipe ; ses dépôts ne sont donc pas partagés ; si c'en est une, renommez-la ou remplissez la colonne `upload` de la liste
+remark-unknown-upload = le dépôt `{ $name }` n'existe pas ; corrigez la colonne `upload` de la liste
+remark-number-alone = attribué d'après le seul numéro, qui peut être celui d'un groupe de Moodle ; ajoutez la colonne « nom » à la liste pour confirmer
+remark-other-repository = Classroom 50 a des scores de `{ $other }`, mais c'est `{ $name }` qui est corrigé ; pour changer cela, remplissez la colonne `upload` de la liste
+remark-overridden-score = le score est remplacé dans Classroom 50, ce qui est sans effet ici ; utilisez adjustments.toml
+remark-unknown-columns = colonnes inconnues de la liste, ignorées : { $text } ; les colonnes connues sont { $names }
+remark-nameless-column = colonne { $number } (sans en-tête)
+remark-unknown-status = le statut `{ $text }` est inconnu ; des dépôts non remis et des prolongations peuvent donc passer inaperçus ; vérifiez-les dans Moodle
+remark-no-worksheet-line = aucune ligne de la feuille d'évaluation de Moodle n'est à coup sûr celle de { $ids } ; ses dates et ses prolongations ne s'y appliquent donc pas ; indiquez leur `email` ou leur `lms_id` dans la liste
+remark-other-group = l'équipe de la liste n'est pas le groupe de la dernière feuille d'évaluation de Moodle ; donnez de nouveau la liste avec la feuille d'évaluation
+
+## Hand marks
+
+remark-given-mark = aucun dépôt ; la note est donc celle que vous avez donnée
+remark-unused-comments = sans dépôt ni note, les commentaires des correcteurs ne figurent dans aucun rapport
+remark-disputed = en attente de la correction manuelle : des points sont en désaccord, erronés ou à redonner
+remark-awaiting = en attente de la correction manuelle : { $tasks }, puis lancez `{ $command }`
+remark-fill-in = notez { $names } avec `{ $command }`
+remark-waiting-points = vérifiez les points en attente pour { $names }
+remark-unusable-points = les points de { $marker } pour { $criterion } sont en attente : { $problem }
+remark-serve-page = { $text } ; `{ $command }` ouvre cette page
+remark-points-from = { $points } de { $marker }
+remark-disagreement = { $criterion } a reçu { $opinions } ; tranchez avec `{ $command }`
+remark-changed-work = { $id } a changé depuis sa correction ; ses { $marks } sont donc en attente ; avec `{ $command }`, reportez la correction ou refaites-la
+remark-points-and-comments = points et commentaires
+remark-points = points
+remark-comments = commentaires
+remark-unknown-criterion = { $criterion } n'est pas un critère avec `manual = true` ; les points et les commentaires des correcteurs n'y sont donc pas utilisés
+remark-other-maximum = ils sont sur { $marked }, mais le barème donne maintenant { $current } ; redonnez-les
+remark-deduction-maximum = la déduction { $name } est sur { $marked }, mais le barème donne maintenant { $current } ; enregistrez-la de nouveau
+remark-disputed-deduction = deux correcteurs ont donné des points différents à la déduction { $name } ; enregistrez-la de nouveau
+remark-changed-deduction = le barème et un correcteur ont tous deux modifié la déduction { $name } ; enregistrez-la de nouveau
+remark-removed-deduction = le barème ne contient plus la déduction `{ $id }` ; remettez-la, puis supprimez-la sur la page de correction si personne ne doit l'avoir
+remark-unknown-deduction = une déduction ne figure dans le fichier d'aucun correcteur ; copiez le dossier du correcteur qui l'a créée
+remark-line-of = la ligne { $number } de { $path }
+remark-other-marker = { $place } est de { $author } ; ne la gardez que dans marks/{ $author }
+remark-damaged-line = { $place } est endommagée ; redemandez le fichier à son correcteur, ou supprimez cette ligne
+remark-marks-of-nobody = { $path } ne concerne personne dans la classe ; si un identifiant ou un nom d'équipe a changé, renommez ce fichier
+remark-cut-entry = { $path } s'arrête au milieu d'une entrée, qui est omise ; si c'est une copie, refaites-la
+remark-misplaced-marks = marks/{ $path } n'est pas lu ; le dossier d'un correcteur se place directement dans marks/
+
+## Adjustments
+
+remark-choice = le `[[choice]]`
+remark-adjustment = l'ajustement manuel ({ $change })
+remark-keep-adjustment = ajoutez-lui `attempt = { $number }` dans adjustments.toml pour le conserver, ou bien supprimez-le
+remark-delete-adjustment = supprimez-le d'adjustments.toml, ou donnez-lui un `attempt`
+remark-adjustment-of-other-work = { $adjustment } a été fait pour { $work }, et ne s'applique pas au travail qui compte ; { $remedy }
+remark-adjustment-of-other-attempt = { $adjustment } ne vaut que pour la tentative { $named }, mais c'est la tentative { $counted } qui compte ; répétez-le avec `attempt = { $counted }` dans adjustments.toml pour le conserver, ou bien supprimez-le
+remark-renumbered = { $decision } ne s'applique pas, car son `attempt` ne désignait pas ce travail quand vous l'avez écrit ; retirez-le d'adjustments.toml, appliquez ce changement, puis récrivez-le si vous visez ce travail
+remark-attempt-before-change = la tentative { $number } avant le changement des exercices
+remark-attempt = la tentative { $number }
+remark-absentee = un étudiant sans dépôt
+remark-another-upload = un autre dépôt
+
+## Grades in the LMS
+
+remark-teachers-grade = la note d'un enseignant dans Moodle, { $grade }, { $effect }
+remark-grade-is-older = a été donnée avant le dernier dépôt
+remark-grade-is-adjusted = ne compte que si vous supprimez l'ajustement ({ $adjustment })
+remark-grade-counts = est la note retenue
+remark-saved-grade = la plateforme a la note { $grade } sur { $maximum }, que quelqu'un y a enregistrée
+remark-earlier-grade = la plateforme affiche une note envoyée plus tôt, qu'un enseignant a peut-être rétablie
+remark-locked-grade = le carnet de notes de Moodle a la note verrouillée ou remplacée { $grade } sur { $maximum }
+remark-unknown-locked-grade = la note est verrouillée ou remplacée dans le carnet de notes de Moodle, et diffère peut-être de celle d'ici
+remark-cleared-grade = la note a été effacée sur la plateforme
+remark-excused-in-canvas = dispensé dans Canvas
+remark-keep-grade = pour conserver cette note, ajoutez un ajustement avec `mark = { $mark }`
+remark-set-mark = fixez la note par un ajustement
+remark-keep-or-correct = { $keep } ; sinon, saisissez la bonne note sur la plateforme, ou effacez-y la note et ajoutez `--export-anyway overwrite`
+remark-keep-or-overwrite = { $keep } ; sinon, ajoutez `--export-anyway overwrite`
+remark-keep-or-unlock = { $keep } ; sinon, annulez cela dans Moodle, puis renvoyez les notes
+remark-send-or-excuse = pour envoyer une note malgré tout, ajoutez `--export-anyway overwrite` ; sinon, saisissez une note sur la plateforme, ou dispensez l'étudiant
+remark-excuse-or-keep = dispensez aussi l'étudiant ici, ou { $keep }
+remark-foreign-grade = la plateforme a la note { $old }, qui n'est pas celle du dernier export ; { $new } n'est donc pas envoyé ; ajoutez `--export-anyway overwrite` pour la remplacer ; { $advice }
+remark-later-submission = Moodle affiche une remise postérieure à celle qui a été corrigée, et cette remise est en retard ; corrigez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster` sans téléchargement pour retenir sa date, ou ajoutez `--export-anyway late` pour garder la date antérieure
+remark-outdated-sheet = une exécution précédente a reçu une feuille d'évaluation plus récente ; téléchargez-la de nouveau, ou ajoutez `--export-anyway overwrite`
+remark-group-reopened = la tentative d'un autre membre du groupe a été rouverte, et une note pourrait la consommer ; exportez de nouveau quand le groupe aura rendu son travail
+
+## Submissions in Moodle
+
+remark-draft = déposé dans Moodle, mais non remis ; la note n'est exportée qu'avec `--export-anyway unsubmitted`
+remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
+remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
+remark-unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
+remark-later-draft = la dernière tentative est un brouillon ; la note du dernier dépôt remis n'est envoyée qu'avec `--export-anyway unsubmitted`
+remark-changed-group = le groupe de l'étudiant a changé depuis le dépôt du travail ; remettez l'étudiant dans son ancien groupe, attendez le prochain dépôt du nouveau, ou fixez la note par un ajustement
+remark-needed-group = le groupe de l'étudiant a changé dans Moodle, mais un ajustement ou un choix a besoin d'un ancien groupe ou de ses tentatives ; retirez cette décision, puis appliquez le changement
+remark-unused-attempt = la nouvelle tentative est inutilisée, et une note pourrait la consommer ; attendez un dépôt, ou réglez l'octroi des tentatives sur « Manuellement »
+remark-no-group = dans aucun groupe ou dans plusieurs, et Moodle partage un même dépôt entre tous ces étudiants ; placez l'étudiant dans un seul groupe, ou fixez la note par un ajustement
+remark-unfetched-attempts = Moodle a des tentatives antérieures qui ne sont pas encore récupérées
+remark-unfetched-upload = Moodle a un dépôt qui n'est pas encore récupéré
+remark-never-submitted = déposé dans Moodle, mais jamais remis ; remettez le brouillon pour l'étudiant, ou fixez la note par un ajustement
+remark-removed-upload = le dépôt a été supprimé dans Moodle ; attendez le suivant, ou fixez la note par un ajustement
+remark-no-own-due-date = une dérogation supprime l'échéance de l'étudiant ; donnez-lui une date
+remark-unread-dates = les dates de l'étudiant n'ont pas encore été lues
+remark-not-on-worksheet = absent de la dernière feuille d'évaluation de Moodle ; le groupe et les dates d'une feuille précédente s'appliquent donc
