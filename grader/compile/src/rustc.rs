@@ -263,6 +263,7 @@ impl Builder<'_> {
                 || failed_call::has_evidence(outcome, job, self.sandbox)
         };
         let outcome = self.with_retries(|| self.run_once(job, output), is_final)?;
+        self.require_libraries(job, &outcome)?;
         self.record_exhaustion(&outcome);
         Ok(outcome)
     }
@@ -322,6 +323,54 @@ impl Builder<'_> {
             });
         }
         Ok(settled.last.outcome)
+    }
+
+    /// Fails if the `outcome` of the call `failed` has errors without evidence, and the compiler
+    /// cannot load that call's libraries. The control may have needed fewer libraries.
+    fn require_libraries(&self, failed: &Job, outcome: &Outcome) -> Result<(), BuildError> {
+        let is_in_doubt = outcome.termination == Termination::Exited(1)
+            && !failed_call::has_evidence(outcome, failed, self.sandbox);
+        if !is_in_doubt || self.control.is_none() || self.has_filled_disk(outcome) {
+            return Ok(());
+        }
+
+        let mut job = self.job("libraries", self.directory);
+        job.args.extend([
+            "--crate-type=lib".into(),
+            "--edition=2024".into(),
+            flag("--emit=metadata=", &self.out().join("libraries.rmeta")),
+            "-".into(),
+        ]);
+
+        // The submission's manifest may have chosen the names, so they are replaced.
+        let kit_libraries = failed.args.iter().filter_map(|argument| {
+            let (_, path) = argument
+                .to_str()?
+                .strip_prefix("--extern=")?
+                .split_once('=')?;
+            let path = Path::new(path);
+            let is_metadata = path.extension() == Some("rmeta".as_ref());
+            (path.starts_with(&self.kit.dependencies) && !is_metadata).then_some(path)
+        });
+        for (number, path) in kit_libraries.enumerate() {
+            let name = format!("library_{number}");
+            self.link_crate(&mut job, &name, path);
+            job.stdin.extend(format!("extern crate {name};\n").bytes());
+        }
+
+        let outcome = self.sandbox.run(&job)?;
+        if outcome.termination.success() {
+            return Ok(());
+        }
+        let cause = match failed_call::error_messages(&outcome).into_iter().next() {
+            Some(error) => error.text,
+            None => failed_call::describe(&outcome),
+        };
+        Err(BuildError::Control {
+            exercise: self.exercise.clone(),
+            reason: format!("the compiler cannot load the libraries: {cause}"),
+            of_reference: None,
+        })
     }
 
     /// Returns the only directory that the compiler may write to.

@@ -6,7 +6,7 @@ use moulinette_host::cache::{read_checked, write_checked};
 use sandbox::testing::lacks;
 use serde_json::Value;
 
-use crate::support::{Site, after_shell, cache, fresh_submission, grade};
+use crate::support::{Sample, Site, after_shell, cache, copy, fresh_submission, grade};
 
 #[test]
 fn a_strict_umask_does_not_change_the_mark() {
@@ -37,37 +37,43 @@ fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
 #[test]
 #[ignore = "grades under 21 limits"]
 fn no_memory_limit_of_the_host_lowers_a_mark_or_stays_in_the_cache() {
-    let site = Site::new();
-    site.run("new course course").expect(0);
-    let reference = site.read("course/reference/example/src/lib.rs");
-    let grade_work = || grade(&site.path("work"), "").option("--course", site.path("course"));
+    // The code of a derive macro makes the compiler load further libraries.
+    const DERIVED: &str =
+        "#[derive(Debug, thiserror::Error)]\n#[error(\"example\")]\nstruct Example;";
 
-    site.write("work/example/src/lib.rs", &reference);
-    assert_eq!(grade_work().card()["mark"], 100.0);
+    let site = Site::new();
+    let work = site.path("ex00");
+    copy(&Sample::named("ex00", "perfect").directory(), &work);
+    let code = site.read("ex00/src/lib.rs");
+    assert_eq!(grade(&work, "").card()["mark"], 100.0);
 
     // The limits at which the compiler starts but cannot load a library depend on the toolchain.
     let mut refusals = 0;
-    for mib in (280..=680).step_by(20) {
-        let code = format!("{reference}// {mib} MiB in {:?}\n", site.path(""));
-        site.write("work/example/src/lib.rs", code);
+    for mib in (300..=700).step_by(20) {
+        let uncached = format!("{code}\n{DERIVED}\n// {mib} MiB in {work:?}\n");
+        site.write("ex00/src/lib.rs", uncached);
 
         let limited = after_shell(&format!("ulimit -v {}", mib * 1024), cache());
-        let mut command = grade_work()
-            .with_program(limited)
-            .option("-f", "json")
-            .option("--sandbox", "auto")
-            .command();
-        let output = command.output().unwrap();
+        let grading = grade(&work, "-f json --sandbox auto").with_program(limited);
+        let output = grading.command().output().unwrap();
         if output.status.success() {
             let card: Value = serde_json::from_slice(&output.stdout).unwrap();
-            let is_final = card["provisional"] == false;
-            assert!(!is_final || card["mark"] == 100.0, "{mib} MiB: {card}");
+            assert!(allows_full_marks(&card), "{mib} MiB: {card}");
         } else {
             refusals += 1;
         }
-        assert_eq!(grade_work().card()["mark"], 100.0, "after {mib} MiB");
+        assert!(
+            allows_full_marks(&grade(&work, "").card()),
+            "after {mib} MiB"
+        );
     }
     assert!(refusals > 0, "no limit was low enough to matter");
+}
+
+/// Returns whether the only exercise of `card` has full marks, or a range that reaches them.
+fn allows_full_marks(card: &Value) -> bool {
+    let exercise = &card["exercises"][0];
+    exercise["percentage"] == 100.0 || exercise["percentage_at_most"] == 100.0
 }
 
 #[test]

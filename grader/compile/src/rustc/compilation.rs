@@ -252,7 +252,9 @@ impl Builder<'_> {
         let is_final = |outcome: &Outcome| {
             outcome.termination.success() || failed_call::has_evidence(outcome, job, self.sandbox)
         };
-        self.with_retries(|| Ok(self.sandbox.run(job)?), is_final)
+        let outcome = self.with_retries(|| Ok(self.sandbox.run(job)?), is_final)?;
+        self.require_libraries(job, &outcome)?;
+        Ok(outcome)
     }
 
     /// Returns a call that would compile the library `source`, with its file in the folder `root`.

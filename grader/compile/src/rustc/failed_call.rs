@@ -62,13 +62,10 @@ pub(super) fn has_evidence(outcome: &Outcome, job: &Job, sandbox: &dyn Sandbox) 
 }
 
 /// Returns whether an error points into the code, and is not about loading a file or a crate.
-///
-/// rustc reports a crate that it cannot load where the code names the crate. The standard library
-/// needs no name, so its errors are at the empty range before the first byte.
 fn is_in_code(error: &Message, job: &Job) -> bool {
+    // The standard library is loaded for the empty range before the first byte.
     let has_place = error.spans.iter().any(|span| span.bytes.end > 0);
-    let mut primary_spans = error.spans.iter().filter(|span| span.primary);
-    if !has_place || primary_spans.any(|span| names_given_crate(span, job)) {
+    if !has_place || may_be_load_error(error, job) {
         return false;
     }
 
@@ -80,18 +77,37 @@ fn is_in_code(error: &Message, job: &Job) -> bool {
     !is_system_error || is_own_text
 }
 
-/// Returns whether the code at `span` is the name, or the `extern crate` item, of a crate that `job`
-/// should be able to load.
-fn names_given_crate(span: &Span, job: &Job) -> bool {
-    let name = match span.code.split_once("extern crate ") {
-        Some((_, rest)) => rest.split([' ', ';']).next().unwrap_or(rest),
-        None => &span.code,
+/// Returns whether an error may be about a crate that rustc could not load. A wrong `true` costs
+/// only a run of the control.
+///
+/// rustc reports such a crate where the code first names it. If a macro wrote that name, the place
+/// is the macro's call, and only the message tells.
+fn may_be_load_error(error: &Message, job: &Job) -> bool {
+    let mut quoted = error.text.split('`').skip(1).step_by(2);
+    let quotes_crate = quoted.any(|name| is_given_crate(name, job));
+    let is_about_crate = |span: &Span| {
+        let is_from_macro = !span.expanded_at.is_empty();
+        is_given_crate(crate_name(&span.code), job) || (is_from_macro && quotes_crate)
     };
 
+    let mut primary_spans = error.spans.iter().filter(|span| span.primary);
+    primary_spans.any(is_about_crate) || error.text.contains(" metadata ")
+}
+
+/// Returns the name in `code` if that is an `extern crate` item, and otherwise all of `code`.
+fn crate_name(code: &str) -> &str {
+    match code.split_once("extern crate ") {
+        Some((_, rest)) => rest.split([' ', ';']).next().unwrap_or(rest),
+        None => code,
+    }
+}
+
+/// Returns whether `job` should be able to load the crate `name`.
+fn is_given_crate(name: &str, job: &Job) -> bool {
     let flag = format!("--extern={name}=");
     let mut arguments = job.args.iter();
-    let is_given = arguments.any(|argument| argument.to_string_lossy().starts_with(&flag));
-    is_given || BUILT_IN_CRATES.contains(&name)
+    let is_argument = arguments.any(|argument| argument.to_string_lossy().starts_with(&flag));
+    is_argument || BUILT_IN_CRATES.contains(&name)
 }
 
 /// Returns the diagnostics of a call that are errors.
@@ -159,7 +175,7 @@ pub(super) fn describe(outcome: &Outcome) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -183,6 +199,14 @@ mod tests {
 
     fn error(text: &str, code: &str) -> String {
         error_at(text, 4, code, "")
+    }
+
+    /// Returns rustc's JSON for an error in the code that a derive macro wrote.
+    fn error_in_macro(text: &str) -> String {
+        let mut error: Value = serde_json::from_str(&error(text, "Serialize")).unwrap();
+        let call = error["spans"][0].clone();
+        error["spans"][0]["expansion"] = json!({ "span": call });
+        error.to_string()
     }
 
     fn is_evidence(termination: Termination, stderr: &str) -> bool {
@@ -211,6 +235,7 @@ mod tests {
             &error("cannot find function `absent` in crate `rand`", "absent"),
             &error("couldn't read `a.txt`: No such file (os error 2)", "a"),
             &error_at("expected item", 0, "x", ""),
+            &error_in_macro("`Clock` doesn't implement `Debug`"),
         ] {
             assert!(is_evidence(Termination::Exited(1), stderr), "{stderr}");
         }
@@ -220,6 +245,8 @@ mod tests {
             linker.to_string(),
             error_at(stub, 0, "", "") + &error("cannot find macro `println`", "println"),
             error(stub, "rand"),
+            error_in_macro(&stub.replace("core", "indirect")),
+            error_in_macro("can't find crate for `a` which `rand` depends on"),
             error(
                 "can't find crate for `alloc`",
                 "pub extern crate alloc as a;",
@@ -228,7 +255,7 @@ mod tests {
                 "can't find crate for `a` which `rand` needs",
                 "extern crate rand;",
             ),
-            error_at("found invalid metadata files", 4, "Serialize", shortage),
+            error_at("cannot load a file", 4, "Serialize", shortage),
             error("couldn't read `a.rs`: Input/output error (os error 5)", "a"),
         ] {
             assert!(!is_evidence(Termination::Exited(1), &stderr), "{stderr}");
