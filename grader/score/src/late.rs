@@ -1,7 +1,7 @@
 //! Applies the late policy.
 
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp, Unit};
+use jiff::{SignedDuration, Span, Timestamp, Unit};
 
 use crate::scorecard::{ExerciseScore, Lateness};
 use moulinette_model::exact::Exact;
@@ -11,9 +11,6 @@ use moulinette_model::rules::{CourseRules, DeductFrom, LatePolicy};
 /// Returns how late `exercise` was submitted, and how many points that costs. `percent` is the
 /// exercise's mark in percent before the deduction. Returns `None` if the exercise is on time or
 /// has no due date.
-///
-/// Work that arrives within the grace period is on time. After that, every started day since the
-/// due date counts.
 pub(crate) fn assess(
     rules: &CourseRules,
     exercise: &ExerciseId,
@@ -21,14 +18,11 @@ pub(crate) fn assess(
     submitted_at: Timestamp,
 ) -> Option<Lateness> {
     let due = rules.due(exercise)?;
-    let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
-
-    let end_of_due_time = rules.late.end_of_due_time(due);
-    if submitted_at.duration_since(end_of_due_time) <= grace {
+    let days = count_days(rules, due, submitted_at);
+    if days == 0 {
         return None;
     }
 
-    let days = started_days(end_of_due_time, submitted_at, &rules.time_zone);
     let kept_fraction = fraction_kept_by_exercise(&rules.late, days, percent);
     let before = percent.round();
     let after = percent.times(&kept_fraction).round();
@@ -46,6 +40,43 @@ pub(crate) fn assess(
         kept_percent: kept_fraction.times(&Exact::hundred()).round().number(),
         lost: before.saturating_sub(after),
     })
+}
+
+/// Returns the number of days by which work that was `submitted_at` missed the `due` date.
+///
+/// Work that arrives within the grace period is on time. After that, every started day since the
+/// due date counts.
+pub fn count_days(rules: &CourseRules, due: Timestamp, submitted_at: Timestamp) -> u32 {
+    let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
+    let end_of_due_time = rules.late.end_of_due_time(due);
+    if submitted_at.duration_since(end_of_due_time) <= grace {
+        return 0;
+    }
+    started_days(end_of_due_time, submitted_at, &rules.time_zone)
+}
+
+/// Returns the share, from 0 to 1, that perfect work keeps if it is `days` late.
+pub fn fraction_kept(policy: &LatePolicy, days: u32) -> Exact {
+    fraction_after_penalty(policy, days, &Exact::hundred())
+}
+
+/// Returns whether work can lose points by being late.
+pub fn costs_points(policy: &LatePolicy) -> bool {
+    fraction_kept(policy, u32::MAX) < Exact::ONE
+}
+
+/// Returns the time after which work that missed the `due` date earns nothing. Returns `None` if
+/// such work still earns points after a year.
+pub fn find_end_of_period(rules: &CourseRules, due: Timestamp) -> Option<Timestamp> {
+    let is_last_day = |days: &u16| fraction_kept(&rules.late, u32::from(days + 1)) == Exact::ZERO;
+    let days = (0..=366).find(is_last_day)?;
+
+    let end_of_due_time = rules.late.end_of_due_time(due);
+    let local_due = end_of_due_time.to_zoned(rules.time_zone.clone());
+    let end_of_days = local_due.saturating_add(Span::new().days(days));
+    let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
+    let end_of_grace = local_due.saturating_add(grace);
+    Some(end_of_days.max(end_of_grace).timestamp())
 }
 
 /// Returns the share, from 0 to 1, that an exercise with a mark of `percent` keeps if the exercise

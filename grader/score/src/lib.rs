@@ -40,7 +40,7 @@ mod completion;
 mod criteria;
 mod exercise;
 pub mod gates;
-mod late;
+pub mod late;
 mod overall;
 mod penalties;
 mod placeholders;

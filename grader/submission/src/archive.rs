@@ -23,8 +23,9 @@ const MAX_REASON_CHARS: usize = 100;
 
 /// The extensions of archives. `.tar.gz` comes before `.gz`, so that the longer extension is found
 /// first.
-const EXTENSIONS: [&str; 10] = [
+const EXTENSIONS: [&str; 19] = [
     ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
+    ".txz", ".tbz", ".tbz2", ".tzst", ".xz", ".bz2", ".zst", ".zipx", ".bundle",
 ];
 
 /// The remaining size limits for extracting archives. All archives of one upload, nested or not,

@@ -16,6 +16,7 @@ use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
 mod file;
+mod gaps;
 mod misplaced;
 mod other_files;
 mod partial;
@@ -58,6 +59,13 @@ pub struct Submission {
 }
 
 impl Submission {
+    /// Returns whether the upload has exercises of the course, but none of those that were read.
+    pub fn has_only_other_exercises(&self) -> bool {
+        let mut ids = self.notes.iter().filter_map(|note| note.id.as_deref());
+        let has_others = !self.is_empty || ids.any(|id| id == "note-other-exercises");
+        self.exercises.is_empty() && has_others
+    }
+
     /// Adds a note if the upload has any of the `unpublished` exercises, which a handout cannot
     /// grade.
     pub fn note_unpublished(&mut self, unpublished: &[ExerciseId]) {

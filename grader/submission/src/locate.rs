@@ -236,6 +236,11 @@ fn explore(
             search.open(archive)?;
         }
     }
+
+    let lacks_exercise = !graded.iter().all(|id| has_real_crate(&search.folders, id));
+    if lacks_exercise {
+        search.note_limit();
+    }
     Ok(search)
 }
 

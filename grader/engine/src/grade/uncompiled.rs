@@ -5,7 +5,6 @@ use moulinette_model::crates::CrateRequest;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::{Finding, UNCHANGED_STARTER, Verdict};
-use moulinette_submission::load::is_untouched_starter;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::note;
 
@@ -27,13 +26,7 @@ pub(super) fn add_notes(results: &mut RunResults, admitted: &Admitted, package: 
 }
 
 fn note_starter(admitted: &Admitted) -> Option<Finding> {
-    // A student's folder also has the course's tests.
-    let exercise = admitted.exercise();
-    let mut files = admitted.sources().files.clone();
-    files
-        .retain(|path, _| !path.starts_with("tests/") || exercise.starter.files.contains_key(path));
-
-    let is_starter = !files.is_empty() && is_untouched_starter(&files, exercise);
+    let is_starter = admitted.sources().is_starter(admitted.exercise());
     is_starter.then(|| note(UNCHANGED_STARTER, "", msg!("files-unchanged-starter")))
 }
 

@@ -268,12 +268,15 @@ impl Layout {
 /// Returns whether a `note` on an upload says that some of the student's work may have been left
 /// out, or graded as another exercise.
 pub fn is_about_ungraded_work(note: &Message) -> bool {
-    const IDS: [&str; 5] = [
+    const IDS: [&str; 8] = [
         "note-bad-archive",
+        "note-invalid-file-name",
         "note-many-archives",
         "note-other-package",
+        "note-search-limit",
         "note-unassigned-code",
         "note-unreadable",
+        "note-upload-too-large",
     ];
     note.id.as_deref().is_some_and(|id| IDS.contains(&id))
 }

@@ -35,6 +35,8 @@ pub struct Search {
     pub(super) scratch: Option<Workdir>,
     /// Archives that were seen but not opened yet.
     pub(super) archives: VecDeque<Folder>,
+    /// The name of the first folder that was not searched, because of a limit.
+    unsearched: Option<String>,
     course: Vec<ExerciseId>,
     /// The number of archives that were opened.
     opened: usize,
@@ -71,11 +73,26 @@ impl Search {
                 }
             } else if is_within_limits && !folder.path.is_symlink() {
                 queue.extend(self.list_nested_exercises(&folder));
+            } else if !is_within_limits && !is_exercise {
+                self.unsearched.get_or_insert_with(|| folder.name.clone());
             }
 
             self.folders.push(folder);
         }
         Ok(())
+    }
+
+    /// Adds a note if a limit has kept the search out of a folder.
+    pub(super) fn note_limit(&mut self) {
+        let Some(folder) = self.unsearched.take() else {
+            return;
+        };
+        self.notes.push(msg!(
+            "note-search-limit",
+            folder = folder,
+            depth = MAX_DEPTH.to_string(),
+            folders = MAX_FOLDERS.to_string()
+        ));
     }
 
     /// Returns the crates of other exercises directly in `parent`, which is an exercise too.
