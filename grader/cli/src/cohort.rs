@@ -1,17 +1,17 @@
 //! The command `cohort`, which grades a whole class into a class directory.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
 
-use super::export::{ExportArgs, Exports};
+use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, applied_course, class_course, output, selection, session};
 use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::{
-    Class, CohortError, Completion, Concern, Input, Platform, Roster, RosterFiles, Settings,
-    Update, Upload,
+    Class, CohortError, Completion, Concern, FolderLink, Input, Platform, Roster, RosterFiles,
+    Settings, Update, Upload,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -20,10 +20,10 @@ use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
-use moulinette_report::sanitize;
 
 mod display;
 mod engine;
+mod settings;
 
 pub(super) use display::Progress;
 pub(super) use engine::HostArgs;
@@ -99,6 +99,10 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
+    if !class_course::is_class(&args.output) && !args.class_options.confirm {
+        settings::refuse_forgotten_course(common)?;
+    }
+
     let mut update = args.class_options.begin(&args.output, common)?;
 
     let mut course = load_course(args, &update.class, common)?;
@@ -107,7 +111,14 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     let course = update.apply_rubrics(course)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
     update.class.refuse_old_scoring(&catalog)?;
-    let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
+
+    // An edit of the class's roster counts like `--roster`, once the instructor has confirmed it.
+    let edited_roster = match args.roster {
+        Some(_) => None,
+        None => update::follow_edited_roster(&mut update, &args.exports, &catalog)?,
+    };
+    let roster = args.roster.as_deref().or(edited_roster.as_deref());
+    let mut grader = set_up_class(args, roster, &mut update, &course, &catalog, common)?;
 
     // Grade the uploads that have no final results yet.
     let uploads = unfinished(&update.class, common);
@@ -118,7 +129,11 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
 
     if update.is_preview() {
         grading_result?;
-        return show_new_version(&mut update, &catalog, &exports);
+        update::preview(&mut update, &catalog, &exports)?;
+        return Err(match &edited_roster {
+            Some(path) => update::ask_to_confirm_roster(path),
+            None => ask_to_confirm_version(&update.class),
+        });
     }
 
     // Write the marks that exist even if grading failed, and only then report either error.
@@ -131,23 +146,14 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     update::require_no_gaps(students_without_mark, remedy)
 }
 
-/// Prints the marks that this version of moulinette would give to a class of another version, and
-/// fails with the advice to confirm these marks.
-fn show_new_version(
-    preview: &mut Update,
-    catalog: &Catalog,
-    exports: &Exports,
-) -> Result<Exit, CliError> {
-    preview.review_export(exports.review(), &catalog.rules);
-    let (text, _) = preview.preview(catalog)?;
-    output::print(&sanitize(&text))?;
-
-    Err(CliError::Usage(format!(
+/// Returns the error that ends the preview of a `class` which another version has graded.
+fn ask_to_confirm_version(class: &Class) -> CliError {
+    CliError::Usage(format!(
         "`{}` was graded by another version of moulinette, so this run was only a preview; add \
          `--confirm` to use these marks, or finish the class with that version (see \
          docs/stability.md)",
-        preview.class.dir.display()
-    )))
+        class.dir.display()
+    ))
 }
 
 /// Returns the course with which this run grades `class`. A synced class gets no edit of the course.
@@ -165,13 +171,14 @@ fn load_course(args: &CohortArgs, class: &Class, common: &Common) -> Result<Cour
     Ok(present)
 }
 
-/// Saves this run's settings, uploads and roster in the class, and returns the grader for the
+/// Saves this run's settings, uploads and `roster` in the class, and returns the grader for the
 /// class.
 ///
 /// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
 /// and `update.save()` stores them. For a class of another version, `update` may become a preview.
 fn set_up_class(
     args: &CohortArgs,
+    roster: Option<&Path>,
     update: &mut Update,
     course: &Course,
     catalog: &Arc<Catalog>,
@@ -179,7 +186,7 @@ fn set_up_class(
 ) -> Result<Grader, CliError> {
     let existing_class = update.existing_class();
 
-    let has_files = args.input.is_some() || args.roster.is_some();
+    let has_files = args.input.is_some() || roster.is_some();
     if has_files && update.class.state.is_synced() {
         return Err(CliError::Usage(format!(
             "this class takes its uploads and students from Moodle; run `{}`, or give another `--output`",
@@ -196,7 +203,8 @@ fn set_up_class(
     };
 
     // The roster may come from `--roster`, from a Moodle worksheet, or from the download.
-    let files = roster_files(args, input.as_ref(), &update.class);
+    let files = roster_files(args, roster, input.as_ref(), &update.class);
+    settings::print(catalog, files, &update.class.state, common)?;
     let new_roster = read_new_roster(files, input.as_ref(), &update.class, catalog, &exercises)?;
 
     // Record how uploads are graded. If a setting has changed, the user is warned at the end.
@@ -243,11 +251,16 @@ fn set_up_class(
     // and the marks given by hand.
     args.class_options
         .prepare(update, course, catalog, common)?;
+    update.refuse_slips(catalog)?;
+    update::remember_course(update, course, catalog, common)?;
     if update.is_preview() {
         args.engine.refuse_slurm_for_preview()?;
         return Ok(grader);
     }
     update.save()?;
+    if let Some(path) = roster {
+        update.remember_folder(FolderLink::Roster, Some(path))?;
+    }
 
     // If an upload was matched to a student only by a guess, write a copy of the roster with the
     // guess filled in, for the instructor to confirm.
@@ -400,10 +413,15 @@ fn choose_seed(
 ///
 /// `--moodle-worksheet` is one of these files only if the uploads come from Moodle, and the run
 /// brings new uploads or a new roster. Otherwise the worksheet is only a form to fill in.
-fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
+fn roster_files<'a>(
+    args: &'a CohortArgs,
+    roster: Option<&'a Path>,
+    input: Option<&Input>,
+    class: &Class,
+) -> RosterFiles<'a> {
     let describes_moodle_uploads = match input {
         Some(input) => input.platform() == Platform::Moodle,
-        None => args.roster.is_some() && class.state.platform == Platform::Moodle,
+        None => roster.is_some() && class.state.platform == Platform::Moodle,
     };
     let worksheet = if describes_moodle_uploads {
         args.exports.worksheet()
@@ -412,7 +430,7 @@ fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) 
     };
 
     RosterFiles {
-        roster: args.roster.as_deref(),
+        roster,
         worksheet,
         time_zone: args.time_zone.as_deref(),
     }

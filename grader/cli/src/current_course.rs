@@ -81,7 +81,6 @@ pub(super) fn warn_if_unused(recorded: Option<&Path>, common: &Common) {
 
 /// Returns a folder directly below the current one that holds a course or exported rubrics, if they
 /// differ from the built-in course that `common` selects. The folder is only compared, never loaded.
-#[expect(dead_code, reason = "`cohort` does not ask for such a folder yet")]
 pub(crate) fn find_edited_course_below(common: &Common) -> Option<PathBuf> {
     if is_chosen(common) {
         return None;

@@ -10,12 +10,11 @@ use super::grading_args::GradingArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, applied_course, class_course, output, session};
 use moulinette_cohort::class::{choice, folder};
-use moulinette_cohort::{Class, FolderLink, Settings};
+use moulinette_cohort::{Class, FolderLink, Remarks, Settings};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_host::signals;
 use moulinette_moodle::Address;
-use moulinette_report::sanitize;
 
 mod course_change;
 
@@ -31,6 +30,13 @@ pub(super) struct RescoreArgs {
     /// Replace the scorecards, reports and grades [default: only preview the changes]
     #[arg(long)]
     apply: bool,
+    /// Accept the remarks of this kind, or only those on one student, as in `unread:ada`; they then
+    /// hold no mark and are not listed, until there is new work; can be repeated
+    #[arg(long, value_name = "KIND[:ID]")]
+    accept: Vec<Remarks>,
+    /// Take back `--accept`; can be repeated
+    #[arg(long, value_name = "KIND[:ID]")]
+    unaccept: Vec<Remarks>,
     #[command(flatten)]
     update: UpdateArgs,
     #[command(flatten)]
@@ -150,8 +156,11 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // An update creates a missing directory, so open the class first to refuse a mistyped path.
     let class = Class::open(dir)?;
 
-    let has_options =
-        args.update.changes_class() || common.lang.is_some() || common.rubrics.is_some();
+    let decides_on_remarks = !args.accept.is_empty() || !args.unaccept.is_empty();
+    let has_options = decides_on_remarks
+        || args.update.changes_class()
+        || common.lang.is_some()
+        || common.rubrics.is_some();
 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with.
     let common = &class_course::recall(dir, common)?;
@@ -196,6 +205,12 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         change.bring_into(&mut pending, &course, args.grading, common)?;
     }
 
+    let edited_roster = update::follow_edited_roster(&mut pending, &args.exports, &catalog)?;
+    if let Some(path) = &edited_roster {
+        output::print(&format!("Using the edited roster `{}`.", path.display()))?;
+        pending.class.read_roster_again(path, &catalog.rules)?;
+    }
+
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
     update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
 
@@ -216,6 +231,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;
+    update::remember_course(&mut pending, &course, &catalog, common)?;
 
     // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
     // that the preview has shown.
@@ -225,12 +241,21 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
             .grade_again(&pending.class, course, &catalog, common)?;
     }
 
-    let ungraded_count = if args.apply {
+    for remarks in &args.accept {
+        pending.accept(remarks, &catalog)?;
+    }
+    for remarks in &args.unaccept {
+        pending.unaccept(remarks)?;
+    }
+
+    let ungraded_count = if !pending.is_preview() {
         update::finish(&mut pending, &catalog, "rescore", &exports, common)?
     } else {
-        pending.review_export(exports.review(), &catalog.rules);
-        let (text, ungraded_count) = pending.preview(&catalog)?;
-        output::print(&sanitize(&text))?;
+        let ungraded_count = update::preview(&mut pending, &catalog, &exports)?;
+        if let Some(path) = edited_roster.filter(|_| args.apply) {
+            return Err(update::ask_to_confirm_roster(&path));
+        }
+
         let unwritten = if needs_grading || change.is_some() {
             "No mark"
         } else {

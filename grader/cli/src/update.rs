@@ -1,7 +1,7 @@
 //! The options and the output that the commands which change a class have in common.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
@@ -29,10 +29,10 @@ pub(super) struct UpdateArgs {
     /// From now on, give work that lacks a completion the lower bound of its range as a final mark
     #[arg(long)]
     require_completions: bool,
-    /// Continue even if the run undoes an applied change, withdraws marks, uses adjustments that
-    /// were written for another scale, or grades a class of another version of moulinette
+    /// Continue although an earlier run stopped and asked for this option, as it does before it
+    /// undoes a change or applies an edited roster
     #[arg(long)]
-    confirm: bool,
+    pub(super) confirm: bool,
 }
 
 impl UpdateArgs {
@@ -56,7 +56,7 @@ impl UpdateArgs {
     }
 
     /// Applies these options and `--lang` to the class. Then loads the current rubrics,
-    /// adjustments and hand marks into the class, and records the folder of its course.
+    /// adjustments and hand marks into the class.
     pub(crate) fn prepare(
         &self,
         update: &mut Update,
@@ -68,8 +68,7 @@ impl UpdateArgs {
         state.language = common.lang.unwrap_or(state.language);
         state.requires_completions |= self.require_completions;
         state.enrol(&self.remove, &self.reinstate)?;
-        update.prepare(course, catalog)?;
-        remember_course(update, course, catalog, common)
+        Ok(update.prepare(course, catalog)?)
     }
 }
 
@@ -147,6 +146,43 @@ pub(super) fn follow_worksheet(
     Ok(update.class.follow_worksheet(files, &catalog.rules)?)
 }
 
+/// Returns the path of the class's roster if that file was edited. `update` then becomes a preview,
+/// unless it is confirmed.
+pub(super) fn follow_edited_roster(
+    update: &mut Update,
+    exports: &ExportArgs,
+    catalog: &Catalog,
+) -> Result<Option<PathBuf>, CliError> {
+    let class = &update.class;
+    let edited = class.find_edited_roster(exports.worksheet(), &catalog.rules)?;
+    if edited.is_some() {
+        update.preview_unless_confirmed();
+    }
+    Ok(edited)
+}
+
+/// Returns the error that ends the preview of the edited roster at `path`.
+pub(super) fn ask_to_confirm_roster(path: &Path) -> CliError {
+    CliError::Usage(format!(
+        "the roster `{}` was edited, so this run was only a preview; add `--confirm` to use these \
+         marks, or rename that file if it is now for another class",
+        path.display()
+    ))
+}
+
+/// Prints all that `update` would change. Returns the number of students whose work could not be
+/// given a mark.
+pub(super) fn preview(
+    update: &mut Update,
+    catalog: &Catalog,
+    exports: &Exports,
+) -> Result<usize, CliError> {
+    update.review_export(exports.review(), catalog)?;
+    let (text, ungraded_count) = update.preview(catalog)?;
+    output::print(&sanitize(&text))?;
+    Ok(ungraded_count)
+}
+
 /// Completes `update`, a pending change to a class. Prints how the marks change, records the new
 /// state under the name of `command`, and writes the class's reports and the exports for Moodle or
 /// Canvas. Then prints the remarks that need the instructor's attention.
@@ -163,7 +199,7 @@ pub(super) fn finish(
         output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
     };
 
-    update.review_export(exports.review(), &catalog.rules);
+    update.review_export(exports.review(), catalog)?;
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
 

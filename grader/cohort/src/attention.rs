@@ -1,4 +1,7 @@
 //! The things in a class that the instructor should look at.
+//!
+//! A remark either informs, or is a *doubt*, which holds the student's mark until the instructor
+//! settles or accepts it. The kind of the remark decides: see [`Concern::is_doubt`].
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +12,17 @@ pub(crate) mod stored;
 
 /// The kind of an [`Attention`], most urgent first.
 #[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display,
+    Debug,
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    clap::ValueEnum,
+    derive_more::Display,
 )]
 #[serde(rename_all = "lowercase")]
 #[display(rename_all = "lowercase")]
@@ -17,7 +30,11 @@ pub enum Concern {
     /// An upload could not be read or graded, through no fault of the student.
     Failed,
     /// An upload is not graded yet.
+    #[value(skip)]
     Pending,
+    /// The student has no mark because of a doubt.
+    #[value(skip)]
+    Held,
     /// Uploads, identities, settings or the LMS contradict each other.
     Conflict,
     /// An upload could not be matched to a student with certainty. The roster must say whose it is.
@@ -25,9 +42,21 @@ pub enum Concern {
     /// The student has uploaded files to Moodle, but has not submitted them.
     #[serde(rename = "draft")]
     Unsubmitted,
+    /// The student may have work that was not read.
+    Unread,
+    /// Lateness costs points, and the submission time is not known.
+    Undated,
+    /// Moodle and the course disagree on how late the work is.
+    Late,
+    /// The submission time is earlier than the release of the assignment.
+    Early,
+    /// Two students may be one person, or one team may be two.
+    Identity,
     /// Hand marks are missing.
+    #[value(skip)]
     Awaiting,
     /// The mark is a range.
+    #[value(skip)]
     Provisional,
     /// Work does not compile, or no test compiles with the work.
     Uncompiled,
@@ -40,6 +69,8 @@ pub enum Concern {
     Capped,
     /// An upload contains no exercise.
     Empty,
+    /// An exercise is still the starter.
+    Starter,
     /// A hand mark, a comment, an adjustment or a choice is not applied, because it was made for
     /// other work, disagrees with another marker's, or has a mistake.
     Decision,
@@ -58,6 +89,20 @@ pub enum Concern {
     Ignored,
     /// A student has no upload.
     Absent,
+}
+
+impl Concern {
+    /// Returns whether a remark of this kind holds the mark of the student whom it concerns.
+    pub(crate) fn is_doubt(self) -> bool {
+        let concerns_work = matches!(self, Self::Failed | Self::Unsubmitted | Self::Unread);
+        let concerns_person = matches!(self, Self::Conflict | Self::Unmatched | Self::Identity);
+        concerns_work || concerns_person || self.is_doubt_on_time() || self == Self::Decision
+    }
+
+    /// Returns whether this kind of doubt matters only where lateness costs points.
+    pub(crate) fn is_doubt_on_time(self) -> bool {
+        matches!(self, Self::Undated | Self::Late | Self::Early)
+    }
 }
 
 /// One item in the list of things that the instructor should look at.

@@ -25,8 +25,10 @@ use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
+pub(crate) mod acceptance;
 mod applied_course;
 pub mod choice;
+mod edited_roster;
 mod enrolment;
 mod error;
 mod exercises;

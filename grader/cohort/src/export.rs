@@ -20,7 +20,7 @@ pub(super) mod tests;
 
 use std::path::Path;
 
-use super::{Attention, CohortError, Row, Student, StudentId};
+use super::{Attention, CohortError, Concern, Row, Student, StudentId};
 
 pub use crate::disk::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
@@ -45,12 +45,23 @@ pub const GRADEBOOK: &str = "canvas-gradebook.csv";
 pub enum Withheld {
     /// Provisional marks, at their lower bound
     Provisional,
-    /// Marks of files that were uploaded to Moodle, but not submitted
+    /// Marks of files that were uploaded to Moodle, but not submitted; accepts that remark
     Unsubmitted,
-    /// Marks of work that is late by the course's due date, but on time in Moodle
+    /// Marks of work on whose lateness Moodle and the course disagree; accepts that remark
     Late,
     /// Marks whose grade was cleared in the LMS, or conflicts with a grade there
     Overwrite,
+}
+
+impl Withheld {
+    /// Returns the kind of remark that exporting such marks accepts.
+    pub fn concern(self) -> Option<Concern> {
+        match self {
+            Self::Unsubmitted => Some(Concern::Unsubmitted),
+            Self::Late => Some(Concern::Late),
+            Self::Provisional | Self::Overwrite => None,
+        }
+    }
 }
 
 /// The CSV files from the LMS that a run will fill in with grades. The files are compared with the
@@ -74,6 +85,14 @@ impl Review {
     ) -> Vec<(StudentId, Option<Dispute>)> {
         match &self.worksheet {
             Some(worksheet) => worksheet.table.list_disputes(students),
+            None => Vec::new(),
+        }
+    }
+
+    /// Returns those of `students` whose work Moodle's worksheet shows as late.
+    pub(super) fn list_late<'s>(&self, students: &[&'s Student]) -> Vec<&'s Student> {
+        match &self.worksheet {
+            Some(worksheet) => worksheet.table.list_late(students),
             None => Vec::new(),
         }
     }

@@ -41,6 +41,7 @@ pub mod grading;
 mod outputs;
 mod scoring;
 pub mod similarity;
+mod spelling;
 mod update;
 mod uploads;
 
@@ -64,7 +65,7 @@ pub use outputs::sync_reports::Reports;
 pub use scoring::entry::Row;
 pub use scoring::review::AttentionList;
 pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
-pub use update::{News, Update};
+pub use update::{News, Remarks, Update};
 pub use uploads::found::{Author, Found, Platform, Stamp};
 pub use uploads::input::Input;
 pub use uploads::roster::Roster;

@@ -1,7 +1,7 @@
 //! Compares a class with a simple model, over random sequences of commands and kills.
 //!
 //! Grading is stubbed out; matching, scoring and the files are real. [`fresh`] has the changes of
-//! teams, exercises and hand marks.
+//! teams, exercises and hand marks, and [`slips`] has the mistakes of instructors and students.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,11 +9,12 @@ use std::io;
 
 use super::CohortError;
 
-mod fixture;
+pub(crate) mod fixture;
 mod fresh;
 mod marking;
 mod model;
 mod scenarios;
+mod slips;
 
 use fixture::Fixture;
 use model::{Adjustment, Command, Handed, Marks, Model, Policy, STUDENTS, Work};

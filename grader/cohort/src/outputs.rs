@@ -59,7 +59,6 @@ pub(super) fn publish<'a>(
 
     let mut rows = Vec::new();
     let mut class_page = ClassPage::default();
-    let mut submitted = BTreeSet::new();
 
     // The first closure runs in parallel, and the second gets its results in order. Scorecards are
     // large, so each is written and added to the class page at once, and only its row is kept.
@@ -69,7 +68,6 @@ pub(super) fn publish<'a>(
         |written| -> Result<(), CohortError> {
             let entry = written?;
             page::add(&mut class_page, &scorer, &entry);
-            submitted.extend(review::submitted_exercises(&entry));
             rows.push(entry.row);
             Ok(())
         },
@@ -80,9 +78,6 @@ pub(super) fn publish<'a>(
     add_conflicts_with_lms(class, export, &mut rows)?;
 
     let mut all_notes = notes.to_vec();
-    all_notes.extend(review::review_forgotten_assignment(
-        class, catalog, &submitted,
-    ));
 
     // Tell the instructor about each file of theirs that was copied before being replaced.
     for (file, copy) in &writer.backups {
@@ -245,8 +240,7 @@ fn write_student<'a>(
     student: &'a Student,
 ) -> Result<Entry<'a>, CohortError> {
     let class = scorer.class;
-    let mut entry = scorer.mark(student)?;
-    review::review(scorer, &mut entry);
+    let mut entry = review::score(scorer, student)?;
     if entry.row.status == Status::Awaiting {
         entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
     }

@@ -13,6 +13,7 @@ use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
 use moulinette_model::message::Message;
 
+mod acceptance;
 mod announce;
 mod decisions;
 mod error;
@@ -20,11 +21,13 @@ mod finish;
 mod prepare;
 mod restore;
 mod rubrics;
+mod slips;
 mod suggestions;
 mod synced;
 mod teachers_grades;
 mod verdict_rules;
 
+pub use acceptance::Remarks;
 pub(super) use error::UpdateError;
 pub use synced::News;
 
@@ -32,8 +35,7 @@ pub use synced::News;
 pub struct Update {
     /// The class with the changes so far.
     pub class: Class,
-    /// Whether the instructor allows undoing applied changes, withdrawing marks, and grading with
-    /// another version of moulinette.
+    /// Whether the instructor allows all that needs `--confirm`, such as undoing applied changes.
     pub confirmed: bool,
     /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
     /// grades that they already hold.
@@ -109,7 +111,14 @@ impl Update {
         let has_marks = state.revision.number > 0;
         let is_other_version = !state.settings.has_version_of(settings);
 
-        if has_marks && is_other_version && !self.confirmed {
+        if has_marks && is_other_version {
+            self.preview_unless_confirmed();
+        }
+    }
+
+    /// Turns the update into a preview, unless it is confirmed.
+    pub fn preview_unless_confirmed(&mut self) {
+        if !self.confirmed {
             self.lock = None;
         }
     }

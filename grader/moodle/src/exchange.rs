@@ -9,7 +9,7 @@ use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::class::synced;
-use moulinette_cohort::{Class, Stamp, StudentId, Upload};
+use moulinette_cohort::{Class, Concern, Stamp, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::owned;
 
@@ -65,6 +65,8 @@ struct Round {
     fetched: Vec<Upload>,
     /// The students whose grade in Moodle has begun or ceased to be disputed.
     concerned: BTreeSet<StudentId>,
+    /// The kinds of remarks that the instructor has accepted, but that are not recorded yet.
+    accepted: Vec<Concern>,
 }
 
 impl<'a> Exchange<'a> {
@@ -203,6 +205,7 @@ impl<'a> Exchange<'a> {
             depth: Depth::News,
             fetched: Vec::new(),
             concerned: BTreeSet::new(),
+            accepted: Vec::new(),
         })
     }
 

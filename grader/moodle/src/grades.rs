@@ -5,6 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use jiff::Timestamp;
+
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError};
@@ -168,7 +170,8 @@ impl Sender<'_> {
             return Decision::Refuse("no student here is certainly this person".to_owned());
         };
         let participant = &self.participants[&shown.user];
-        sent.decide(participant, row, shown, &self.sending.allowed)
+        let now = Timestamp::from_second(self.moodle.client.time()).unwrap_or_default();
+        sent.decide(participant, row, shown, &self.sending.allowed, now)
     }
 }
 

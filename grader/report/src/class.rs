@@ -40,6 +40,8 @@ pub struct Student {
     pub days_late: u32,
     /// The upper bound of a provisional mark.
     pub mark_at_most: Option<Points>,
+    /// The mark that the student would have, if a doubt did not hold it.
+    pub held_mark: Option<Points>,
     /// The attempts, in order of arrival.
     pub attempts: Vec<Attempt>,
     /// The number of the attempt that counts, from 1.

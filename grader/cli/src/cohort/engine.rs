@@ -89,8 +89,8 @@ impl EngineArgs {
             return Ok(());
         }
         Err(CliError::usage(
-            "the class was graded by another version of moulinette; preview the new marks without \
-             `--tasks`, or add `--confirm` to use the new marks unseen",
+            "the class has an edited roster, or was graded by another version of moulinette; preview \
+             the new marks without `--tasks`, or add `--confirm` to use the new marks unseen",
         ))
     }
 

@@ -90,7 +90,11 @@ impl ClassState {
     /// stays in the class, unless the new roster lists that student under a new ID.
     pub(crate) fn add_roster(&mut self, mut roster: Roster) {
         let earlier_lines = match self.roster.take() {
-            Some(earlier) => earlier.lines,
+            Some(earlier) => {
+                // Earlier uploads keep the times of earlier rosters.
+                roster.days_without_hour.extend(earlier.days_without_hour);
+                earlier.lines
+            }
             None => Vec::new(),
         };
         let earlier_ids = ids_of(&earlier_lines);

@@ -1,4 +1,5 @@
-//! Remembers the folders of `--course` and `--rubrics`, so that each option is needed only once.
+//! Remembers the paths of `--course`, `--rubrics` and `--roster`, so that each option is needed only
+//! once.
 //!
 //! The paths are not stored in `class.json`. A folder of classes has no such file, and restoring an
 //! earlier state must not restore an outdated path.
@@ -13,13 +14,16 @@ use super::ClassError;
 use crate::CohortError;
 use crate::disk::storage::{self, Format, Remedy};
 
-/// A link from a class, or from a folder of classes, to a folder that an option has named.
+/// A link from a class, or from a folder of classes, to a folder or a file that an option has named.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FolderLink {
     /// The link to the folder of `--course`. Without this link, the built-in course applies.
     Course,
     /// The link to the folder of `--rubrics`. Without this link, the course's rubrics apply.
     Rubrics,
+    /// The link to the file of `--roster`. The class has a copy of the roster, and needs the file
+    /// only to notice an edit.
+    Roster,
 }
 
 /// The paths that a class and the linked folder had in the last run that changed the class.
@@ -57,7 +61,7 @@ impl FolderLink {
         // a run without its rubrics would give other marks.
         let Ok(json) = serde_json::to_vec(&paths) else {
             return match self {
-                Self::Course => storage::remove(&file),
+                Self::Course | Self::Roster => storage::remove(&file),
                 Self::Rubrics => Err(io::Error::other(format!(
                     "`{}` cannot remember `{}`, because one of these paths is not UTF-8",
                     paths.class.display(),
@@ -78,7 +82,7 @@ impl FolderLink {
     ///
     /// # Errors
     ///
-    /// Fails if the folder is in neither place, or if the link is damaged.
+    /// Fails if the course or the rubrics are in neither place, or if the link is damaged.
     pub fn find(self, dir: &Path) -> Result<Option<PathBuf>, CohortError> {
         let Some(Paths { folder, class, .. }) = self.read(dir)? else {
             return Ok(None);
@@ -89,6 +93,7 @@ impl FolderLink {
             let is_present = match self {
                 Self::Course => candidate.join("exercises").is_dir(),
                 Self::Rubrics => candidate.is_dir(),
+                Self::Roster => candidate.is_file(),
             };
             if is_present {
                 return Ok(Some(fs_err::canonicalize(candidate)?));
@@ -99,6 +104,7 @@ impl FolderLink {
         let error = match self {
             Self::Course => ClassError::CourseMoved { dir, folder },
             Self::Rubrics => ClassError::RubricsMoved { dir, folder },
+            Self::Roster => return Ok(None),
         };
         Err(error.into())
     }
@@ -123,6 +129,7 @@ impl FolderLink {
         let remedy = match self {
             Self::Course => Remedy::GiveCourse,
             Self::Rubrics => Remedy::GiveRubrics,
+            Self::Roster => Remedy::GiveRoster,
         };
         Ok(storage::read_json(&file, remedy)?)
     }
@@ -131,6 +138,7 @@ impl FolderLink {
         match self {
             Self::Course => ".course.json",
             Self::Rubrics => ".rubrics.json",
+            Self::Roster => ".roster.json",
         }
     }
 }

@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use crate::uploads::attempts::{self, Arrival};
 use crate::uploads::input::UploadError;
-use crate::uploads::worksheet_wording::Stage;
+use crate::uploads::roster::Line;
 use crate::uploads::{matching, work};
 use crate::{Class, ClassState, CohortError, Found, Input, Platform, Roster, RosterFiles};
 use crate::{StudentId, Upload};
@@ -168,7 +168,7 @@ impl ClassState {
         let dated_by_lms = if are_times_meant_to_change {
             BTreeSet::new()
         } else {
-            self.students_dated_by_worksheet()
+            self.select_students(Line::is_dated_by_worksheet)
         };
 
         let mut arrival = Arrival {
@@ -176,7 +176,8 @@ impl ClassState {
             corrects_times,
             dated_by_lms,
             with_added_exercise: BTreeSet::new(),
-            drafts: self.students_with_drafts(),
+            drafts: self.select_students(Line::is_draft),
+            late_in_lms: self.select_students(Line::is_late_in_moodle),
             has_download: download.is_some(),
         };
 
@@ -213,29 +214,11 @@ impl ClassState {
         last.unwrap_or(0) + 1
     }
 
-    /// Returns the students whose submission time comes from Moodle's worksheet, because the
-    /// instructor has not entered a time.
-    fn students_dated_by_worksheet(&self) -> BTreeSet<StudentId> {
-        let mut ids = BTreeSet::new();
-        if let Some(roster) = &self.roster {
-            for line in &roster.lines {
-                if line.moodle.is_some() && line.student.submitted_at.is_none() {
-                    ids.insert(line.student.id.clone());
-                }
-            }
-        }
-        ids
-    }
-
-    /// Returns the students whose work is a draft according to Moodle's worksheet.
-    fn students_with_drafts(&self) -> BTreeSet<StudentId> {
-        let mut ids = BTreeSet::new();
-        for line in self.roster.iter().flat_map(|roster| &roster.lines) {
-            if line.moodle.as_ref().map(|status| status.stage) == Some(Stage::Unsubmitted) {
-                ids.insert(line.student.id.clone());
-            }
-        }
-        ids
+    /// Returns the students whose line in the roster `matches`.
+    fn select_students(&self, matches: impl Fn(&Line) -> bool) -> BTreeSet<StudentId> {
+        let lines = self.roster.iter().flat_map(|roster| &roster.lines);
+        let selected = lines.filter(|line| matches(line));
+        selected.map(|line| line.student.id.clone()).collect()
     }
 
     /// Records `uploads` as the contents of the latest download, and adds the uploads that the

@@ -14,6 +14,8 @@ use moulinette_model::dates;
 pub(crate) const ROSTER: &str = "roster";
 /// The `source` of a `Change` to a grade that a teacher has entered.
 pub(crate) const MOODLE: &str = "grade in Moodle";
+/// The `source` of a `Change` that accepts a remark, or takes that back.
+pub(crate) const REMARKS: &str = "remarks";
 /// The `source` of a `Change` that concerns the class as a whole.
 pub(crate) const CLASS: &str = "class";
 /// The `source` of a `Change` to the deductions that markers share.
@@ -94,7 +96,10 @@ impl Change {
 
     /// Returns whether this is a setting of one student or team.
     pub(crate) fn is_personal(&self) -> bool {
-        matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | MARKS | MOODLE)
+        matches!(
+            self.source.as_str(),
+            ROSTER | ADJUSTMENTS | MARKS | MOODLE | REMARKS
+        )
     }
 
     /// Returns whether this change voids a check in a rubric, or reinstates a voided check.

@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
+use super::acceptance::Acceptance;
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
@@ -78,6 +79,9 @@ pub struct ClassState {
     pub(crate) regrades: BTreeMap<String, u32>,
     /// The text of `adjustments.toml`.
     pub(crate) adjustments: String,
+    /// The remarks that the instructor has accepted.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) accepted: BTreeSet<Acceptance>,
     /// The grades that teachers have entered in Moodle.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) teachers_grades: BTreeMap<StudentId, TeachersGrade>,

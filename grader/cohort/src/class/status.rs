@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Concern, Student};
+use crate::Concern;
 
 /// The grading status of a student.
 #[derive(
@@ -15,7 +15,7 @@ pub enum Status {
     Graded,
     /// A check was inconclusive, or waits for a completion or a crate, so the mark is a range.
     Provisional,
-    /// The upload contains no exercise, or is a corrupt archive.
+    /// The upload contains no exercise.
     Empty,
     /// There is no upload.
     Absent,
@@ -23,6 +23,8 @@ pub enum Status {
     Excused,
     /// The checks are done, and hand marks are missing.
     Awaiting,
+    /// The work is graded, but a doubt holds the mark.
+    Held,
     /// The upload has not been graded yet.
     Pending,
     /// The upload could not be graded, through no fault of the student.
@@ -32,11 +34,11 @@ pub enum Status {
 }
 
 impl Status {
-    /// Returns whether `student`, who has this status, has handed in work that got no mark because
-    /// of an unsolved problem. Such a *gap* makes a run end with an error.
-    pub(crate) fn is_gap_for(self, student: &Student) -> bool {
+    /// Returns whether a student with this status and these `concerns` has handed in work that got
+    /// no mark because of an unsolved problem. Such a *gap* makes a run end with an error.
+    pub(crate) fn is_gap(self, concerns: impl IntoIterator<Item = Concern>) -> bool {
         let is_unresolved = matches!(self, Self::Pending | Self::Failed | Self::Conflict);
-        is_unresolved || student.has_concern(Concern::Failed)
+        is_unresolved || concerns.into_iter().any(|it| it == Concern::Failed)
     }
 
     /// Returns whether a student with this status has a mark.

@@ -129,6 +129,7 @@ impl Participant {
         Line {
             student,
             upload: self.owner.clone(),
+            group: String::new(),
             moodle: Some(status),
             moodle_user: Some(self.user),
             group_change: None,
@@ -138,13 +139,12 @@ impl Participant {
 }
 
 impl Student {
-    /// Lists the student for attention with `reason`, and holds back their grade.
+    /// Holds the student's mark, for this `reason`.
     pub(crate) fn hold_back(&mut self, reason: Message) {
         let remark = Attention::new(Concern::Conflict, reason);
         if !self.attention.contains(&remark) {
             self.attention.push(remark);
         }
-        self.is_held_back = true;
     }
 }
 

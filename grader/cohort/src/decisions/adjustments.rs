@@ -5,7 +5,7 @@
 //! attempts that the student had then. Like a hand mark, an adjustment also applies to any other
 //! upload with the same text files.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::target_uploads::{View, name_work};
 use crate::class::judgement::{Judgements, Recorder};
@@ -22,6 +22,7 @@ use moulinette_model::message::Message;
 use moulinette_model::scale::Scale;
 
 mod conversion;
+mod near_misses;
 mod teachers_grade;
 
 /// The reason why `adjustments.toml` cannot be used.
@@ -29,12 +30,23 @@ mod teachers_grade;
 pub enum AdjustmentsError {
     #[error("{ADJUSTMENTS} is not UTF-8; save it in that encoding")]
     NotUtf8,
+    #[error(
+        "`{found}` would be ignored; move its contents to `{expected}` if they are for this class, \
+         and otherwise rename the file"
+    )]
+    NearMiss { found: PathBuf, expected: PathBuf },
     #[error(transparent)]
     Invalid(Invalid),
 }
 
 /// Reads the text of `adjustments.toml` in the class in `dir`. A missing file counts as empty.
+/// Fails if another file seems to be meant as this file.
 pub(crate) fn read_file(dir: &Path) -> Result<String, CohortError> {
+    if let Some(found) = near_misses::find(dir)? {
+        let expected = dir.join(ADJUSTMENTS);
+        return Err(AdjustmentsError::NearMiss { found, expected }.into());
+    }
+
     let bytes = storage::read(&dir.join(ADJUSTMENTS))?.unwrap_or_default();
     String::from_utf8(bytes).map_err(|_| AdjustmentsError::NotUtf8.into())
 }

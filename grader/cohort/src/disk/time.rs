@@ -80,6 +80,16 @@ pub(crate) fn parse_day_first(text: &str, zone: &TimeZone) -> Option<Timestamp> 
     zone.to_timestamp(date.to_datetime(time)).ok()
 }
 
+/// Parses a time in any form that a roster may have.
+pub(crate) fn parse_any(text: &str, zone: &TimeZone) -> Option<Timestamp> {
+    parse(text, zone).or_else(|| parse_day_first(text, zone))
+}
+
+/// Returns whether `text`, a valid time, has a time of day, as in `18:00` or `18h`.
+pub(crate) fn has_hour(text: &str) -> bool {
+    text.contains([':', 'h', 'T'])
+}
+
 /// Parses Moodle's long forms: `Saturday, 5 December 2026, 9:00 PM` and
 /// `samedi 5 décembre 2026, 21:00`.
 fn parse_moodle_time(text: &str) -> Option<DateTime> {

@@ -121,7 +121,10 @@ fn plan_for_participants<'a>(
 ) -> Vec<Delivery<'a>> {
     let mut deliveries = Vec::new();
     for (line, recipient) in worksheet.table.lines.iter().zip(&recipients.row_by_line) {
-        if let Ok(row) = recipient {
+        // An absentee gets a 0, but has no report.
+        if let Ok(row) = recipient
+            && row.mark.is_some()
+        {
             deliveries.push(Delivery {
                 name: line.student.name.clone(),
                 number: line.student.lms_id.clone(),
@@ -150,7 +153,9 @@ fn plan_for_groups<'a>(
     for (group, member_lines) in lines_by_group {
         let mut marked_rows = Vec::new();
         for &line in &member_lines {
-            if let Ok(row) = recipients.row_by_line[line] {
+            if let Ok(row) = recipients.row_by_line[line]
+                && row.mark.is_some()
+            {
                 marked_rows.push(row);
             }
         }

@@ -131,7 +131,7 @@ impl Worksheet {
 
             // The cell stays empty if the line gets no mark, or if Moodle has this grade already.
             let Ok(row) = recipient else { continue };
-            let Some(mark) = row.mark else { continue };
+            let mark = row.mark.unwrap_or_default();
 
             let lms_grade = &table.lms_grades[line];
             let grade = self.grade_of(row).number();

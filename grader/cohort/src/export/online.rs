@@ -15,7 +15,7 @@ use super::recipients::{self, Refusal};
 use super::{Dispute, SERVICES, Withheld};
 use crate::class::synced::Participant;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{CohortError, Concern, Row, StudentId};
+use crate::{CohortError, Concern, Row, Status, StudentId};
 
 /// The grades that a class has sent to one assignment in Moodle.
 #[derive(Debug)]
@@ -149,48 +149,50 @@ impl SentGrades {
     }
 
     /// Returns the mark of `row` as a grade in Moodle, which is at most the maximum.
-    fn grade_of(&self, row: &Row<'_>) -> Option<f64> {
-        let mark = row.mark?.min(row.scale.maximum());
-        Some(recipients::scale(row, mark, self.maximum).number())
+    fn grade_of(&self, row: &Row<'_>) -> f64 {
+        let mark = row.mark.unwrap_or_default().min(row.scale.maximum());
+        recipients::scale(row, mark, self.maximum).number()
     }
 
     /// Decides whether `participant` gets the mark of `row`, given the grade that Moodle has
     /// `shown`. `allowed` lists the kinds of marks that are sent although they are normally
-    /// withheld.
+    /// withheld. `now` is the time by Moodle's clock.
     pub fn decide(
         &self,
         participant: &Participant,
         row: &Row<'_>,
         shown: &ShownGrade,
         allowed: &[Withheld],
+        now: Timestamp,
     ) -> Decision {
         // The adjustment that would settle a dispute may be the adjustment that waits.
-        if let Err(refusal) = recipients::require_decided(row) {
-            return Decision::Refuse(refusal.to_string());
+        if row.status == Status::Held {
+            return Decision::Refuse(recipients::describe_lack_of_mark(row).to_string());
         }
         if let Some(reason) = self.explain_dispute(participant, row, shown, allowed) {
             return Decision::Refuse(reason);
         }
 
-        let has_unread_upload = row.student.has_concern(Concern::Failed);
-        if (row.student.is_held_back || has_unread_upload) && !row.is_set_by_hand {
-            let remarks = row.student.attention.iter().map(|it| it.text.text.as_str());
-            return Decision::Refuse(Vec::from_iter(remarks).join("; "));
-        }
-
         // A teacher's grade stays as it is, even if the work is a draft, late or provisional.
         let dispute = self.find_dispute(&row.student.id, shown);
-        if let Some(grade) = dispute.and_then(|dispute| dispute.teachers_grade())
+        if let Some(grade) = dispute.as_ref().and_then(Dispute::teachers_grade)
             && row.has_grade(grade, self.maximum)
             && (row.is_set_by_hand || !shown.is_of_earlier_attempt)
         {
             return Decision::Keep(grade);
         }
-        if let Err(refusal) = recipients::choose_row(&participant.to_line(None), &[row], allowed) {
+        let line = participant.to_line(None);
+        if let Err(refusal) = recipients::choose_row(&line, &[row], allowed, now) {
             return Decision::Refuse(refusal.to_string());
         }
 
-        let grade = self.grade_of(row).expect("the row has a mark");
+        // Clearing an absentee's grade needs no decision, but must not be undone.
+        let is_cleared = dispute.is_some_and(|dispute| dispute.cause == Cause::Withdrawal);
+        if is_cleared && !allowed.contains(&Withheld::Overwrite) && row.status == Status::Absent {
+            return Decision::Refuse(Refusal::Withdrawn.to_string());
+        }
+
+        let grade = self.grade_of(row);
         let is_reopened = participant.stage == Stage::Reopened;
         let is_for_this_work = is_reopened || !shown.is_of_earlier_attempt;
         if shown.is_locked {

@@ -5,6 +5,7 @@
 use std::io;
 use std::path::Path;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::disputes::{self, Cause};
@@ -61,9 +62,18 @@ pub(super) enum Refusal {
     /// The student has no mark, for the reason in `grades.csv`.
     #[error("{reason}")]
     NoMark { reason: String },
-    /// An adjustment, a hand mark or a choice is not applied, so the mark may still change.
-    #[error("the mark waits for your decision: {remark}")]
-    Undecided { remark: String },
+    /// The student is absent, and may still hand in work.
+    #[error(
+        "no upload; an absentee gets 0 after the late period, or with `--accept absent` of `rescore`"
+    )]
+    LatePeriod,
+    /// The student is absent, but only the instructor can say that there is no work.
+    #[error(
+        "{reason}; to send a 0, settle the remarks and give `rescore` the option `--accept absent`"
+    )]
+    Absent { reason: String },
+    #[error("the class has no upload, but the LMS shows a submission; grade a new download")]
+    UnreadSubmission,
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
     #[error(
@@ -75,10 +85,6 @@ pub(super) enum Refusal {
         msg!("remark-cleared-grade")
     )]
     Withdrawn,
-    #[error(
-        "{}", msg!("remark-later-submission")
-    )]
-    LaterSubmission { student: StudentId },
     #[error(
         "{}", msg!("remark-outdated-sheet")
     )]
@@ -219,6 +225,21 @@ impl Table {
         disputes
     }
 
+    /// Returns those of `students` whose work the LMS shows as late.
+    pub(super) fn list_late<'s>(&self, students: &[&'s Student]) -> Vec<&'s Student> {
+        let mut late = Vec::new();
+        for (student, matched) in students
+            .iter()
+            .zip(matching::find_lines(students, &self.lines))
+        {
+            let mut lines = matched.iter().flatten();
+            if lines.any(|&line| self.lines[line].is_late_in_moodle()) {
+                late.push(*student);
+            }
+        }
+        late
+    }
+
     /// Finds the facts in the LMS that may contradict our marks, and keeps an export from
     /// overwriting grades that a teacher gave there, unless `allowed` permits that.
     ///
@@ -316,7 +337,7 @@ impl Table {
         let mut chosen_rows = Vec::new();
         let mut owners = Vec::new();
         for (line, matching_rows) in self.lines.iter().zip(&rows_by_line) {
-            chosen_rows.push(choose_row(line, matching_rows, allowed));
+            chosen_rows.push(choose_row(line, matching_rows, allowed, Timestamp::now()));
             owners.push(match matching_rows[..] {
                 [row] => Some(row),
                 _ => None,
@@ -361,12 +382,15 @@ fn describe_unowned_upload(author: &Student) -> String {
 /// `matching_rows` are the rows that match this student. Fails unless exactly one row matches, and
 /// that row has a mark that may be exported.
 ///
-/// Three kinds of marks are withheld unless they are in `allowed`: provisional marks, marks of
-/// unsubmitted uploads, and marks of work that is late only by the course's due date.
+/// An absentee's row stands for a 0, if the time for that has come by `now`.
+///
+/// A provisional mark is withheld unless that kind is `allowed`. So is a mark that `line` puts in
+/// doubt, since the class may have been graded without this file.
 pub(super) fn choose_row<'a>(
     line: &Line,
     matching_rows: &[&'a Row<'a>],
     allowed: &[Withheld],
+    now: Timestamp,
 ) -> Result<&'a Row<'a>, Refusal> {
     let row = match *matching_rows {
         [] => return Err(Refusal::NoUpload),
@@ -379,37 +403,46 @@ pub(super) fn choose_row<'a>(
             return Err(Refusal::SeveralStudents { ids });
         }
     };
-    if row.mark.is_none() {
-        return Err(Refusal::NoMark {
-            reason: row.reason.to_string(),
-        });
+    if row.status == Status::Absent {
+        require_zero(line, row, now)?;
+        return Ok(row);
     }
-
-    require_decided(row)?;
+    if row.mark.is_none() {
+        return Err(describe_lack_of_mark(row));
+    }
 
     for kind in [Withheld::Provisional, Withheld::Unsubmitted, Withheld::Late] {
-        if is_of_kind(kind, line, row) && !allowed.contains(&kind) {
+        let is_accepted = kind.concern().is_some_and(|it| row.accepted.contains(&it));
+        if is_of_kind(kind, line, row) && !is_accepted && !allowed.contains(&kind) {
             return Err(Refusal::Withheld { kind });
         }
-    }
-
-    let may_lack_deduction = row.student.has_later_submission && line.is_late_in_moodle();
-    if may_lack_deduction && !allowed.contains(&Withheld::Late) {
-        let student = row.student.id.clone();
-        return Err(Refusal::LaterSubmission { student });
     }
     Ok(row)
 }
 
-/// Fails if the mark of `row` waits for a decision of the instructor's. Otherwise a student could
-/// undo a penalty by uploading the same work with one more comment.
-pub(super) fn require_decided(row: &Row<'_>) -> Result<(), Refusal> {
-    let mut remarks = row.attention.iter();
-    match remarks.find(|remark| remark.concern == Concern::Decision) {
-        Some(remark) => Err(Refusal::Undecided {
-            remark: remark.text.to_string(),
-        }),
-        None => Ok(()),
+/// Returns the refusal for a student who has no mark.
+pub(super) fn describe_lack_of_mark(row: &Row<'_>) -> Refusal {
+    let reason = match row.status {
+        Status::Held => format!("held: {}", row.reason),
+        _ => row.reason.to_string(),
+    };
+    Refusal::NoMark { reason }
+}
+
+/// Fails unless the absentee of `row` gets a 0 at `now`. `line` is that student in the LMS's file,
+/// which may be newer than the download.
+fn require_zero(line: &Line, row: &Row<'_>, now: Timestamp) -> Result<(), Refusal> {
+    let Some(time) = row.zero_after else {
+        let reason = row.reason.to_string();
+        return Err(Refusal::Absent { reason });
+    };
+    if now <= time {
+        return Err(Refusal::LatePeriod);
+    }
+
+    match line.moodle.as_ref().map(|status| status.stage) {
+        None | Some(Stage::Missing) => Ok(()),
+        Some(_) => Err(Refusal::UnreadSubmission),
     }
 }
 
@@ -422,10 +455,7 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
     };
     match kind {
         Withheld::Provisional => row.status == Status::Provisional,
-        Withheld::Unsubmitted => {
-            // The worksheet that the class was graded with may differ from this worksheet.
-            stage == Stage::Unsubmitted || row.student.has_concern(Concern::Unsubmitted)
-        }
+        Withheld::Unsubmitted => stage == Stage::Unsubmitted,
         Withheld::Late => {
             let has_work = matches!(
                 stage,
@@ -459,9 +489,6 @@ impl Recipients<'_> {
                 }
                 (Err(Refusal::GroupReopened { student }), _) => {
                     Some((student, msg!("remark-group-reopened")))
-                }
-                (Err(Refusal::LaterSubmission { student }), _) => {
-                    Some((student, msg!("remark-later-submission")))
                 }
                 _ => None,
             };

@@ -31,6 +31,15 @@ pub static COURSE: LazyLock<Course> =
 
 /// Returns a course whose `exercises` have four public checks each.
 pub fn course(exercises: &[&str], rubrics: &[(&str, String)]) -> Course {
+    course_with_starter(exercises, rubrics, &[])
+}
+
+/// Like [`course`], and gives each exercise the paths and texts in `starter` as its starter.
+pub fn course_with_starter(
+    exercises: &[&str],
+    rubrics: &[(&str, String)],
+    starter: &[(&str, &str)],
+) -> Course {
     let fixture = Fixture::new();
     let specs = CHECKS.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
     for id in exercises {
@@ -41,6 +50,9 @@ pub fn course(exercises: &[&str], rubrics: &[(&str, String)]) -> Course {
         fixture.write(&format!("exercises/{id}/exercise.toml"), &exercise);
         fixture.write(&format!("exercises/{id}/spec.rs"), &specs.concat());
         fixture.write(&format!("reference/{id}/src/lib.rs"), "");
+        for (path, text) in starter {
+            fixture.write(&format!("templates/{id}/{path}"), text);
+        }
     }
     for file in ["Cargo.toml", "grader/runner/Cargo.toml"] {
         fixture.write(file, "");
@@ -367,7 +379,7 @@ fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
 }
 
 /// Returns a record for each check, from the bits of [`Work::passes`].
-fn records(passes: u8) -> Vec<CheckRecord> {
+pub fn records(passes: u8) -> Vec<CheckRecord> {
     let mut records = Vec::new();
     for (bit, name) in CHECKS.iter().enumerate() {
         let verdict = if passes >> bit & 1 == 1 {

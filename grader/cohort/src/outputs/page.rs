@@ -33,6 +33,7 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
+        held_mark: row.held_mark,
         attempts: student
             .attempts
             .iter()

@@ -77,9 +77,7 @@ impl<'a> Reports<'a> {
 
     /// Scores `student`, and returns their line of `grades.csv`.
     pub fn row(&self, student: &'a Student) -> Result<Row<'a>, CohortError> {
-        let mut entry = self.scorer.mark(student)?;
-        review::review(&self.scorer, &mut entry);
-        Ok(entry.row)
+        Ok(review::score(&self.scorer, student)?.row)
     }
 
     /// Returns the status and the mark that the class has recorded for `student`, without scoring.
@@ -178,6 +176,16 @@ impl<'a> Reports<'a> {
             grading.session.notes.push(msg!("note-not-accepted"));
         }
 
+        // The student can mend this doubt, whatever the upload has earned.
+        let mut attempts = student.attempts.iter();
+        if let Some(attempt) = attempts.find(|it| Some(it.upload) == student.last_synced_upload) {
+            let dropped = review::list_dropped_work(class, self.scorer.catalog, student, attempt)?;
+            for problem in dropped.into_values() {
+                let note = msg!("note-upload-everything", problem = problem);
+                grading.session.notes.push(note);
+            }
+        }
+
         let mut card = grading.score(&self.public, &self.scorer.rules_of(student));
         card.letter = None;
 
@@ -193,7 +201,7 @@ impl<'a> Reports<'a> {
     /// Returns the HTML of the student's final report, or `None` if the student has no scorecard.
     pub fn render_final(&self, student: &'a Student) -> Result<Option<String>, CohortError> {
         let rules = &self.scorer.catalog.rules;
-        let card = self.scorer.mark(student)?.card;
+        let card = review::score(&self.scorer, student)?.card;
         Ok(card.map(|card| self.scorer.class.render_report(&card, &[student], rules)))
     }
 

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
+
 use crate::attention::{Separator, join};
 use crate::grading::extra_crates::ask_about_crates;
 use crate::{Attention, Class, Concern, Outcome, Status, Student};
@@ -54,6 +56,11 @@ pub struct Row<'a> {
     pub(crate) mark_at_most: Option<Points>,
     /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
     pub automatic_part: Option<Points>,
+    /// The mark that the student would have, if a doubt did not hold it.
+    pub(crate) held_mark: Option<Points>,
+    /// The time after which an absentee goes to the LMS as 0. `None` for other students, and while
+    /// that needs the instructor's decision.
+    pub(crate) zero_after: Option<Timestamp>,
     /// The letter grade that the course gives for the mark.
     pub(crate) letter: Option<String>,
     /// Whether the mark reaches the pass mark. `None` if there is no mark, or if a provisional mark
@@ -71,6 +78,8 @@ pub struct Row<'a> {
     pub(crate) wrong_penalty: Option<Message>,
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Attention>,
+    /// The kinds of the remarks on this student that the instructor has accepted.
+    pub(crate) accepted: BTreeSet<Concern>,
 }
 
 impl<'a> Row<'a> {
@@ -86,6 +95,8 @@ impl<'a> Row<'a> {
             mark: None,
             mark_at_most: None,
             automatic_part: None,
+            held_mark: None,
+            zero_after: None,
             letter: None,
             passed: None,
             days_late: 0,
@@ -94,6 +105,7 @@ impl<'a> Row<'a> {
             is_set_by_hand: false,
             wrong_penalty: None,
             attention: Vec::new(),
+            accepted: BTreeSet::new(),
         }
     }
 
@@ -118,7 +130,8 @@ impl<'a> Row<'a> {
     /// Returns whether this student's work got no mark because of an unsolved problem, which makes
     /// the run end with an error.
     pub fn has_gap(&self) -> bool {
-        self.status.is_gap_for(self.student)
+        let concerns = self.attention.iter().map(|item| item.concern);
+        self.status.is_gap(concerns)
     }
 }
 

@@ -1,79 +1,132 @@
 //! Collects the things in a scored class that need the instructor's attention.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use jiff::RoundMode;
 
 use super::entry::{Entry, Scorer};
 use crate::grading::extra_crates::ask_about_crates;
-use crate::{Attention, Class, ClassState, Concern, Platform, Row, Status, Student};
+use crate::{Attention, Class, ClassState, CohortError, Concern, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::dates;
-use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::points::Points;
-use moulinette_model::verdict::{
-    BROKEN_PROGRAM, CHANGED_SIGNATURE, MISPLACED_ENTRY, UNCHANGED_STARTER, UNPLACED_FILE, Verdict,
-};
+use moulinette_model::verdict::{BROKEN_PROGRAM, CHANGED_SIGNATURE, UNCHANGED_STARTER, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_submission::load::is_about_ungraded_work;
 
+mod absence;
 mod attempt;
+mod holds;
 mod missing_attempts;
+mod time;
+mod unread;
+
+pub(crate) use absence::has_unmatched_upload;
+pub(crate) use time::{count_late_students, find_release};
+pub(crate) use unread::{list_dropped_work, list_own_exercises};
 
 /// The list of things that need attention, most urgent first. Each item has the students that it
 /// concerns. An item without students concerns the whole class.
 pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
-/// Collects everything about one scored student that the instructor should look at. `entry` has the
-/// student's row of grades and scorecard. The remarks are added to the row's `attention`, sorted by
-/// urgency.
-pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
-    entry.row.wrong_penalty = find_wrong_penalty(&entry.row, scorer.catalog);
+/// Scores `student`, and gives their row its remarks, sorted by urgency. A student with a doubt has
+/// no mark and no scorecard.
+///
+/// # Errors
+///
+/// Fails if the student's stored results or files cannot be read.
+pub(crate) fn score<'s>(
+    scorer: &Scorer<'_>,
+    student: &'s Student,
+) -> Result<Entry<'s>, CohortError> {
+    let state = &scorer.class.state;
+    let mut entry = scorer.mark(student)?;
+    let mut remarks = collect(scorer, &entry)?;
 
+    let row = &mut entry.row;
+    row.wrong_penalty = find_wrong_penalty(row, scorer.catalog);
+    let accepted = remarks.extract_if(.., |remark| state.is_accepted(Some(student), remark));
+    row.accepted = accepted.map(|remark| remark.concern).collect();
+    row.attention = remarks;
+    row.zero_after = absence::find_time_of_zero(scorer, row);
+
+    holds::apply(scorer.class, &mut entry);
+
+    let row = &mut entry.row;
+    row.attention.extend(review_unfinished(row));
+    row.attention.sort();
+    row.attention.dedup();
+    Ok(entry)
+}
+
+/// Returns the remarks on one scored student that the instructor can accept, including those that
+/// are accepted already. `entry` has the student's row of grades and scorecard.
+pub(crate) fn collect(
+    scorer: &Scorer<'_>,
+    entry: &Entry<'_>,
+) -> Result<Vec<Attention>, CohortError> {
+    let state = &scorer.class.state;
     let row = &entry.row;
     let student = row.student;
 
-    let mut items = student.attention.clone();
-    items.extend(review_status(row));
+    let mut items = row.attention.clone();
+    items.extend(review_matching(state, row));
+    items.extend(review_lack_of_work(state, row));
     items.extend(review_early_files(row));
-    items.extend(review_penalty(row));
+    items.extend(review_penalty(row, scorer.catalog));
 
+    if let Some(number) = row.attempt {
+        items.extend(time::review(scorer, row, number));
+    }
     if let Some(card) = &entry.card {
-        // Report refused or misplaced files, public signatures that differ from the starter's, and
-        // hidden checks that the report leaves out until the due date.
-        items.extend(card.exercises.iter().filter_map(review_files));
+        // Report refused files, public signatures that differ from the starter's, and hidden checks
+        // that the report leaves out until the due date.
+        items.extend(card.exercises.iter().filter_map(review_refusal));
         items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(card.exercises.iter().filter_map(review_compilation));
         items.extend(ask_about_crates(card));
-        items.extend(review_upload(row, card));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
             let choice = scorer.choice(student);
-            items.extend(missing_attempts::review(
-                &scorer.class.state,
-                student,
-                number,
-                choice,
-            ));
+            items.extend(missing_attempts::review(state, student, number, choice));
             items.extend(attempt::review_choice(scorer, student, number));
-            items.extend(attempt::review_time(scorer, student, number));
+            items.extend(unread::review(scorer, row, card, number)?);
         }
     }
 
-    if scorer.class.state.unlisted.contains(&student.id) {
+    if state.unlisted.contains(&student.id) {
         let text = msg!("remark-unlisted");
         items.push(Attention::new(Concern::Roster, text));
     }
 
     // Report a teammate who is missing from the latest roster.
-    items.extend(review_team(&scorer.class.state, student));
+    items.extend(review_team(state, student));
 
-    entry.row.attention.extend(items);
-    entry.row.attention.sort();
-    entry.row.attention.dedup();
+    for item in &mut items {
+        if item.concern.is_doubt_on_time() && !time::costs_points(scorer.catalog) {
+            item.concern = Concern::Time;
+        }
+    }
+    Ok(items)
+}
+
+/// Returns the remarks that were made when the student of `row` was matched with the uploads.
+fn review_matching(state: &ClassState, row: &Row<'_>) -> Vec<Attention> {
+    let student = row.student;
+    let uploads = student.attempts.iter().map(|it| state.upload_of(it));
+    let unordered = Vec::from_iter(uploads.filter(|upload| upload.is_unordered_version()));
+
+    // The order of several versions is a doubt only if their marks differ, and the status then
+    // says so.
+    let mut items = student.attention.clone();
+    for item in &mut items {
+        let is_about_order = unordered.iter().any(|it| it.found.notes.contains(item));
+        if is_about_order && item.concern == Concern::Conflict && row.status != Status::Conflict {
+            item.concern = Concern::Attempts;
+        }
+    }
+    items
 }
 
 /// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
@@ -84,8 +137,11 @@ pub(crate) fn list<'a>(
     notes: &[Attention],
 ) -> AttentionList<'a> {
     let mut list = AttentionList::new();
-    for item in review_class(&scorer.class.state, scorer.catalog) {
-        list.insert(item, Vec::new());
+    let state = &scorer.class.state;
+    for item in review_class(state, scorer.catalog) {
+        if !state.is_accepted(None, &item) {
+            list.insert(item, Vec::new());
+        }
     }
     for note in notes {
         list.insert(note.clone(), Vec::new());
@@ -99,52 +155,13 @@ pub(crate) fn list<'a>(
     list
 }
 
-/// Returns the exercises that a student has handed in, in the attempt that counts. `entry` has the
-/// student's scorecard.
-pub(crate) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
-    let scores = entry.card.iter().flat_map(|card| &card.exercises);
-    scores
-        .filter(|score| score.state != State::Missing)
-        .map(|score| score.id.clone())
-        .collect()
-}
-
-/// Returns a remark if the instructor probably forgot `--assignment`: the class has no assignment,
-/// and all exercises that anybody `submitted` belong to one assignment. The other exercises then
-/// cost every student their points.
-pub(crate) fn review_forgotten_assignment(
-    class: &Class,
-    catalog: &Catalog,
-    submitted: &BTreeSet<ExerciseId>,
-) -> Option<Attention> {
-    if class.state.assignment.is_some() || submitted.is_empty() {
-        return None;
-    }
-
-    // Find an assignment that has all submitted exercises, and a graded exercise outside it.
-    let mut assignments = catalog.rules.assignments.iter();
-    let assignment = assignments
-        .find(|assignment| submitted.iter().all(|id| assignment.exercises.contains(id)))?;
-    let mut graded = class.state.settings.exercises.keys();
-    let example = graded.find(|id| !assignment.exercises.contains(id))?;
-
-    let name = &assignment.name;
-    let text = msg!(
-        "remark-forgotten-assignment",
-        name = name.as_str(),
-        id = example.as_str()
-    );
-    Some(Attention::new(Concern::Empty, text))
-}
-
 /// Returns the remarks on the class as a whole: input that had no effect, the roster's warnings,
 /// and times that cannot be trusted.
-fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
-    let mut items = Vec::new();
+pub(crate) fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
+    let mut items = Vec::from_iter(review_ignored_paths(state));
 
-    if !state.ignored_paths.is_empty() {
-        let text = msg!("remark-not-uploads", text = state.ignored_paths.join(", "));
-        items.push(Attention::new(Concern::Ignored, text));
+    if count_late_students(state, catalog).is_some() {
+        items.push(Attention::new(Concern::Time, msg!("remark-all-late")));
     }
 
     // A class with an assignment needs no remark: if the assignment has gained exercises, this run
@@ -184,6 +201,15 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Time, text));
     }
     items
+}
+
+/// Returns a remark if the latest download has files or folders that belong to no upload.
+fn review_ignored_paths(state: &ClassState) -> Option<Attention> {
+    if state.ignored_paths.is_empty() {
+        return None;
+    }
+    let text = msg!("remark-not-uploads", text = state.ignored_paths.join(", "));
+    Some(Attention::new(Concern::Ignored, text))
 }
 
 /// Returns whether the latest roster lists `student`, or the latest download has their work.
@@ -251,26 +277,33 @@ fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Message> {
 }
 
 /// Returns a remark if a wrong penalty keeps the student from getting a first grade.
-fn review_penalty(row: &Row<'_>) -> Option<Attention> {
+fn review_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Attention> {
     if row.student.moodle_penalty?.has_grade {
         return None;
     }
-    Some(Attention::new(
-        Concern::Attempts,
-        row.wrong_penalty.clone()?,
-    ))
+    let reason = find_wrong_penalty(row, catalog)?;
+    Some(Attention::new(Concern::Attempts, reason))
 }
 
-/// Returns a remark with the reason for the student's status, unless the status is `graded` or
-/// `excused`. An absentee who may own an unmatched upload already has a remark.
-fn review_status(row: &Row<'_>) -> Option<Attention> {
-    let may_have_upload = row.student.has_concern(Concern::Unmatched);
+/// Returns a remark if the student is absent, or has an empty upload. An absentee who may own an
+/// unmatched upload already has a remark.
+fn review_lack_of_work(state: &ClassState, row: &Row<'_>) -> Option<Attention> {
     let concern = match row.status {
-        Status::Graded | Status::Excused => return None,
-        Status::Absent if may_have_upload => return None,
-        Status::Absent => Concern::Absent,
-        Status::Provisional => Concern::Provisional,
+        Status::Absent if !absence::is_unmatched(state, row.student) => Concern::Absent,
         Status::Empty => Concern::Empty,
+        _ => return None,
+    };
+    Some(Attention::new(concern, row.reason.clone()))
+}
+
+/// Returns a remark with the reason why the student's mark is not complete, if it is not. Accepting
+/// such a remark would give no mark.
+fn review_unfinished(row: &Row<'_>) -> Option<Attention> {
+    let concern = match row.status {
+        Status::Graded | Status::Empty | Status::Absent | Status::Excused | Status::Held => {
+            return None;
+        }
+        Status::Provisional => Concern::Provisional,
         Status::Pending => Concern::Pending,
         Status::Awaiting => Concern::Awaiting,
         Status::Failed => Concern::Failed,
@@ -279,44 +312,19 @@ fn review_status(row: &Row<'_>) -> Option<Attention> {
     Some(Attention::new(concern, row.reason.clone()))
 }
 
-/// Returns a remark for the instructor if `exercise` was not compiled because it breaks the policy.
-/// Also returns a remark if the exercise lost points, and the upload has a source file in a place
-/// where it was not graded.
-fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
-    let id = &exercise.id;
-    if exercise.state == State::Refused {
-        let reason = exercise
-            .findings
-            .first()
-            .map(|finding| finding.message.clone());
-        return Some(Attention::new(
-            Concern::Refused,
-            msg!(
-                "remark-refused",
-                id = id.as_str(),
-                text = reason.unwrap_or_default()
-            ),
-        ));
-    }
-
-    if exercise.percentage >= Points::FULL {
+/// Returns a remark if `exercise` was not compiled because it breaks the policy.
+fn review_refusal(exercise: &ExerciseScore) -> Option<Attention> {
+    if exercise.state != State::Refused {
         return None;
     }
 
-    // These findings report a source file that is not at the path that is graded. The lost points
-    // may then come from grading the wrong file.
-    let misplaced = exercise
-        .findings
-        .iter()
-        .find(|finding| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()))?;
-    Some(Attention::new(
-        Concern::Ignored,
-        msg!(
-            "labelled",
-            label = id.as_str(),
-            text = misplaced.message.clone()
-        ),
-    ))
+    let reason = exercise.findings.first().map(|it| it.message.clone());
+    let text = msg!(
+        "remark-refused",
+        id = exercise.id.as_str(),
+        text = reason.unwrap_or_default()
+    );
+    Some(Attention::new(Concern::Refused, text))
 }
 
 /// Returns a remark with the first error, if changed work does not compile, or if no test compiles
@@ -359,21 +367,6 @@ fn review_compilation(exercise: &ExerciseScore) -> Option<Attention> {
         );
     }
     Some(Attention::new(Concern::Uncompiled, text))
-}
-
-/// Returns a remark for each note of `card` about work that may not have been graded, if the
-/// student lost points. The status `empty` already gives these notes as its reason.
-fn review_upload(row: &Row<'_>, card: &Scorecard) -> Vec<Attention> {
-    let has_lost_points = card.exercises.iter().any(|it| it.percentage < Points::FULL);
-    if !has_lost_points || row.status == Status::Empty {
-        return Vec::new();
-    }
-
-    card.notes
-        .iter()
-        .filter(|note| is_about_ungraded_work(note))
-        .map(|note| Attention::new(Concern::Ignored, note.clone()))
-        .collect()
 }
 
 /// Returns a remark if the student has changed a public signature, so that the tests get a value of

@@ -120,6 +120,9 @@ fn explain(state: &ClassState, student: &Student, new: &Outcome, changes: &[Chan
         Some(old) if old.status == Status::Awaiting && old.attempt == new.attempt => {
             "marked by hand".to_owned()
         }
+        Some(old) if old.status == Status::Held && old.attempt == new.attempt => {
+            "no longer held".to_owned()
+        }
         Some(old) if old.status.has_mark() => {
             let causes = list_causes(state, student, old, new, attempt, changes).join(", ");
             let has_other_parts = old.marks.changed_exercises(&new.marks).next().is_some();

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use super::slips::Slip;
 use crate::class::renumbering::ReassignedIds;
 use crate::disk::layout::ADJUSTMENTS;
 use moulinette_model::advise;
@@ -44,6 +45,12 @@ pub enum UpdateError {
     ReassignedIds(#[from] ReassignedIds),
     #[error("{}", join_lines(.0))]
     Unconfirmed(Vec<Unconfirmed>),
+    #[error(
+        "the settings contradict the uploads:{}\nNothing was graded. If the settings are right, add \
+         `--confirm`.",
+        String::from_iter(.0.iter().map(|slip| format!("\n  {slip}")))
+    )]
+    Slips(Vec<Slip>),
 }
 
 /// A change that is applied only with `--confirm`.

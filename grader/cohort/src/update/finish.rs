@@ -17,6 +17,7 @@ use crate::scoring::review;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+use moulinette_report::escape;
 
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
@@ -25,7 +26,7 @@ impl Update {
     /// [`Self::finish`] would change, and the number of students whose work would be left without a
     /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        let (marks, unapplied_decisions) = self.compute_marks(catalog)?;
+        let (marks, doubts) = self.compute_marks(catalog)?;
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
@@ -43,8 +44,8 @@ impl Update {
         }
 
         let gaps = self.describe_gaps(&marks);
-        if !gaps.is_empty() || !unapplied_decisions.is_empty() {
-            let lines = [gaps.as_slice(), unapplied_decisions.as_slice()].concat();
+        if !gaps.is_empty() || !doubts.is_empty() {
+            let lines = [gaps.as_slice(), doubts.as_slice()].concat();
             text += &format!("\nNeeds attention:\n{}", lines.join("\n"));
         }
         Ok((text, gaps.len()))
@@ -54,14 +55,13 @@ impl Update {
     fn describe_gaps(&self, marks: &Outcomes) -> Vec<String> {
         let mut lines = Vec::new();
         for student in &self.class.state.students {
-            let status = marks[&student.id].status;
-            if status.is_gap_for(student) {
-                // If the student has a mark, the problem is another upload that could not be read.
-                let shown = if status.has_mark() {
-                    Status::Failed
-                } else {
-                    status
-                };
+            let Outcome {
+                status, concerns, ..
+            } = &marks[&student.id];
+            if status.is_gap(concerns.iter().copied()) {
+                // If the student's work is graded, another upload could not be read.
+                let is_graded = status.has_mark() || *status == Status::Held;
+                let shown = if is_graded { Status::Failed } else { *status };
                 lines.push(format!("  {shown}: {}", student.id));
             }
         }
@@ -182,7 +182,7 @@ impl Update {
     }
 
     /// Scores every student, and returns their outcomes by ID. Also returns the *doubts*: an
-    /// indented line for each hand mark or adjustment that cannot be applied yet.
+    /// indented line for each remark that holds a mark or waits for a decision.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
@@ -191,27 +191,26 @@ impl Update {
         let scorer = Scorer::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
-        let mut unapplied_decisions = Vec::new();
+        let mut doubts = Vec::new();
         let mut withdrawn = Vec::new();
 
         // The first closure scores students in parallel, and the second gets the results in order.
         stream(
             &class.state.students,
             |student| -> Result<_, CohortError> {
-                let mut entry = scorer.mark(student)?;
-
-                // Add the student's items of the attention list. The outcome is the part of the
-                // result that the state stores, and the row is the student's line of grades.
-                review::review(&scorer, &mut entry);
+                // The outcome is the part of the result that the state stores, and the row is the
+                // student's line of grades.
+                let entry = review::score(&scorer, student)?;
                 Ok((entry.outcome(class), entry.row))
             },
             |scored| -> Result<(), CohortError> {
                 let (outcome, row) = scored?;
                 let id = &row.student.id;
                 for item in &row.attention {
-                    if item.concern == Concern::Decision {
-                        unapplied_decisions
-                            .push(format!("  {}: {id}: {}", item.concern, item.text));
+                    let holds_mark = row.status == Status::Held && item.concern.is_doubt();
+                    if holds_mark || item.concern == Concern::Decision {
+                        let text = escape::line(&item.text.text);
+                        doubts.push(format!("  {}: {id}: {text}", item.concern));
                     }
                 }
 
@@ -235,7 +234,7 @@ impl Update {
         )?;
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok((marks, unapplied_decisions));
+            return Ok((marks, doubts));
         }
         Err(ResultsError::MarksWouldBeLost {
             dir: class.dir.clone(),

@@ -18,7 +18,7 @@ use crate::outputs;
 use crate::scoring::entry::Scorer;
 use crate::scoring::review;
 use crate::uploads::roster::{GroupChange, Line};
-use crate::{Class, ClassState, CohortError, Outcome, Status, StudentId, Upload};
+use crate::{Class, ClassState, CohortError, Concern, Outcome, Status, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
@@ -38,6 +38,8 @@ pub struct News {
     pub uploads: Vec<Upload>,
     /// The students to score even if nothing else about them has changed.
     pub concerned: BTreeSet<StudentId>,
+    /// The kinds of remarks that the instructor accepts.
+    pub accepted: Vec<Concern>,
     /// The time at which the first final report was sent, by Moodle's clock.
     pub first_final_report: Option<Timestamp>,
     /// Whether the class page must be brought up to date.
@@ -65,11 +67,14 @@ impl Update {
         self.changes.extend(state_diff::between(saved, state));
         self.follow_online_grades(&catalog.rules)?;
 
+        let mut concerned = news.concerned.clone();
+        concerned.extend(self.accept_kinds(&news.accepted, catalog)?);
+
         let saved = self
             .saved_state
             .as_ref()
             .expect("`sync` creates the class first");
-        let (marks, changed) = self.score_news(saved, news.concerned.clone(), catalog)?;
+        let (marks, changed) = self.score_news(saved, concerned, catalog)?;
 
         // The ledger is for another state if a run was killed while it wrote the outputs.
         let ledger = Ledger::read(&self.class.dir);
@@ -203,16 +208,14 @@ impl Update {
             let may_have_new_results = recorded.is_none_or(|outcome| {
                 matches!(
                     outcome.status,
-                    Status::Pending | Status::Failed | Status::Provisional
+                    Status::Pending | Status::Failed | Status::Provisional | Status::Held
                 )
             });
             if !changed.contains(id) && !may_have_new_results {
                 continue;
             }
 
-            let mut entry = scorer.mark(student)?;
-            review::review(&scorer, &mut entry);
-            let outcome = entry.outcome(class);
+            let outcome = review::score(&scorer, student)?.outcome(class);
             if recorded != Some(&outcome) {
                 changed.insert(id.clone());
             }

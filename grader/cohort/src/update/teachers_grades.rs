@@ -1,4 +1,4 @@
-//! Takes the grades that teachers have entered in Moodle into an update.
+//! Takes the facts that Moodle shows into an update, above all the grades that teachers have entered.
 
 use std::collections::BTreeSet;
 
@@ -12,22 +12,50 @@ use crate::decisions::adjustments;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::export::{self, Dispute, Review};
 use crate::{Class, CohortError, Roster, Row, StudentId};
+use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Decisions;
 use moulinette_model::rules::CourseRules;
 
 impl Update {
     /// Gives the update the LMS's files to which the new marks will be exported. The teachers'
-    /// grades in Moodle's worksheet become marks. Call this after [`Self::prepare`].
-    pub fn review_export(&mut self, review: Review, rules: &CourseRules) {
+    /// grades in Moodle's worksheet become marks, and the remarks that `--export-anyway` names are
+    /// accepted. Call this after [`Self::prepare`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if remarks are to be accepted, and the class cannot be scored.
+    pub fn review_export(&mut self, review: Review, catalog: &Catalog) -> Result<(), CohortError> {
+        // The grades that `sync` has sent would look like a teacher's.
+        if !self.class.state.is_synced() {
+            self.take_in_late_flags(&review);
+            self.take_in_worksheet_grades(&review, &catalog.rules);
+        }
+
+        let kinds = Vec::from_iter(review.allowed.iter().filter_map(|kind| kind.concern()));
+        self.accept_kinds(&kinds, catalog)?;
+        self.export_review = Some(review);
+        Ok(())
+    }
+
+    /// Flags each student's last upload as late if it has no time, and Moodle's worksheet shows the
+    /// work as late. That happens if the class was graded without the worksheet.
+    fn take_in_late_flags(&mut self, review: &Review) {
+        let state = &mut self.class.state;
+        let students = Vec::from_iter(state.students.iter().filter(|it| !it.is_unmatched_author));
+        for student in review.list_late(&students) {
+            if let Some(attempt) = student.attempts.last()
+                && attempt.submitted_at.is_none()
+            {
+                state.uploads[attempt.upload].found.late = true;
+            }
+        }
+    }
+
+    /// Takes in the teachers' grades that Moodle's worksheet shows.
+    fn take_in_worksheet_grades(&mut self, review: &Review, rules: &CourseRules) {
         let state = &self.class.state;
         let students = Vec::from_iter(state.students.iter().filter(|it| !it.is_unmatched_author));
         let mut disputes = review.list_worksheet_disputes(&students);
-        self.export_review = Some(review);
-
-        // The grades that `sync` has sent would look like a teacher's.
-        if state.is_synced() {
-            return;
-        }
 
         let roster_zone = state.roster.as_ref().and_then(Roster::time_zone);
         let zone = roster_zone.as_ref().unwrap_or(&rules.time_zone);

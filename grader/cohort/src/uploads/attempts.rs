@@ -27,6 +27,8 @@ pub(crate) struct Arrival {
     pub(crate) with_added_exercise: BTreeSet<usize>,
     /// The students whose work is a draft according to Moodle's worksheet.
     pub(crate) drafts: BTreeSet<StudentId>,
+    /// The students whose work is late according to Moodle's worksheet.
+    pub(crate) late_in_lms: BTreeSet<StudentId>,
     /// Whether the update brings a download.
     pub(crate) has_download: bool,
 }
@@ -241,8 +243,20 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arriv
             let is_later = attempts.all(|other| stored_time(student, other, uploads) < Some(time));
             student.has_later_submission = is_later && arrival.dated_by_lms.contains(&student.id);
 
-            let text = msg!("remark-unused-time", time = time.to_string());
-            student.attention.push(Attention::new(Concern::Time, text));
+            let remark = if student.has_later_submission {
+                let text = msg!("remark-later-submission", time = time.to_string());
+                let is_late = arrival.late_in_lms.contains(&student.id);
+                let concern = if is_late {
+                    Concern::Late
+                } else {
+                    Concern::Unread
+                };
+                Attention::new(concern, text)
+            } else {
+                let text = msg!("remark-unused-time", time = time.to_string());
+                Attention::new(Concern::Time, text)
+            };
+            student.attention.push(remark);
             return;
         }
     }

@@ -1,9 +1,16 @@
 //! An upload as its download describes it, before it is read or matched with a student.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::Attention;
+use moulinette_model::ids::ExerciseId;
+
+/// For each exercise that has newer work on another branch, that branch and its commit, as in
+/// `origin/week-1 (3f9c2ab)`.
+pub(crate) type NewerBranches = BTreeMap<ExerciseId, String>;
 
 /// The description of an upload that its download gives. The files are not read yet.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +43,9 @@ pub struct Found {
     /// upload was first read. Empty if the digest is not known.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) fingerprint: String,
+    /// The exercises that have newer work on another branch, if the upload is a git repository.
+    #[serde(skip_serializing_if = "NewerBranches::is_empty")]
+    pub(crate) newer_branches: NewerBranches,
     /// The upload's identity in Moodle, if `sync` fetched the upload.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stamp: Option<Stamp>,

@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 
 use super::found::Part;
 use super::roster::RosterError;
-use crate::{Author, CohortError, Found, Platform, Roster, Student};
+use crate::{Attention, Author, CohortError, Concern, Found, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -17,6 +17,7 @@ use moulinette_submission::archive::ArchiveError;
 use moulinette_submission::load::{self, LoadError, LoadLimits, Submission};
 
 mod attempts;
+mod branches;
 mod classroom50;
 mod discovery;
 mod entry_names;
@@ -208,7 +209,7 @@ impl Input {
 
     /// Extracts the files of the upload `found`, and reads each copy of the work that they hold,
     /// such as `hw.zip` and `hw-fixed.zip`. Also stores a digest of all the upload's code in
-    /// `found.fingerprint`.
+    /// `found.fingerprint`, and the newer work of a git repository in `found.newer_branches`.
     fn read_versions(
         &self,
         found: &mut Found,
@@ -224,6 +225,15 @@ impl Input {
         let file_order = self.file_order(found);
         let versions =
             load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
+
+        let latest = versions.versions.last().expect("there is a version");
+        match branches::find_newer(&path, exercises, &latest.submission.folders) {
+            Ok(newer) => found.newer_branches = newer,
+            Err(error) => {
+                let text = msg!("remark-unread-branches", reason = error.to_string());
+                found.notes.push(Attention::new(Concern::Ignored, text));
+            }
+        }
         Ok(versions)
     }
 

@@ -1,6 +1,8 @@
 //! Parses a roster: a CSV file with our own columns, a Moodle worksheet, a Canvas gradebook or a
 //! Classroom 50 list.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
@@ -8,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::worksheet_wording::{Stage, Status};
 use crate::Student;
 use crate::disk::sheet::{Sheet, SheetError};
+use crate::disk::time;
 use moulinette_model::dates;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -15,6 +18,7 @@ use moulinette_model::rules::CourseRules;
 
 mod columns;
 mod deadlines;
+mod near_misses;
 mod parsing;
 pub(crate) mod suggestions;
 #[cfg(test)]
@@ -37,6 +41,14 @@ pub enum RosterError {
     RepeatedColumn { heading: String },
     #[error("the columns `{first}` and `{second}` mean the same; remove one")]
     SameMeaning { first: String, second: String },
+    #[error(
+        "the column `{heading}` would be ignored, but looks like `{known}`; write `{known}` if you \
+         mean that, and otherwise remove the column"
+    )]
+    NearMiss {
+        heading: String,
+        known: &'static str,
+    },
     #[error("line {number}: {problem}")]
     Line { number: u64, problem: LineError },
 }
@@ -60,6 +72,13 @@ pub struct Roster {
     /// course's due date has since been moved earlier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) course_due: Option<Timestamp>,
+    /// The submission times for which this roster or an earlier one gave only the day. Each is the
+    /// end of its day.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) days_without_hour: BTreeSet<Timestamp>,
+    /// The digest of the file that `--roster` named, if the roster comes from that file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) file_digest: Option<String>,
     /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
     /// column.
     #[serde(default)]
@@ -80,6 +99,9 @@ pub(crate) struct Line {
     pub(crate) student: Student,
     /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
     pub(crate) upload: String,
+    /// The student's tutorial group, if the roster has both groups and teams.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) group: String,
     /// The status and the times of the student's submission, if a Moodle worksheet gave them.
     pub(crate) moodle: Option<Status>,
     /// Moodle's ID of the user, in a synced class.
@@ -150,6 +172,9 @@ impl Roster {
     /// Fails if a line is invalid, or if the file lists nobody.
     pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
         let sheet = Sheet::parse(bytes)?;
+        let columns = Columns::of(&sheet)?;
+        near_misses::refuse(&sheet, &columns)?;
+
         let lines: Vec<Line> = parse_lines(&sheet, zone)?
             .into_iter()
             .map(|(_, line)| line)
@@ -159,7 +184,6 @@ impl Roster {
         }
 
         // Warn of columns and statuses that are not understood, since they may matter for marks.
-        let columns = Columns::of(&sheet)?;
         let mut warnings = Vec::new();
         if let Some(warning) = columns.warn_of_unknown(&sheet) {
             warnings.push(warning);
@@ -176,6 +200,8 @@ impl Roster {
             time_zone: None,
             course_zone: None,
             course_due: None,
+            days_without_hour: list_days_without_hour(&sheet, &columns, zone),
+            file_digest: None,
             has_moodle_groups: !columns.has_own(Column::Team)
                 && columns.position(Column::Team).is_some(),
             is_from_download: false,
@@ -187,6 +213,22 @@ impl Roster {
 /// Returns the IANA name of `zone`, or `UTC` if the zone has no name.
 pub(crate) fn name_zone(zone: &TimeZone) -> &str {
     zone.iana_name().unwrap_or("UTC")
+}
+
+/// Returns the end of each day that the column of submission times gives without an hour.
+fn list_days_without_hour(
+    sheet: &Sheet,
+    columns: &Columns,
+    zone: &TimeZone,
+) -> BTreeSet<Timestamp> {
+    let mut times = BTreeSet::new();
+    for line in &sheet.lines {
+        let text = columns.cell(line, Column::SubmittedAt);
+        if !time::has_hour(text) {
+            times.extend(time::parse_any(text, zone));
+        }
+    }
+    times
 }
 
 /// Returns the first `Status` cell of a Moodle worksheet whose wording names no known stage.
@@ -216,6 +258,17 @@ impl Line {
             student.due = student.due.or(status.due.max(status.extension));
         }
         student
+    }
+
+    /// Returns whether the submission time comes from Moodle's worksheet, because the instructor
+    /// has not entered a time.
+    pub(crate) fn is_dated_by_worksheet(&self) -> bool {
+        self.moodle.is_some() && self.student.submitted_at.is_none()
+    }
+
+    /// Returns whether Moodle shows the student's work as a draft.
+    pub(crate) fn is_draft(&self) -> bool {
+        self.moodle.as_ref().map(|status| status.stage) == Some(Stage::Unsubmitted)
     }
 
     /// Returns whether a Moodle worksheet shows the student's work as late.

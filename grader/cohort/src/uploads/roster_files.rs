@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 
 use super::roster::{Roster, RosterError, list_day_first_dates, name_zone};
 use crate::disk::sheet::Sheet;
+use crate::disk::storage;
 use crate::{CohortError, StudentId};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -87,6 +88,10 @@ impl RosterFiles<'_> {
             return Ok(None);
         };
 
+        if let Some(path) = self.roster {
+            roster.file_digest = Some(digest_file(path)?);
+        }
+
         // Record `--time-zone` for later runs. If a time was read in the course's zone, record that
         // zone too, so that a later change of it is noticed.
         roster.time_zone = zone_name.map(str::to_owned);
@@ -147,6 +152,12 @@ impl RosterFiles<'_> {
         }
         Ok(None)
     }
+}
+
+/// Returns a digest of the contents of the roster at `path`.
+pub(crate) fn digest_file(path: &Path) -> Result<String, RosterFileError> {
+    let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
+    Ok(storage::digest(&bytes))
 }
 
 /// Reads a CSV file as a roster. Times without an offset are in `zone`.

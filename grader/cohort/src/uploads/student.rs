@@ -95,9 +95,6 @@ pub struct Student {
     /// The names of the uploads that are probably this student's. They are suggested to the
     /// instructor for the roster's `upload` column.
     pub(crate) suggestion: BTreeSet<String>,
-    /// Whether `sync` found a reason not to trust the student's mark, which `attention` gives.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) is_held_back: bool,
     /// In a synced class, the latest due date of the student and of any teammate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) last_due: Option<Timestamp>,

@@ -27,6 +27,26 @@ remark-panicked = moulinette failed on this upload; please report this as a bug
 remark-place-of-attempt = { $place } of attempt { $number }
 remark-capped = fails only because of the cap in { $place }; read the failed critical checks, and add an adjustment if the work should pass
 
+## Doubts
+
+remark-held = no mark until you settle the remark “{ $name }”, or accept the mark with `{ $command }`; for one student, write `{ $kind }:ID`
+remark-nothing-to-accept = there is no such remark of the kind `{ $kind }`, so `--accept` had no effect
+remark-unread = { $problem }. The work may be in there: grade a new or a repaired upload
+remark-past-limit = { $id }: `{ $path }` was not read: { $reason }
+remark-branch = { $id } has newer work on the branch { $branch }; check out that branch, and grade the clone again
+remark-unread-branches = the branches of the git repository were not compared ({ $reason }); check that the right one is checked out
+remark-dropped-work = { $problem }; ask for a complete upload, or choose the attempt that counts with a `[[choice]]` in adjustments.toml
+note-dropped-exercise = the upload has no work on { $id }, although an earlier upload had
+note-dropped-files = the upload lacks { $files } of { $id }, which an earlier upload had, so the starter's code was graded
+note-upload-everything = { $problem }; upload all your files again, or you may get no grade until your teacher decides
+remark-starter = { $id } is still the starter
+remark-later-without-time = the upload came after the others, and has no submission time; give `submitted_at` in a roster
+remark-no-hour = the roster gives { $date } without an hour, and the hour decides the late deduction; add the hour
+remark-before-release = the submission time is earlier than the release on { $date }; check that the roster is this assignment's
+remark-all-late = everybody is late; check the assignment, its due date and the roster
+remark-shared-number = { $ids } have the same number in the LMS, { $number }; if they are one person, give a roster with one line for that person, and name all uploads in its `upload` column
+remark-team-in-groups = team { $team } has members in the groups { $groups }; if each group has a team of that name, give the teams different names in the roster
+
 ## Compilation and crates
 
 remark-crate = { $id } needs a crate that the course lacks
@@ -48,7 +68,6 @@ remark-signature = { $id }: read the code before you accept the mark; the report
 
 remark-withheld = the report leaves out hidden checks; run `{ $command }` after { $time }
 remark-unlisted = missing from the latest roster, and kept; `--remove ID` takes a student out of the class
-remark-forgotten-assignment = no upload has an exercise outside `{ $name }`, but others such as { $id } count as 0; to grade only that assignment, add `--assignment { $name } --confirm`
 remark-not-uploads = these entries are not uploads: { $text }; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs
 remark-new-exercises = the course now also has { $ids }, which this class leaves out; when you next grade it, name the exercises that count with `--exercise`
 remark-no-due-date = extensions have no effect, because course.toml sets no due date
@@ -66,7 +85,7 @@ remark-early-files = the submission was saved after the due date, but its files 
 remark-penalty-by-other-date = Moodle's late penalty would go by the date on which the latest attempt was opened or saved, and not by the work that counts
 remark-penalty-on-time = the work is on time for the course, but Moodle would deduct its late penalty
 remark-wrong-penalty = { $problem }; grant an extension until { $date }, or enter the grade in Moodle's gradebook
-remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`
+remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`; give that column in a roster, or Moodle's worksheet as `--roster`
 remark-no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
 remark-same-time = the attempt that counts has the time of an earlier one; give a roster with its own time
 remark-changed-setting = the course's { $setting } has changed since the roster or the worksheet was read; give it again
@@ -203,17 +222,17 @@ remark-keep-or-unlock = { $keep }; otherwise undo that in Moodle, and send the g
 remark-send-or-excuse = to send a grade all the same, add `--export-anyway overwrite`; otherwise enter a grade in the LMS, or excuse the student
 remark-excuse-or-keep = excuse the student here too, or { $keep }
 remark-foreign-grade = the LMS has the grade { $old }, which is not the last export, so { $new } is not sent; add `--export-anyway overwrite` to replace it; { $advice }
-remark-later-submission = Moodle shows a later submission than the graded one, and that submission is late; grade a new download with this worksheet. If the files are the same, give the worksheet as `--roster` without a download to use its time, or add `--export-anyway late` to keep the earlier time
+remark-later-submission = Moodle shows a later submission than the graded one, at { $time }; grade a new download with this worksheet. If the files are the same, give the worksheet as `--roster` without a download to use its time
 remark-outdated-sheet = an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`
 remark-group-reopened = the attempt of another member of the group was reopened, and a grade could use it up; export again once the group has handed in
 
 ## Submissions in Moodle
 
-remark-draft = uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`
+remark-draft = uploaded to Moodle, but not submitted; ask the student, or submit the draft for the student
 remark-reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
 remark-lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
 remark-unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
-remark-later-draft = the latest attempt is a draft; the mark of the last submitted upload is sent only with `--export-anyway unsubmitted`
+remark-later-draft = the latest attempt is a draft, and the mark is for the last submitted upload; ask the student, or submit the draft for the student
 remark-changed-group = the student's group has changed since the work was uploaded; move the student back, wait for the new group's next upload, or set the mark with an adjustment
 remark-needed-group = the student's group has changed in Moodle, but an adjustment or a choice needs an earlier group or its attempts; take that decision out, and apply the change
 remark-unused-attempt = the new attempt is unused, and a grade could use it up; wait for an upload, or set "Grant attempts" to "Manually"

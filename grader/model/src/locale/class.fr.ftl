@@ -27,6 +27,26 @@ remark-panicked = moulinette a échoué sur ce dépôt ; merci de signaler ce bo
 remark-place-of-attempt = { $place } de la tentative { $number }
 remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vérifications critiques en échec, et ajoutez un ajustement si le travail doit être validé
 
+## Doubts
+
+remark-held = pas de note tant que la remarque « { $name } » n'est pas réglée ; sinon, acceptez la note avec `{ $command }` ; pour un seul étudiant, écrivez `{ $kind }:ID`
+remark-nothing-to-accept = il n'y a pas de telle remarque de type `{ $kind }` ; `--accept` n'a donc eu aucun effet
+remark-unread = { $problem }. Le travail s'y trouve peut-être : corrigez un nouveau dépôt, ou un dépôt réparé
+remark-past-limit = { $id } : `{ $path }` n'a pas été lu : { $reason }
+remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; passez sur cette branche, et corrigez à nouveau le clone
+remark-unread-branches = les branches du dépôt git n'ont pas été comparées ({ $reason }) ; vérifiez que le clone est sur la bonne branche
+remark-dropped-work = { $problem } ; demandez un dépôt complet, ou choisissez la tentative qui compte avec un `[[choice]]` dans adjustments.toml
+note-dropped-exercise = le dépôt ne contient aucun travail sur { $id }, alors qu'un dépôt précédent en contenait
+note-dropped-files = il manque au dépôt { $files } de { $id }, que contenait un dépôt précédent ; c'est donc le code de départ qui a été corrigé
+note-upload-everything = { $problem } ; déposez à nouveau tous vos fichiers, sans quoi votre note risque d'attendre la décision de votre enseignant
+remark-starter = { $id } est encore le code de départ
+remark-later-without-time = le dépôt est arrivé après les autres, et n'a pas de date de remise ; donnez `submitted_at` dans une liste
+remark-no-hour = la liste donne le { $date } sans heure, or la pénalité de retard dépend de l'heure ; ajoutez l'heure
+remark-before-release = la date de remise précède la publication du devoir, le { $date } ; vérifiez que la liste est bien celle de ce devoir
+remark-all-late = tout le monde est en retard ; vérifiez le devoir, son échéance et la liste
+remark-shared-number = { $ids } ont le même numéro sur la plateforme, { $number } ; s'il s'agit d'une seule personne, donnez une liste où elle a une seule ligne, et nommez tous ses dépôts dans la colonne `upload`
+remark-team-in-groups = l'équipe { $team } a des membres dans les groupes { $groups } ; si chaque groupe a une équipe de ce nom, donnez des noms différents aux équipes dans la liste
+
 ## Compilation and crates
 
 remark-crate = { $id } a besoin d'une crate que le cours ne propose pas
@@ -48,7 +68,6 @@ remark-signature = { $id } : lisez le code avant d'accepter la note ; le rapport
 
 remark-withheld = le rapport omet les vérifications cachées ; lancez `{ $command }` après { $time }
 remark-unlisted = absent de la dernière liste, et conservé ; `--remove ID` retire un étudiant de la classe
-remark-forgotten-assignment = aucun dépôt n'a d'exercice hors de `{ $name }`, mais d'autres, comme { $id }, comptent pour 0 ; pour ne corriger que ce devoir, ajoutez `--assignment { $name } --confirm`
 remark-not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour corriger un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
 remark-new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
 remark-no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
@@ -66,7 +85,7 @@ remark-early-files = le travail a été enregistré après l'échéance, mais se
 remark-penalty-by-other-date = la pénalité de retard de Moodle dépendrait de la date d'ouverture ou d'enregistrement de la dernière tentative, et non du travail qui compte
 remark-penalty-on-time = le travail est à l'heure pour le cours, mais Moodle déduirait sa pénalité de retard
 remark-wrong-penalty = { $problem } ; accordez une prolongation jusqu'au { $date }, ou saisissez la note dans le carnet de notes de Moodle
-remark-late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne « rendu le »
+remark-late-in-lms = en retard selon la plateforme, mais rien n'est déduit sans `submitted_at` ; donnez cette colonne dans une liste, ou la feuille d'évaluation de Moodle à `--roster`
 remark-no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
 remark-same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
 remark-changed-setting = { $setting } du cours a changé depuis la lecture de la liste ou de la feuille d'évaluation ; donnez-la de nouveau
@@ -203,17 +222,17 @@ remark-keep-or-unlock = { $keep } ; sinon, annulez cela dans Moodle, puis renvoy
 remark-send-or-excuse = pour envoyer une note malgré tout, ajoutez `--export-anyway overwrite` ; sinon, saisissez une note sur la plateforme, ou dispensez l'étudiant
 remark-excuse-or-keep = dispensez aussi l'étudiant ici, ou { $keep }
 remark-foreign-grade = la plateforme a la note { $old }, qui n'est pas celle du dernier export ; { $new } n'est donc pas envoyé ; ajoutez `--export-anyway overwrite` pour la remplacer ; { $advice }
-remark-later-submission = Moodle affiche une remise postérieure à celle qui a été corrigée, et cette remise est en retard ; corrigez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster` sans téléchargement pour retenir sa date, ou ajoutez `--export-anyway late` pour garder la date antérieure
+remark-later-submission = Moodle affiche un dépôt plus récent que celui qui est corrigé, à la date { $time } ; corrigez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster`, sans téléchargement, pour utiliser sa date
 remark-outdated-sheet = une exécution précédente a reçu une feuille d'évaluation plus récente ; téléchargez-la de nouveau, ou ajoutez `--export-anyway overwrite`
 remark-group-reopened = la tentative d'un autre membre du groupe a été rouverte, et une note pourrait la consommer ; exportez de nouveau quand le groupe aura rendu son travail
 
 ## Submissions in Moodle
 
-remark-draft = déposé dans Moodle, mais non remis ; la note n'est exportée qu'avec `--export-anyway unsubmitted`
+remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place
 remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
 remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
 remark-unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
-remark-later-draft = la dernière tentative est un brouillon ; la note du dernier dépôt remis n'est envoyée qu'avec `--export-anyway unsubmitted`
+remark-later-draft = la dernière tentative est un brouillon, et la note porte sur le dernier dépôt remis ; contactez l'étudiant, ou remettez le brouillon à sa place
 remark-changed-group = le groupe de l'étudiant a changé depuis le dépôt du travail ; remettez l'étudiant dans son ancien groupe, attendez le prochain dépôt du nouveau, ou fixez la note par un ajustement
 remark-needed-group = le groupe de l'étudiant a changé dans Moodle, mais un ajustement ou un choix a besoin d'un ancien groupe ou de ses tentatives ; retirez cette décision, puis appliquez le changement
 remark-unused-attempt = la nouvelle tentative est inutilisée, et une note pourrait la consommer ; attendez un dépôt, ou réglez l'octroi des tentatives sur « Manuellement »

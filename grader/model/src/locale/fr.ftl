@@ -579,6 +579,7 @@ class-student = Étudiant
 class-days-late = Jours de retard
 class-submitted-mean = Moyenne des rendus
 class-cell-awaiting = à corriger à la main
+class-cell-held = en suspens ({ $mark })
 class-cell-no-mark = aucune
 class-table-help = Choisissez un en-tête pour trier, ou une case pour ouvrir le rapport.
 class-key = Légende : { $entries }.
@@ -647,7 +648,14 @@ class-concern =
         [pending] en attente
         [conflict] conflit
         [unmatched] non attribué
-        [draft] brouillon
+        [held] en suspens
+        [unsubmitted] brouillon
+        [unread] non lu
+        [undated] date inconnue
+        [late] retard contesté
+        [early] date trop ancienne
+        [identity] identité
+        [starter] code de départ
         [awaiting] à corriger
         [provisional] provisoire
         [uncompiled] compilation
@@ -690,6 +698,7 @@ grades-value =
         [provisional] provisoire
         [empty] vide
         [excused] dispensé
+        [held] en suspens
         [awaiting] à corriger
         [pending] en attente
         [failed] incident
@@ -962,6 +971,7 @@ note-chosen-folder = { $exercise } : dossier corrigé : `{ $folder }` ; ignoré 
 note-renamed-folder = { $exercise } : dossier corrigé : `{ $folder }`
 note-unreadable = impossible de lire `{ $folder }` : { $reason }
 note-bad-archive = impossible d'extraire `{ $archive }` : { $reason }
+note-search-limit = `{ $folder }` n'a pas été parcouru, car la recherche s'arrête à une profondeur de { $depth } dossiers ou archives, et après { $folders } dossiers
 note-many-archives = seules les { $limit } premières archives ont été ouvertes
 note-skipped-entries = les liens, fichiers spéciaux et chemins invalides de `{ $archive }` ont été ignorés ({ $count } en tout)
 note-interim = ce rapport est intermédiaire, et sa note n'est pas votre note finale : les tests secrets, les notes manuelles et les ajustements n'y figurent pas, ni les lints d'un exercice qui a des tests secrets

@@ -24,6 +24,15 @@ impl Exchange<'_> {
 
         self.require_applied_edits(&round.class)?;
 
+        // A grade goes out only with its mark, so `--export-anyway` first releases the mark.
+        let accepted = Vec::from_iter(sending.allowed.iter().filter_map(|kind| kind.concern()));
+        if sending.applies && !accepted.is_empty() {
+            round.accepted = accepted;
+            self.record(&mut round)?;
+        } else {
+            round.class.assume_accepted(&accepted, &round.catalog)?;
+        }
+
         let outcome = self.run_sender(&round, sending)?;
         round.concerned = outcome.concerned;
         self.needs_page = true;

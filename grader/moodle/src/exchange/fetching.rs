@@ -91,11 +91,14 @@ impl Exchange<'_> {
         let needs_all_dates =
             may_release_results(&round.catalog) || self.moodle.settings.has_penalty();
         for owner in owners {
-            let Some(submission) = self.snapshot.submissions.get(owner) else {
-                continue;
+            let submission = self.snapshot.submissions.get(owner);
+            let may_be_late = match submission.filter(|it| it.stamp().is_some()) {
+                Some(submitted) => submitted.timemodified > due,
+                // An override delays the 0 of an absentee.
+                None => self.moodle.client.time() > due,
             };
-            let may_be_late = submission.timemodified > due;
-            if !may_be_late && !needs_all_dates {
+            let needs_dates = may_be_late || (needs_all_dates && submission.is_some());
+            if !needs_dates {
                 continue;
             }
 

@@ -141,6 +141,7 @@ impl Exchange<'_> {
             participants: participants.into_values().collect(),
             uploads: round.fetched.clone(),
             concerned: round.concerned.clone(),
+            accepted: round.accepted.clone(),
             first_final_report: round.memory.first_final_report,
             needs_page: self.needs_page,
         };
@@ -149,6 +150,7 @@ impl Exchange<'_> {
         round.class = update.into_class();
         round.fetched.clear();
         round.concerned.clear();
+        round.accepted.clear();
         self.needs_page = false;
 
         self.log_held_back(round, &news.participants);

@@ -95,6 +95,10 @@ fn student(page: &ClassPage, row: &Row, has_days_late: bool) -> Markup {
                     (decimal(mark.number()))
                     @if let Some(bound) = row.student.mark_at_most { "–" (decimal(bound.number())) (PROVISIONAL) }
                 }
+            } @else if let Some(mark) = row.student.held_mark {
+                td.warning data-value="" title=(escape::line(&row.student.note)) {
+                    a href="#attention" { (tr!("class-cell-held", mark = decimal(mark.number()))) }
+                }
             } @else {
                 td.faint data-value="" title=(escape::line(&row.student.note)) {
                     @if row.is_awaiting { (tr!("class-cell-awaiting")) } @else { (tr!("class-cell-no-mark")) }

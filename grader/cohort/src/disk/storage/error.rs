@@ -58,6 +58,9 @@ pub enum Remedy {
     /// Give `--rubrics`, because the file that says where the rubrics are cannot be used.
     #[display("rescore with `--rubrics` and `--apply`")]
     GiveRubrics,
+    /// Give `--roster`, because the file that says where the roster is cannot be used.
+    #[display("give `cohort` the option `--roster` again")]
+    GiveRoster,
     /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
     #[display("delete it, and give `--moodle` again")]
     GiveAddress,

@@ -44,7 +44,7 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
     let mut update = Update::begin(&dir, || {}).unwrap();
     update.confirmed = true;
     update.prepare(&PLAN.course(), &catalog).unwrap();
-    update.review_export(review, &catalog.rules);
+    update.review_export(review, &catalog).unwrap();
     let rows = update.finish(&catalog, "test", |_| Ok(())).unwrap().rows;
 
     let filled = worksheet.fill(&rows, &[]).unwrap();

@@ -1,13 +1,17 @@
 //! Scores students from their stored results, and selects the attempt that counts.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 
 use super::Entry;
 use crate::attention::{Separator, join};
 use crate::decisions::adjustments;
 use crate::decisions::marking::Store;
+use crate::scoring::review;
 use crate::uploads::attempts;
-use crate::{Class, CohortError, Record, Status, Student};
+use crate::uploads::roster::Line;
+use crate::{Class, CohortError, Record, Status, Student, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
@@ -28,6 +32,10 @@ pub(crate) struct Scorer<'a> {
     pub(crate) catalog: &'a Catalog,
     decisions: Decisions,
     hand_marks: Store<'a>,
+    /// The lines of the roster, by the IDs of their students.
+    lines: BTreeMap<&'a StudentId, &'a Line>,
+    /// Whether the class has an upload that may be an absentee's.
+    pub(crate) has_unmatched_upload: bool,
 }
 
 impl<'a> Scorer<'a> {
@@ -45,12 +53,20 @@ impl<'a> Scorer<'a> {
     ) -> Result<Self, CohortError> {
         class.refuse_old_scoring(catalog)?;
 
+        let lines = class.state.roster.iter().flat_map(|roster| &roster.lines);
         Ok(Self {
+            lines: lines.map(|line| (&line.student.id, line)).collect(),
+            has_unmatched_upload: review::has_unmatched_upload(&class.state),
             class,
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,
             hand_marks,
         })
+    }
+
+    /// Returns the line of `student` in the roster.
+    pub(crate) fn line_of(&self, student: &Student) -> Option<&'a Line> {
+        self.lines.get(&student.id).copied()
     }
 
     /// Returns how the attempt that counts is selected for `student`: by the instructor's

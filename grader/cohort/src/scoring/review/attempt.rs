@@ -1,6 +1,5 @@
-//! Finds reasons to doubt the attempt that counts, or its submission time.
+//! Finds reasons to doubt the attempt that counts.
 
-use super::has_due_date;
 use crate::scoring::entry::Scorer;
 use crate::uploads::attempts;
 use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload};
@@ -164,52 +163,12 @@ fn describe_team_uploads(
     ))
 }
 
-/// Returns a remark if the submission time of the student's attempt `number`, which counts, is
-/// missing or questionable. The points lost for lateness may then be wrong.
-pub(super) fn review_time(
-    scorer: &Scorer<'_>,
-    student: &Student,
-    number: usize,
-) -> Option<Attention> {
-    let state = &scorer.class.state;
+/// Returns whether the student has other work from an earlier download than attempt `number`, with
+/// the same submission time. The roster then probably still has the time of that work.
+pub(super) fn has_earlier_time(state: &ClassState, student: &Student, number: usize) -> bool {
     let counted = Numbered::new(state, student, number);
-    let time = counted.attempt.submitted_at;
-
-    // Without a time, the work counts as on time. That matters only if it could be late.
-    if time.is_none() && counted.upload.found.late {
-        let text = msg!("remark-late-in-lms");
-        return Some(Attention::new(Concern::Time, text));
-    }
-    if !has_due_date(scorer.catalog) {
-        return None;
-    }
-    if time.is_none() {
-        let text = msg!("remark-no-time");
-        return Some(Attention::new(Concern::Time, text));
-    }
-
-    // The course's time zone and due date affected how the roster's times were read. If either has
-    // changed since, the stored times may be wrong.
-    let rules = &scorer.catalog.rules;
-    let exercises = scorer.catalog.packages.keys();
-    let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
-    if let Some(due) = last_due
-        && let Some(roster) = &state.roster
-        && let Some(setting) = roster.changed_time_setting(rules, due)
-    {
-        let text = msg!("remark-changed-setting", setting = setting);
-        return Some(Attention::new(Concern::Time, text));
-    }
-
-    // Compare with the student's attempts that have other files. If such an attempt came in an
-    // earlier download but has the same submission time, the roster probably still has that
-    // attempt's time.
-    for other in counted.alternatives(state, student) {
+    counted.alternatives(state, student).iter().any(|other| {
         let arrived_earlier = other.upload.download_number < counted.upload.download_number;
-        if arrived_earlier && other.attempt.submitted_at == time {
-            let text = msg!("remark-same-time");
-            return Some(Attention::new(Concern::Time, text));
-        }
-    }
-    None
+        arrived_earlier && other.attempt.submitted_at == counted.attempt.submitted_at
+    })
 }

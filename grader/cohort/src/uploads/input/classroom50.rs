@@ -219,7 +219,7 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
     let is_head_unlisted = head.is_some() && head_score.is_none();
     if is_head_unlisted && newest.is_some() {
         let text = msg!("remark-unlisted-commit");
-        notes.push(Attention::new(Concern::Time, text));
+        notes.push(Attention::new(Concern::Undated, text));
     }
     if scores.iter().any(|score| score.is_overridden) {
         let text = msg!("remark-overridden-score");

@@ -1,5 +1,7 @@
 //! Tells the instructor about doubtful uploads, and about uploads that Moodle contradicts.
 
+use std::collections::BTreeMap;
+
 use super::decision::Doubt;
 use super::ownership::UploadSet;
 use super::{Authorship, NO_UPLOAD};
@@ -124,12 +126,38 @@ pub(super) fn check_moodle_status(
     Some(remark)
 }
 
+/// Adds a remark to each of `students` who shares their number in the LMS with another student.
+pub(super) fn report_shared_numbers(students: &mut [Student]) {
+    let mut by_number: BTreeMap<(u8, String), Vec<usize>> = BTreeMap::new();
+    for (index, student) in students.iter().enumerate() {
+        if !student.lms_id.is_empty() && !student.is_unmatched_author {
+            let key = (student.lms_platform as u8, student.lms_id.clone());
+            by_number.entry(key).or_default().push(index);
+        }
+    }
+
+    by_number.retain(|_, indices| indices.len() > 1);
+    for ((_, number), indices) in by_number {
+        let ids = list_ids(&indices, students);
+        let text = msg!("remark-shared-number", number = number, ids = ids);
+        for index in indices {
+            let remark = Attention::new(Concern::Identity, text.clone());
+            students[index].attention.push(remark);
+        }
+    }
+}
+
 /// Adds the notes on the student's uploads to the student's attention. Then sorts the attention and
-/// removes duplicates.
+/// removes duplicates. A doubt about an upload ends with the next download that has new work.
 pub(super) fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
-    for attempt in &student.attempts {
-        let notes = &uploads[attempt.upload].found.notes;
-        student.attention.extend_from_slice(notes);
+    let own_uploads = Vec::from_iter(student.attempts.iter().map(|it| &uploads[it.upload]));
+    let last_download = own_uploads.iter().map(|it| it.download_number).max();
+
+    for upload in own_uploads {
+        let is_last = Some(upload.download_number) == last_download;
+        let notes = upload.found.notes.iter();
+        let relevant = notes.filter(|note| is_last || !note.concern.is_doubt());
+        student.attention.extend(relevant.cloned());
     }
     student.attention.sort();
     student.attention.dedup();

@@ -31,6 +31,7 @@ pub(super) fn give_attempts(
     for (team, members) in members_by_team(lines) {
         let attempts = team_attempts(&members, own_uploads, students);
         let team_time = latest_time(&members, students);
+        let doubt = review_groups(team, &members, lines);
 
         for member in members {
             if !lines[member].upload.is_empty() {
@@ -43,6 +44,7 @@ pub(super) fn give_attempts(
             if is_real_team {
                 student.attempts.clone_from(&attempts);
                 student.submitted_at = student.submitted_at.or(team_time);
+                student.attention.extend(doubt.clone());
             } else if own_uploads[member].is_empty() && !attempts.is_empty() {
                 // The student would have had work if this were a team, so tell the instructor.
                 let text = msg!("remark-placeholder-team", team = team);
@@ -52,6 +54,25 @@ pub(super) fn give_attempts(
             }
         }
     }
+}
+
+/// Returns a remark if the `members` of `team` are in several tutorial groups, each of which may
+/// have a team of that name.
+fn review_groups(team: &str, members: &[usize], lines: &[Line]) -> Option<Attention> {
+    let mut groups = BTreeMap::new();
+    for &member in members {
+        let group = lines[member].group.as_str();
+        if !group.is_empty() {
+            groups.insert(group.to_lowercase(), group);
+        }
+    }
+    if groups.len() <= 1 {
+        return None;
+    }
+
+    let names = Vec::from_iter(groups.into_values()).join(", ");
+    let text = msg!("remark-team-in-groups", team = team, groups = names);
+    Some(Attention::new(Concern::Identity, text))
 }
 
 /// Groups the indices of `lines` by the name in their `team` column. Lines without a team are left

@@ -103,26 +103,26 @@ impl UnlistedAuthors {
         self.students
     }
 
-    /// Returns `author` as a student with a new ID. Adds a remark if the upload is a folder whose
-    /// name is the ID of an earlier author, apart from case.
+    /// Returns `author` as a student with a new ID. If the upload is a folder whose name is the ID
+    /// of an earlier author, apart from case, both get a remark.
     fn create_student(&mut self, author: &Author, upload: &Upload) -> Student {
         let platform = upload.found.platform;
         let mut student = author.to_student(platform);
         student.id = self.reserve_id(author, &upload.name);
 
         let has_similar_id =
-            |other: &&Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
+            |other: &&mut Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
         if platform == Platform::Folders
-            && let Some(other) = self.students.iter().find(has_similar_id)
+            && let Some(other) = self.students.iter_mut().find(has_similar_id)
         {
             let text = msg!(
                 "remark-more-work",
                 name = upload.name.as_str(),
                 id = other.id.as_str()
             );
-            student
-                .attention
-                .push(Attention::new(Concern::Unmatched, text));
+            let remark = Attention::new(Concern::Unmatched, text);
+            other.attention.push(remark.clone());
+            student.attention.push(remark);
         }
         student
     }

@@ -16,6 +16,8 @@ pub(super) enum Column {
     Email,
     LmsId,
     Team,
+    /// The tutorial group, within which teams may be numbered.
+    Group,
     Upload,
     SubmittedAt,
     ExtensionDays,
@@ -92,6 +94,17 @@ const FRENCH: [(&[&str], Column); 11] = [
         Column::ExtensionDays,
     ),
     (&["échéance", "date limite"], Column::Due),
+];
+
+/// The headings of tutorial groups, which are read only beside a column of teams.
+const GROUP: [&str; 7] = [
+    "group",
+    "groupe",
+    "section",
+    "td",
+    "tp",
+    "groupe_de_td",
+    "groupe_de_tp",
 ];
 
 const MOODLE: [(&[&str], Column); 15] = [
@@ -171,6 +184,15 @@ impl Columns {
             meanings.push(column);
         }
 
+        // Without a column of teams, the instructor may mean teams, and is told of the column.
+        if own_columns.iter().any(|(_, it)| *it == Column::Team) {
+            for (meaning, heading) in meanings.iter_mut().zip(&headings) {
+                if *meaning == Column::Unknown && GROUP.contains(&simplify(heading).as_str()) {
+                    *meaning = Column::Group;
+                }
+            }
+        }
+
         Ok(Self {
             platform,
             headings: sheet.header.clone(),
@@ -183,6 +205,12 @@ impl Columns {
     /// Returns whether the instructor, and not an LMS, wrote a column with this meaning.
     pub(super) fn has_own(&self, column: Column) -> bool {
         self.own.contains(&column)
+    }
+
+    /// Returns the indices of the columns that have no meaning.
+    pub(super) fn list_unknown(&self) -> Vec<usize> {
+        let indices = 0..self.meanings.len();
+        Vec::from_iter(indices.filter(|&index| self.meanings[index] == Column::Unknown))
     }
 
     /// Returns the last column with this meaning.
@@ -218,10 +246,7 @@ impl Columns {
     /// without a heading is named only if it has text. `sheet` is the roster's CSV table.
     pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<Message> {
         let mut unknown = Vec::new();
-        for (index, meaning) in self.meanings.iter().enumerate() {
-            if *meaning != Column::Unknown {
-                continue;
-            }
+        for index in self.list_unknown() {
             let heading = sheet.header[index].trim();
             if !heading.is_empty() {
                 unknown.push(Message::from(format!("`{heading}`")));
@@ -252,8 +277,17 @@ impl Columns {
     }
 }
 
+/// Returns each heading that an instructor may write, with its meaning.
+pub(super) fn list_own_headings() -> Vec<(&'static str, Column)> {
+    let mut headings = Vec::from(OWN);
+    for (titles, column) in FRENCH {
+        headings.extend(titles.iter().map(|title| (*title, column)));
+    }
+    headings
+}
+
 /// Returns a normalized heading without accents, and with underscores between its words.
-fn simplify(heading: &str) -> String {
+pub(super) fn simplify(heading: &str) -> String {
     deunicode::deunicode(heading).replace([' ', '-'], "_")
 }
 

@@ -5,11 +5,10 @@
 //! the course's.
 
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Span, Timestamp, Zoned};
+use jiff::{SignedDuration, Span, Timestamp};
 
 use super::{Line, Roster};
 use crate::uploads::worksheet_wording::{Stage, Status};
-use crate::{Attention, Concern};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -47,8 +46,7 @@ impl Interval {
 
 impl Roster {
     /// Adds warnings to the roster where Moodle's worksheet and the course disagree on the due date
-    /// of `exercises`, or on how late a student is. `zone` is the time zone in which the roster was
-    /// read.
+    /// of `exercises`. `zone` is the time zone in which the roster was read.
     ///
     /// Also removes Moodle's due date from each line where it equals a due date of the course. Only
     /// personal due dates remain.
@@ -63,11 +61,7 @@ impl Roster {
             self.warn_of_late_work_without_due_date();
             return;
         };
-        let zone_name = match zone.iana_name() {
-            Some(name) => Message::from(name),
-            None => msg!("remark-zone-of-course"),
-        };
-        let remedy = msg!("remark-check-zone", zone = zone_name);
+        let remedy = self.advise_on_zone(rules);
 
         // Warn once for the whole class if no line of the worksheet has the course's due date.
         if let Some(moodle_due) = self.conflicting_due(&course_dues, last_course_due) {
@@ -80,28 +74,22 @@ impl Roster {
         }
 
         self.course_due = None;
-        let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
             // Moodle's due date is not personal if the course has the same date. The course's date
             // is remembered, to notice later if the course changes it.
             let removed_course_due = remove_shared_due(line, &course_dues);
             self.course_due = self.course_due.max(removed_course_due);
-
-            // Compare the delay that Moodle shows with the delay after the student's due date.
-            let last_due = last_course_due.to_zoned(rules.time_zone.clone());
-            let problem = compare_delays(line, &last_due, grace);
-
-            // A line that was kept from an earlier run still has that run's remark on its time.
-            // Replace it.
-            let attention = &mut line.student.attention;
-            attention.retain(|item| item.concern != Concern::Time);
-            if let Some(problem) = problem {
-                attention.push(Attention::new(
-                    Concern::Time,
-                    msg!("joined", first = problem, second = remedy.clone()),
-                ));
-            }
         }
+    }
+
+    /// Says what to check if Moodle's times contradict the course's.
+    pub(crate) fn advise_on_zone(&self, rules: &CourseRules) -> Message {
+        let zone = self.time_zone().unwrap_or(rules.time_zone.clone());
+        let zone_name = match zone.iana_name() {
+            Some(name) => Message::from(name),
+            None => msg!("remark-zone-of-course"),
+        };
+        msg!("remark-check-zone", zone = zone_name)
     }
 
     fn warn_of_late_work_without_due_date(&mut self) {
@@ -186,44 +174,52 @@ fn implied_due(status: &Status) -> Option<Interval> {
     })
 }
 
-/// Describes how a student's lateness by the course's due date differs from the delay that Moodle
-/// shows. `line` is the student's line in the roster, and `course_due` is the due date before
-/// personal extensions.
-///
-/// Returns `None` if the delays agree, if Moodle's status is not known, or if the instructor gave a
-/// submission time. Delays of up to `grace` count as being on time.
-fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Option<Message> {
-    let status = line.moodle.as_ref()?;
-    let from_instructor = &line.student;
-    if status.stage == Stage::Unknown || from_instructor.submitted_at.is_some() {
-        return None;
-    }
+impl Line {
+    /// Describes how the student's lateness by the course's due date differs from the delay that
+    /// Moodle shows. `course_due` is the due date before personal extensions.
+    ///
+    /// Returns `None` if the delays agree, if Moodle's status is not known, or if the instructor gave
+    /// a submission time. Delays within the grace period count as being on time.
+    pub(crate) fn compare_delays(
+        &self,
+        course_due: Timestamp,
+        rules: &CourseRules,
+    ) -> Option<Message> {
+        let course_due = course_due.to_zoned(rules.time_zone.clone());
+        let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
 
-    let with_moodle_times = line.to_student();
+        let status = self.moodle.as_ref()?;
+        let from_instructor = &self.student;
+        if status.stage == Stage::Unknown || from_instructor.submitted_at.is_some() {
+            return None;
+        }
 
-    // The due date is the later of the course's, plus the days of extension, and the personal one.
-    let extension = Span::new().days(i64::from(from_instructor.extension_days));
-    let mut due = course_due.saturating_add(extension).timestamp();
-    if let Some(personal_due) = with_moodle_times.due {
-        due = due.max(personal_due);
-    }
-    let delay = with_moodle_times.submitted_at?.duration_since(due);
-    let is_late = delay > grace;
+        let with_moodle_times = self.to_student();
 
-    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
-    let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
-        return is_late.then(|| msg!("remark-late-for-course"));
-    };
-    if is_late && delay > greatest_in_moodle + TOLERANCE {
-        return Some(msg!("remark-later-for-course"));
-    }
+        // The due date is the later of the course's, plus the days of extension, and the personal one.
+        let extension = Span::new().days(i64::from(from_instructor.extension_days));
+        let mut due = course_due.saturating_add(extension).timestamp();
+        if let Some(personal_due) = with_moodle_times.due {
+            due = due.max(personal_due);
+        }
+        let delay = with_moodle_times.submitted_at?.duration_since(due);
+        let is_late = delay > grace;
 
-    // Report a delay that is clearly shorter than Moodle's, unless the instructor's own extension
-    // explains it, or Moodle's may be within the grace period too.
-    let is_extended = from_instructor.extension_days > 0 || from_instructor.due.is_some();
-    let is_late_in_moodle = least_in_moodle > grace;
-    if !is_extended && is_late_in_moodle && delay < least_in_moodle - 2 * TOLERANCE {
-        return Some(msg!("remark-later-for-moodle"));
+        // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
+        let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
+            return is_late.then(|| msg!("remark-late-for-course"));
+        };
+        if is_late && delay > greatest_in_moodle + TOLERANCE {
+            return Some(msg!("remark-later-for-course"));
+        }
+
+        // Report a delay that is clearly shorter than Moodle's, unless the instructor's own extension
+        // explains it, or Moodle's may be within the grace period too.
+        let is_extended = from_instructor.extension_days > 0 || from_instructor.due.is_some();
+        let is_late_in_moodle = least_in_moodle > grace;
+        if !is_extended && is_late_in_moodle && delay < least_in_moodle - 2 * TOLERANCE {
+            return Some(msg!("remark-later-for-moodle"));
+        }
+        None
     }
-    None
 }

@@ -142,6 +142,7 @@ impl Cells<'_> {
             moodle_user: None,
             student,
             upload: self.text(Column::Upload).to_owned(),
+            group: self.text(Column::Group).to_owned(),
             moodle,
             group_change: None,
             as_written: None,

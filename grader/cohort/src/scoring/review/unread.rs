@@ -1,0 +1,236 @@
+//! Finds evidence that a student has work which was not read.
+//!
+//! Such evidence is a doubt only for an exercise that has lost points. Most evidence also needs a
+//! *gap*: an exercise that is missing, cannot be read, or is still the starter.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::scoring::entry::Scorer;
+use crate::uploads::attempts;
+use crate::{Attempt, Attention, Class, CohortError, Concern, Row, Status, Student, Upload};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::adjustment::Choice;
+use moulinette_model::attempts::AttemptRule;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::points::Points;
+use moulinette_model::text::list_first;
+use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
+
+/// The most files that one remark names.
+const MAX_NAMED: usize = 5;
+
+/// For each exercise of an upload that is no gap, the paths of the student's own Rust files.
+type OwnFiles = BTreeMap<ExerciseId, BTreeSet<String>>;
+
+/// Returns the remarks on work that may be missing from `card`, the scorecard of attempt `number`,
+/// which counts in `row`.
+pub(super) fn review(
+    scorer: &Scorer<'_>,
+    row: &Row<'_>,
+    card: &Scorecard,
+    number: usize,
+) -> Result<Vec<Attention>, CohortError> {
+    let Scorer { class, catalog, .. } = scorer;
+    let student = row.student;
+    let choice = scorer.choice(student);
+    let mut remarks = Vec::new();
+
+    // Another attempt may have the work that would make it the best.
+    let has_lost_points = !list_imperfect(card).is_empty() || row.days_late > 0;
+    if choice == Choice::Rule(AttemptRule::Best) && has_lost_points {
+        for other in (1..=student.attempts.len()).filter(|&other| other != number) {
+            if let Some(other_card) = scorer.mark_given_attempt(student, other)?.card {
+                let upload = class.state.upload_of(student.attempt(other));
+                let on_other = review_upload(class, catalog, upload, &other_card)?;
+                remarks.extend(on_other.into_iter().filter(|it| it.concern.is_doubt()));
+            }
+        }
+    }
+
+    let upload = class.state.upload_of(student.attempt(number));
+    remarks.extend(review_upload(class, catalog, upload, card)?);
+
+    // The status `empty` already gives the notes on the upload as its reason.
+    if row.status == Status::Empty {
+        remarks.retain(|remark| remark.concern.is_doubt());
+    }
+
+    // An instructor who chooses an attempt knows what it lacks.
+    let imperfect = list_imperfect(card);
+    if choice != Choice::Attempt(number) && !imperfect.is_empty() {
+        for (id, text) in list_dropped_work(class, catalog, student, student.attempt(number))? {
+            if imperfect.iter().any(|exercise| exercise.id == id) {
+                let text = msg!("remark-dropped-work", problem = text);
+                remarks.push(Attention::new(Concern::Unread, text));
+            }
+        }
+    }
+    Ok(remarks)
+}
+
+/// Returns the exercises of `card` that have lost points before any deduction for lateness.
+fn list_imperfect(card: &Scorecard) -> Vec<&ExerciseScore> {
+    let is_imperfect = |exercise: &&ExerciseScore| {
+        let lost_by_lateness = exercise.late.as_ref().map(|late| late.lost);
+        exercise
+            .percentage
+            .plus(lost_by_lateness.unwrap_or_default())
+            < Points::FULL
+    };
+    card.exercises.iter().filter(is_imperfect).collect()
+}
+
+/// Returns the remarks on the parts of `upload` that were not graded. `card` is its scorecard.
+fn review_upload(
+    class: &Class,
+    catalog: &Catalog,
+    upload: &Upload,
+    card: &Scorecard,
+) -> Result<Vec<Attention>, CohortError> {
+    let imperfect = list_imperfect(card);
+    if imperfect.is_empty() {
+        return Ok(Vec::new());
+    }
+    let submission = class.submission(&upload.key)?;
+    let own_files = list_own_files(&submission, catalog);
+
+    let mut remarks = Vec::new();
+    let mut has_gap = false;
+    for exercise in imperfect {
+        let is_gap = !own_files.contains_key(&exercise.id);
+        has_gap |= is_gap;
+        remarks.extend(review_misplaced_file(exercise, is_gap));
+        remarks.extend(review_branch(upload, &exercise.id));
+
+        let outcome = submission.exercises.get(&exercise.id);
+        remarks.extend(outcome.and_then(|outcome| review_limits(exercise, outcome, is_gap)));
+        if let Some(LoadOutcome::Received(sources)) = outcome
+            && sources.is_starter(&catalog.packages[&exercise.id].exercise)
+        {
+            let text = msg!("remark-starter", id = exercise.id.as_str());
+            remarks.push(Attention::new(Concern::Starter, text));
+        }
+    }
+
+    for note in card.notes.iter().filter(|it| is_about_ungraded_work(it)) {
+        remarks.push(describe_ungraded(note.clone(), has_gap));
+    }
+    Ok(remarks)
+}
+
+/// Returns the remark on something that was not graded, for the reason in `problem`. The remark is
+/// a doubt if that thing `may_be_work`.
+fn describe_ungraded(problem: Message, may_be_work: bool) -> Attention {
+    if !may_be_work {
+        return Attention::new(Concern::Ignored, problem);
+    }
+    Attention::new(Concern::Unread, msg!("remark-unread", problem = problem))
+}
+
+/// Returns a remark if `exercise` has a source file in a place where it was not graded.
+fn review_misplaced_file(exercise: &ExerciseScore, is_gap: bool) -> Option<Attention> {
+    let mut findings = exercise.findings.iter();
+    let finding = findings.find(|it| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&&*it.rule))?;
+
+    let label = exercise.id.as_str();
+    let problem = msg!("labelled", label = label, text = finding.message.clone());
+    Some(describe_ungraded(problem, is_gap))
+}
+
+/// Returns a remark if a limit kept a file of `exercise` from being read, and the exercise may need
+/// that file. `outcome` is the result of reading the exercise.
+fn review_limits(
+    exercise: &ExerciseScore,
+    outcome: &LoadOutcome,
+    is_gap: bool,
+) -> Option<Attention> {
+    let compiles = exercise.state == State::Graded && exercise.errors.is_empty();
+    if compiles && !is_gap {
+        return None;
+    }
+
+    let (path, reason) = outcome.find_file_past_limit()?;
+    let problem = msg!(
+        "remark-past-limit",
+        id = exercise.id.as_str(),
+        path = path,
+        reason = reason.clone()
+    );
+    Some(describe_ungraded(problem, true))
+}
+
+/// Returns a remark if `upload` is a clone with newer work on the exercise `id` on another branch.
+fn review_branch(upload: &Upload, id: &ExerciseId) -> Option<Attention> {
+    let branch = upload.found.newer_branches.get(id)?;
+    let text = msg!("remark-branch", id = id.as_str(), branch = branch.as_str());
+    Some(Attention::new(Concern::Unread, text))
+}
+
+/// Returns each exercise in which `attempt` lacks work that an earlier attempt of `student` has,
+/// with a message that names the work.
+///
+/// A whole crate lacks no file, since its author may have deleted the file.
+pub(crate) fn list_dropped_work(
+    class: &Class,
+    catalog: &Catalog,
+    student: &Student,
+    attempt: &Attempt,
+) -> Result<BTreeMap<ExerciseId, Message>, CohortError> {
+    let state = &class.state;
+    let mut earlier = Vec::from_iter(&student.attempts);
+    earlier.retain(|other| attempts::order(other, attempt, &state.uploads).is_lt());
+
+    let mut dropped = BTreeMap::new();
+    if earlier.is_empty() {
+        return Ok(dropped);
+    }
+    let submission = class.submission(&state.upload_of(attempt).key)?;
+    let own_files = list_own_files(&submission, catalog);
+
+    for other in earlier {
+        let other_submission = class.submission(&state.upload_of(other).key)?;
+        for (id, mut paths) in list_own_files(&other_submission, catalog) {
+            if !own_files.contains_key(&id) {
+                let text = msg!("note-dropped-exercise", id = id.as_str());
+                dropped.insert(id, text);
+            } else if let LoadOutcome::Received(sources) = &submission.exercises[&id]
+                && sources.is_partial()
+            {
+                paths.retain(|path| !sources.files.contains_key(path));
+                if !paths.is_empty() {
+                    let text = describe_dropped_files(&id, &paths);
+                    dropped.insert(id, text);
+                }
+            }
+        }
+    }
+    Ok(dropped)
+}
+
+fn describe_dropped_files(id: &ExerciseId, paths: &BTreeSet<String>) -> Message {
+    let names = paths.iter().map(|path| format!("`{path}`")).collect();
+    let files = list_first(names, MAX_NAMED);
+    msg!("note-dropped-files", id = id.as_str(), files = files)
+}
+
+/// Returns the exercises of `catalog` in which `submission` is more than the starter.
+pub(crate) fn list_own_exercises(submission: &Submission, catalog: &Catalog) -> Vec<ExerciseId> {
+    list_own_files(submission, catalog).into_keys().collect()
+}
+
+fn list_own_files(submission: &Submission, catalog: &Catalog) -> OwnFiles {
+    let mut own_files = OwnFiles::new();
+    for (id, package) in &catalog.packages {
+        if let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id)
+            && !sources.is_starter(&package.exercise)
+        {
+            let paths = sources.list_own_files(&package.exercise);
+            own_files.insert(id.clone(), paths.into_iter().map(str::to_owned).collect());
+        }
+    }
+    own_files
+}

@@ -1,0 +1,126 @@
+use std::cell::Cell;
+
+use tempfile::TempDir;
+
+use super::*;
+use moulinette_score::testing::exercise_id;
+
+/// An upload with a repository, whose branch `main` has the starters of `ex00` and `ex01`.
+struct Upload {
+    folder: TempDir,
+    commits: Cell<u32>,
+}
+
+impl Upload {
+    fn new() -> Self {
+        let upload = Self {
+            folder: tempfile::tempdir().unwrap(),
+            commits: Cell::new(0),
+        };
+        upload.git("init -b main");
+        upload.commit("ex00/src/lib.rs", "starter");
+        upload.commit("ex01/src/lib.rs", "starter");
+        upload
+    }
+
+    fn git(&self, arguments: &str) {
+        let date = format!("2024-01-01T12:{:02}:00Z", self.commits.get());
+        let output = Command::new("git")
+            .args([
+                "-c",
+                "user.name=Example",
+                "-c",
+                "user.email=ada@example.org",
+            ])
+            .args(arguments.split(' '))
+            .env("GIT_CONFIG_GLOBAL", "/dev/null")
+            .env("GIT_COMMITTER_DATE", date)
+            .current_dir(self.folder.path())
+            .output()
+            .unwrap();
+        assert!(output.status.success(), "{output:?}");
+    }
+
+    fn commit(&self, file: &str, text: &str) {
+        let path = self.folder.path().join(file);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+        self.commits.set(self.commits.get() + 1);
+        self.git("add -A");
+        self.git("commit -m Example");
+    }
+
+    fn commit_on_branch(&self, file: &str) {
+        self.git("checkout -b week-1");
+        self.commit(file, "work");
+        self.git("checkout main");
+    }
+
+    /// Returns the exercises with newer work, if the upload is the folder `inner`.
+    fn list_newer(&self, inner: &str) -> Vec<String> {
+        let upload = self.folder.path().join(inner);
+        let course = crate::model_test::fixture::course(&["ex00", "ex02"], &[]);
+        let catalog = moulinette_course::catalog::Catalog::read(&course, &[]).unwrap();
+        let mut folders = BTreeMap::from([(exercise_id("ex00"), "ex00".to_owned())]);
+        folders.retain(|_, folder| upload.join(folder).exists());
+
+        let newer = find_newer(&upload, &catalog.exercises(), &folders).unwrap();
+        newer.keys().map(ExerciseId::to_string).collect()
+    }
+}
+
+#[test]
+fn only_newer_code_of_a_graded_exercise_counts() {
+    for (file, expected) in [
+        ("ex00/src/lib.rs", &["ex00"][..]),
+        ("ex02/src/lib.rs", &["ex02"]),
+        ("ex01/src/lib.rs", &[]),
+        ("ex00/README.md", &[]),
+    ] {
+        let upload = Upload::new();
+        upload.commit_on_branch(file);
+        upload.commit("README.md", "Example");
+
+        assert_eq!(upload.list_newer(""), expected, "{file}");
+    }
+}
+
+#[test]
+fn a_branch_that_is_merged_squashed_abandoned_or_passed_over_does_not_count() {
+    let steps: [fn(&Upload); 4] = [
+        |upload| upload.git("merge week-1"),
+        |upload| upload.commit("ex00/src/lib.rs", "work"),
+        |upload| upload.commit("ex00/src/lib.rs", "better work"),
+        |upload| upload.git("checkout --detach main"),
+    ];
+    for (index, step) in steps.into_iter().enumerate() {
+        let upload = Upload::new();
+        upload.commit_on_branch("ex00/src/lib.rs");
+        step(&upload);
+
+        assert_eq!(upload.list_newer(""), [""; 0], "step {index}");
+    }
+}
+
+#[test]
+fn a_clone_has_the_branches_of_its_origin() {
+    let upload = Upload::new();
+    upload.commit_on_branch("ex00/src/lib.rs");
+    upload.git("clone . clone");
+    upload.git("clone --bare . wrapped/bare.git");
+    upload.git("symbolic-ref HEAD refs/heads/master");
+    upload.git("clone . unborn");
+
+    for inner in ["clone", "wrapped", "unborn"] {
+        assert_eq!(upload.list_newer(inner), ["ex00"], "{inner}");
+    }
+}
+
+#[test]
+fn the_settings_of_the_repository_are_not_read() {
+    let upload = Upload::new();
+    upload.commit_on_branch("ex00/src/lib.rs");
+    fs::write(upload.folder.path().join(".git/config"), "[no setting").unwrap();
+
+    assert_eq!(upload.list_newer(""), ["ex00"]);
+}
