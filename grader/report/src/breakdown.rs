@@ -1,5 +1,6 @@
-//! The table that explains an exercise's mark: its criteria, then the cap, the penalties, lateness
-//! and adjustments. The HTML report and `explain` show the same lines.
+//! The table that explains an exercise's mark: its criteria, then the cap, the penalties, the
+//! limits, lateness and adjustments. The lines add up exactly to the mark that is shown. The HTML
+//! report and `explain` show the same lines.
 
 use textwrap::core::display_width;
 
@@ -12,7 +13,7 @@ use moulinette_score::scorecard::{
 };
 
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page};
-use super::view;
+use super::view::{self, Amount};
 
 /// The columns of a bar in a terminal.
 const BAR_WIDTH: usize = 10;
@@ -27,7 +28,9 @@ pub(crate) struct Line<'c> {
     pub(crate) label: String,
     /// A remark below the label, or empty.
     pub(crate) detail: String,
-    /// The points on the course's scale, with a sign unless they are a criterion's. May be empty.
+    /// The points that the line adds to the mark.
+    pub(crate) amount: Amount,
+    /// The text of `amount`, with a sign unless the points are a criterion's. May be empty.
     pub(crate) value: String,
     /// The points of the criterion that the line is about.
     pub(crate) score: Option<Score>,
@@ -37,6 +40,8 @@ pub(crate) struct Line<'c> {
     pub(crate) is_loss: bool,
     /// The checks that did not pass, and cost the points of this line.
     pub(crate) checks: Vec<&'c CheckId>,
+    /// The criterion that the line is about.
+    pub(crate) criterion: Option<&'c CriterionScore>,
 }
 
 impl Line<'_> {
@@ -74,9 +79,27 @@ pub(crate) fn lines<'c>(card: &Scorecard, exercise: &'c ExerciseScore) -> Vec<Li
     lines.extend(rescaling(card, exercise));
     lines.extend(cap(exercise));
     lines.extend(exercise.penalties.iter().map(penalty));
+
+    let subtotal = sum(&lines);
+    lines.extend(floor(subtotal));
+    lines.extend(bonus_limit(card, exercise, subtotal));
     lines.extend(exercise.late.as_ref().map(|it| lateness(card, it)));
     lines.extend(adjustments);
+
+    // Each line is rounded, whereas the mark comes from the exact points.
+    let (mark, _) = card.marks_of(exercise);
+    let remainder = Amount::from(mark) - sum(&lines);
+    if remainder != Amount::ZERO {
+        lines.push(Line {
+            is_loss: false,
+            ..difference(tr!("breakdown-rounding"), remainder)
+        });
+    }
     lines
+}
+
+fn sum(lines: &[Line<'_>]) -> Amount {
+    lines.iter().map(|line| line.amount).sum()
 }
 
 /// Returns the last line of the table, with the mark of `exercise`.
@@ -97,7 +120,7 @@ pub(crate) fn result(card: &Scorecard, exercise: &ExerciseScore) -> Line<'static
     }
 }
 
-fn criterion<'c>(exercise: &'c ExerciseScore, criterion: &CriterionScore) -> Line<'c> {
+fn criterion<'c>(exercise: &'c ExerciseScore, criterion: &'c CriterionScore) -> Line<'c> {
     let mut open = Vec::from_iter(exercise.open());
     open.retain(|check| check.criterion.as_ref() == Some(&criterion.id));
 
@@ -123,8 +146,10 @@ fn criterion<'c>(exercise: &'c ExerciseScore, criterion: &CriterionScore) -> Lin
     Line {
         label: format!("{}{bonus}", criterion.title),
         detail: view::join_phrases(details),
+        amount: criterion.points.earned.into(),
         value,
         score: Some(criterion.points),
+        criterion: Some(criterion),
         checks: open.into_iter().map(|check| &check.id).collect(),
         ..Line::default()
     }
@@ -166,6 +191,41 @@ fn penalty<'c>(penalty: &PenaltyScore) -> Line<'c> {
     line
 }
 
+/// Returns the part of the penalties that is not charged, if they take `subtotal` below 0.
+fn floor(subtotal: Amount) -> Option<Line<'static>> {
+    let is_negative = subtotal < Amount::ZERO;
+    is_negative.then(|| difference(tr!("breakdown-floor"), Amount::ZERO - subtotal))
+}
+
+/// Returns the part of a bonus that does not count, if the course has limited the exercise to the
+/// maximum. `subtotal` has the points after the cap and the penalties.
+fn bonus_limit(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    subtotal: Amount,
+) -> Option<Line<'static>> {
+    let maximum = Amount::from(card.scale.maximum());
+    let excess = subtotal - maximum;
+    if excess <= Amount::ZERO || excess.may_be_rounding(exercise.criteria.len(), card.scale) {
+        return None;
+    }
+
+    // A scorecard does not store the course's limit, but the mark before lateness shows its effect.
+    let unadjusted = match view::adjustments(card, exercise).next() {
+        Some(first) => first.before,
+        None => card.marks_of(exercise).0,
+    };
+    let late_loss = exercise.late.as_ref().map_or(Points::ZERO, |it| it.lost);
+    let on_time = Amount::from(unadjusted.plus(late_loss));
+    let is_limited = (on_time - maximum).size() < (on_time - subtotal).size();
+    if !is_limited {
+        return None;
+    }
+
+    let label = tr!("breakdown-bonus-limit", scale = card.scale);
+    Some(difference(label, Amount::ZERO - excess))
+}
+
 fn lateness<'c>(card: &Scorecard, late: &Lateness) -> Line<'c> {
     let cause = tr!("breakdown-late", days = tr!("days", count = late.days));
 
@@ -194,11 +254,7 @@ fn lateness<'c>(card: &Scorecard, late: &Lateness) -> Line<'c> {
 
 fn adjustments(card: &Scorecard, exercise: &ExerciseScore) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
-    for applied in &card.adjustments {
-        if applied.exercise.as_ref() != Some(&exercise.id) {
-            continue;
-        }
-
+    for applied in view::adjustments(card, exercise) {
         let cause = tr!("breakdown-adjusted");
         let line = change(capitalize(&cause), applied.before, applied.after);
         lines.push(Line {
@@ -219,23 +275,25 @@ fn deduction(cause: String, lost: Points) -> Line<'static> {
     }
 }
 
-/// Returns a line with the difference from `before` to `after`. Without a difference the line has
-/// no value: an LMS may deduct a penalty of its own, so a report never says that lateness was free.
+/// Returns a line with the difference from `before` to `after`.
 fn change(label: String, before: Points, after: Points) -> Line<'static> {
-    let lost = before.saturating_sub(after);
-    let gained = after.saturating_sub(before);
-    let value = if lost > Points::ZERO {
-        format!("−{}", decimal(lost.number()))
-    } else if gained > Points::ZERO {
-        format!("+{}", decimal(gained.number()))
-    } else {
+    difference(label, Amount::from(after) - Amount::from(before))
+}
+
+/// Returns a line that adds `amount` to the mark. For 0 the line has no value: an LMS may deduct a
+/// penalty of its own, so a report never says that lateness was free.
+fn difference(label: String, amount: Amount) -> Line<'static> {
+    let value = if amount == Amount::ZERO {
         String::new()
+    } else {
+        format!("{}{}", amount.sign(), decimal(amount.size().number()))
     };
 
     Line {
         label,
+        amount,
         value,
-        is_loss: lost > Points::ZERO,
+        is_loss: amount < Amount::ZERO,
         ..Line::default()
     }
 }

@@ -62,7 +62,7 @@ pub fn explain(
             Some(exercise) => vec![exercise],
             None => return Err(ExplainError::Exercise(id.clone())),
         },
-        None => view::submitted(card).collect(),
+        None => view::listed(card).collect(),
     };
 
     let mut page = Page::new(options);
@@ -80,7 +80,7 @@ pub fn explain(
     crate::crates::write_lacking(&mut page, exercises.iter().copied());
     for exercise in exercises {
         write_exercise(&mut page, card, exercise, options);
-        hand_marks::write(&mut page, exercise);
+        hand_marks::write(&mut page, card, exercise);
     }
     if exercise.is_none() {
         write_overall_result(&mut page, card);
@@ -92,13 +92,6 @@ pub fn explain(
 fn write_overall_result(page: &mut Page, card: &Scorecard) {
     if let Some(missing) = overall::missing(card) {
         page.text(0, WARNING, &missing);
-    }
-    for exercise in card
-        .exercises
-        .iter()
-        .filter(|it| it.state == State::Missing)
-    {
-        hand_marks::write(page, exercise);
     }
     for notice in overall::closing_notices(card) {
         page.text(0, WARNING, &notice);

@@ -3,10 +3,12 @@
 use moulinette_model::comment::{Comment, Place};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
+use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
 use super::page::{BOLD, PLAIN, Page};
-use super::{escape, markup, view};
+use super::view::{self, Amount};
+use super::{escape, markup};
 
 /// One hand mark or one comment, ready to be rendered.
 struct Item<'a> {
@@ -17,14 +19,71 @@ struct Item<'a> {
     text: &'a str,
 }
 
-/// Returns an item for each manual criterion of `exercise`, followed by an item for each comment.
-fn items(exercise: &ExerciseScore) -> Vec<Item<'_>> {
+/// The points of a manual criterion that its deductions and bonuses do not explain.
+pub(super) struct Balance {
+    /// The cause. Not escaped.
+    pub(super) label: String,
+    pub(super) amount: Amount,
+}
+
+impl Balance {
+    /// Returns the balance of `criterion`, so that its maximum, its deductions, its bonuses and the
+    /// balance add up to its points. Returns `None` if they add up without one, or if no comment has
+    /// points. All points are on `scale`.
+    pub(super) fn of(
+        exercise: &ExerciseScore,
+        criterion: &CriterionScore,
+        scale: Scale,
+    ) -> Option<Self> {
+        let mut changes = Vec::new();
+        for comment in &exercise.comments {
+            if comment.criterion.as_ref() == Some(&criterion.id) {
+                changes.extend(comment.added.map(Amount::from));
+                changes.extend(comment.deducted.map(|it| Amount::ZERO - it.into()));
+            }
+        }
+
+        let earned = criterion.points.earned;
+        let explained = Amount::from(criterion.points.possible) + changes.iter().copied().sum();
+        let amount = Amount::from(earned) - explained;
+        if criterion.awaiting || changes.is_empty() || amount == Amount::ZERO {
+            return None;
+        }
+
+        let is_above_maximum = explained > criterion.points.possible.into();
+        let label = if amount.may_be_rounding(changes.len() + 1, scale) {
+            tr!("breakdown-rounding")
+        } else if amount > Amount::ZERO {
+            tr!("hand-floor")
+        } else if is_above_maximum && earned == criterion.points.possible {
+            tr!("hand-ceiling")
+        } else {
+            tr!("hand-assessment")
+        };
+        Some(Self { label, amount })
+    }
+
+    /// Formats the amount with its sign and its unit.
+    pub(super) fn points(&self) -> String {
+        format!("{}{}", self.amount.sign(), view::points(self.amount.size()))
+    }
+}
+
+/// Returns an item for each manual criterion of `exercise` and for its [`Balance`], followed by an
+/// item for each comment.
+fn items(exercise: &ExerciseScore, scale: Scale) -> Vec<Item<'_>> {
     let mut items = Vec::new();
     for criterion in exercise.criteria.iter().filter(|it| it.manual) {
         items.push(Item {
             heading: describe(&exercise.id, criterion),
             text: &criterion.comment,
         });
+        if let Some(balance) = Balance::of(exercise, criterion, scale) {
+            items.push(Item {
+                heading: tr!("labelled", label = balance.label, text = balance.points()),
+                text: "",
+            });
+        }
     }
     for comment in &exercise.comments {
         items.push(Item {
@@ -39,7 +98,7 @@ fn items(exercise: &ExerciseScore) -> Vec<Item<'_>> {
 /// escapes.
 pub(super) fn lines(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
-    for item in card.exercises.iter().flat_map(items) {
+    for item in card.exercises.iter().flat_map(|it| items(it, card.scale)) {
         lines.push(item.heading);
         lines.extend(item.text.lines().map(|line| format!("  {line}")));
     }
@@ -47,8 +106,8 @@ pub(super) fn lines(card: &Scorecard) -> Vec<String> {
 }
 
 /// Writes the hand marks and the markers' comments of `exercise` as a paragraph, if there are any.
-pub(super) fn write(page: &mut Page, exercise: &ExerciseScore) {
-    let items = items(exercise);
+pub(super) fn write(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    let items = items(exercise, card.scale);
     for item in &items {
         page.text(0, BOLD, &item.heading);
         for line in escape::lines(item.text) {
@@ -67,7 +126,7 @@ pub(super) fn write(page: &mut Page, exercise: &ExerciseScore) {
 /// Returns the hand marks of `card` as Markdown, with an empty line before each block.
 pub(super) fn markdown(card: &Scorecard) -> String {
     let mut text = String::new();
-    for item in card.exercises.iter().flat_map(items) {
+    for item in card.exercises.iter().flat_map(|it| items(it, card.scale)) {
         text += &format!("\n{}\n", escape::markdown_prose(&item.heading));
         if !item.text.is_empty() {
             text += &format!("\n{}", markup::quote(item.text));

@@ -36,14 +36,14 @@ const PAGE_ROWS: usize = 1200;
 /// The number of rows that each diagram may have, however many diagrams the report has.
 const MIN_ROWS: usize = 20;
 
-/// A submitted exercise with its failures, in the order in which to fix them.
+/// A listed exercise with its failures, in the order in which to fix them.
 type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
 /// Renders the scorecard as an HTML document: the mark, gates and notices, a table of the
 /// exercises, the hand marks, the details of each exercise, the code, and the concepts to review.
 pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let headline = escape::line(&overall::headline(card));
-    let sections: Vec<Section<'_>> = view::submitted(card)
+    let sections: Vec<Section<'_>> = view::listed(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))
         .collect();
 
@@ -159,7 +159,7 @@ fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
 }
 
 /// Renders the table of exercises, each with its mark, its deductions and the first thing to fix.
-/// `sections` has each submitted exercise with its failures, in the order in which to fix them.
+/// `sections` has each listed exercise with its failures, in the order in which to fix them.
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {

@@ -46,7 +46,7 @@ pub(crate) fn render(card: &Scorecard) -> String {
     text + &concept_section(card)
 }
 
-/// Renders a table with the mark and the passed checks of each submitted exercise.
+/// Renders a table with the mark and the passed checks of each listed exercise.
 fn exercise_table(card: &Scorecard) -> String {
     let mut table = format!(
         "| {} | {} | {} |\n| --- | ---: | ---: |\n",
@@ -55,7 +55,7 @@ fn exercise_table(card: &Scorecard) -> String {
         tr!("column-checks")
     );
 
-    for exercise in view::submitted(card) {
+    for exercise in view::listed(card) {
         let name = markdown(&view::name(exercise));
         let mut mark = view::mark(card, exercise);
         if exercise.cap.is_some() && !exercise.is_cap_undecided() {

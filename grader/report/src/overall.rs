@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use moulinette_model::command_line;
+use moulinette_model::exact::Exact;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::rounding::Direction;
@@ -139,6 +140,31 @@ fn describe_weights(card: &Scorecard) -> Option<String> {
     Some(tr!("weights-notice", weights = parts.join(", ")))
 }
 
+/// Says that the overall mark stops at the maximum, if bonuses lift the mean of the exercises higher.
+fn describe_bonus_limit(card: &Scorecard) -> Option<String> {
+    let mark = card.mark?;
+    let exercises = card.exercises.iter();
+    let mean = Exact::mean(exercises.map(|it| (it.exact.clone(), it.weight)));
+    if card.scale.mark(&mean) <= card.scale.maximum() {
+        return None;
+    }
+
+    // A scorecard does not store the course's limit, so compare the mean with its next step: the
+    // late deduction, or else the rounding.
+    let is_limited = if let Some(late) = card.late_deduction {
+        late.before < card.scale.mark(&mean)
+    } else {
+        let mut adjustments = card.adjustments.iter();
+        let first = adjustments.find(|it| it.exercise.is_none());
+        let unadjusted = first.map_or(mark, |it| it.before);
+        let rounded = card.rounding.map(|it| it.apply(&mean, card.scale));
+        unadjusted < card.scale.mark(rounded.as_ref().unwrap_or(&mean))
+    };
+
+    let mean = card.scale.mark(&mean);
+    is_limited.then(|| tr!("bonus-limit", mean = mean, scale = card.scale))
+}
+
 /// Says what lateness has cost the overall mark, since the marks of the exercises do not show that.
 fn describe_late_deduction(card: &Scorecard) -> Option<String> {
     let late = card.late_deduction?;
@@ -163,7 +189,11 @@ pub(crate) fn describe_rounding(card: &Scorecard) -> Option<String> {
 
 /// Returns the notices that only say how the overall mark is computed from the exercises.
 pub(crate) fn footnotes(card: &Scorecard) -> Vec<String> {
-    let notes = [describe_weights(card), describe_rounding(card)];
+    let notes = [
+        describe_weights(card),
+        describe_bonus_limit(card),
+        describe_rounding(card),
+    ];
     notes.into_iter().flatten().collect()
 }
 
@@ -262,6 +292,7 @@ fn list_notices(
         lines.push(tr!("note", text = text));
     }
     lines.extend(describe_weights(card));
+    lines.extend(describe_bonus_limit(card));
     lines.extend(describe_late_deduction(card));
     lines.extend(describe_rounding(card));
     if !card.ignored.is_empty() {

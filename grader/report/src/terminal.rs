@@ -43,10 +43,10 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
     crates::write_lacking(&mut page, &card.exercises);
 
-    let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
-    match submitted.as_slice() {
+    let listed: Vec<&ExerciseScore> = view::listed(card).collect();
+    match listed.as_slice() {
         [only] if view::has_details(only) => write_one_exercise(&mut page, card, only, options),
-        _ => write_overview(&mut page, card, submitted, options),
+        _ => write_overview(&mut page, card, listed, options),
     }
     page.finish()
 }
@@ -114,20 +114,20 @@ pub(crate) fn write_above_footer(
     }
 }
 
-/// Writes the report that starts with a table of the `submitted` exercises.
+/// Writes the report that starts with a table of the `listed` exercises.
 fn write_overview(
     page: &mut Page,
     card: &Scorecard,
-    submitted: Vec<&ExerciseScore>,
+    listed: Vec<&ExerciseScore>,
     options: &Options,
 ) {
-    write_table(page, card, &submitted);
+    write_table(page, card, &listed);
     if let Some(missing) = overall::missing(card) {
         page.text(0, FAILED, &missing);
     }
     page.blank();
 
-    let mut to_fix = submitted;
+    let mut to_fix = listed;
     to_fix.retain(|exercise| view::has_details(exercise));
     to_fix.sort_by_key(|exercise| exercise.missing_completion.is_none());
     write_fixes(page, card, &to_fix);
@@ -147,7 +147,7 @@ fn write_overview(
 /// Writes the hand marks and the messages about the grading as a whole.
 fn write_notices(page: &mut Page, card: &Scorecard) {
     for exercise in &card.exercises {
-        hand_marks::write(page, exercise);
+        hand_marks::write(page, card, exercise);
     }
     for notice in &overall::summary_notices(card) {
         page.text(0, WARNING, notice);

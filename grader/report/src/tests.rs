@@ -13,6 +13,7 @@ mod sample;
 mod screen;
 mod settings;
 mod summary;
+mod sums;
 
 use insta::assert_snapshot;
 

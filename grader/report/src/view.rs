@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::exact::Exact;
@@ -13,10 +14,12 @@ use moulinette_score::scorecard::{ConceptScore, ExerciseScore, Scorecard, State}
 use super::{Options, escape, failures};
 use crate::next_step::{self, NextStep};
 
+mod amount;
 mod check;
 mod deductions;
 mod warning;
 
+pub(crate) use amount::Amount;
 pub use check::{
     failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
     subject,
@@ -39,6 +42,26 @@ pub(crate) fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore
     card.exercises
         .iter()
         .filter(|exercise| exercise.state != State::Missing)
+}
+
+/// Returns the exercises that have a row in a report: the submitted ones, and the missing ones that
+/// have an adjustment, a hand mark or a comment.
+pub(crate) fn listed(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
+    card.exercises.iter().filter(|exercise| {
+        // A missing exercise keeps only the criteria that have hand marks.
+        let is_marked_by_hand = !exercise.criteria.is_empty() || !exercise.comments.is_empty();
+        let is_adjusted = adjustments(card, exercise).next().is_some();
+        exercise.state != State::Missing || is_marked_by_hand || is_adjusted
+    })
+}
+
+/// Returns the adjustments of `exercise`, in the order in which they were applied.
+pub(crate) fn adjustments<'c>(
+    card: &'c Scorecard,
+    exercise: &'c ExerciseScore,
+) -> impl Iterator<Item = &'c AppliedAdjustment> {
+    let all = card.adjustments.iter();
+    all.filter(|applied| applied.exercise.as_ref() == Some(&exercise.id))
 }
 
 /// Formats a mark. If the mark has a higher upper bound, `at_most`, the result is a range.

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use super::{failure, prose};
+use super::{failure, marked, prose};
 use crate::breakdown::{self, Line};
 use crate::failures::Failure;
 use moulinette_model::locale::tr;
@@ -18,8 +18,8 @@ pub(super) fn render(
     html! {
         @if !lines.is_empty() {
             table.breakdown {
-                tbody { @for line in &lines { (row(line, &links(exercise, line, failures))) } }
-                tfoot { (row(&breakdown::result(card, exercise), &[])) }
+                tbody { @for line in &lines { (row(exercise, line, &links(exercise, line, failures))) } }
+                tfoot { (row(exercise, &breakdown::result(card, exercise), &[])) }
             }
         }
     }
@@ -52,13 +52,17 @@ fn links(
     links
 }
 
-fn row(line: &Line<'_>, links: &[(usize, String)]) -> Markup {
+fn row(exercise: &ExerciseScore, line: &Line<'_>, links: &[(usize, String)]) -> Markup {
     let share = line.share();
+    let comments = line.criterion.and_then(|it| marked::anchor(exercise, it));
     html! {
         tr {
             th scope="row" colspan=[share.is_none().then_some(2)] {
                 (prose(&line.label))
                 @if !line.detail.is_empty() { small { (prose(&line.detail)) } }
+                @if let Some(anchor) = comments {
+                    small { a href={ "#" (anchor) } { (tr!("breakdown-comments")) } }
+                }
                 @if !links.is_empty() {
                     small.causes {
                         (tr!("breakdown-failures", count = links.len()))

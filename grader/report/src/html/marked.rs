@@ -7,7 +7,9 @@ use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
 use super::{listing, prose};
-use crate::{Options, escape, hand_marks, markup, view};
+use crate::hand_marks::{self, Balance};
+use crate::view::{self, Amount};
+use crate::{Options, escape, markup};
 
 /// Renders a section for each manual criterion, and a section for each exercise's comments that
 /// belong to no criterion.
@@ -16,43 +18,61 @@ pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
     for exercise in &card.exercises {
         for criterion in &exercise.criteria {
             if criterion.manual {
-                sections.push(render_criterion(exercise, criterion, options));
+                sections.push(render_criterion(card, exercise, criterion, options));
             }
         }
 
         let general_comments = comments_on(exercise, None);
         if !general_comments.is_empty() {
             sections.push(html! {
-                header { (tr!("html-comments", exercise = exercise.id)) }
-                @for comment in general_comments { (row(exercise, comment, options)) }
+                section.hand-mark {
+                    header { (tr!("html-comments", exercise = exercise.id)) }
+                    @for comment in general_comments { (row(exercise, comment, options)) }
+                }
             });
         }
     }
 
     html! {
         @if !sections.is_empty() { h2 { (tr!("html-hand-marks")) } }
-        @for section in sections { section.hand-mark { (section) } }
+        @for section in sections { (section) }
     }
 }
 
-/// Renders the points of a manual criterion, followed by the comments on the criterion.
+/// Returns the ID of the HTML element with the comments on `criterion`, if the markers wrote any.
+pub(super) fn anchor(exercise: &ExerciseScore, criterion: &CriterionScore) -> Option<String> {
+    let has_comments =
+        !criterion.comment.is_empty() || !comments_on(exercise, Some(criterion)).is_empty();
+    has_comments.then(|| format!("{}:{}", exercise.id, criterion.id))
+}
+
+/// Renders the points of a manual criterion, followed by its comments and its [`Balance`].
 fn render_criterion(
+    card: &Scorecard,
     exercise: &ExerciseScore,
     criterion: &CriterionScore,
     options: &Options,
 ) -> Markup {
     let total = view::points(criterion.points.possible);
     html! {
-        header {
-            span { (exercise.id) " " (prose(&criterion.title)) }
-            @if criterion.awaiting {
-                span.faint { (tr!("html-hand-awaited", points = total)) }
-            } @else {
-                span { (tr!("part-of", part = criterion.points.earned, total = total)) }
+        section.hand-mark id=[anchor(exercise, criterion)] {
+            header {
+                span { (exercise.id) " " (prose(&criterion.title)) }
+                @if criterion.awaiting {
+                    span.faint { (tr!("html-hand-awaited", points = total)) }
+                } @else {
+                    span { (tr!("part-of", part = criterion.points.earned, total = total)) }
+                }
+            }
+            div.markdown { (markup::comment(&criterion.comment)) }
+            @for comment in comments_on(exercise, Some(criterion)) { (row(exercise, comment, options)) }
+            @if let Some(balance) = Balance::of(exercise, criterion, card.scale) {
+                div.remark-row {
+                    div { (balance.label) }
+                    b.bad[balance.amount < Amount::ZERO] { (balance.points()) }
+                }
             }
         }
-        div.markdown { (markup::comment(&criterion.comment)) }
-        @for comment in comments_on(exercise, Some(criterion)) { (row(exercise, comment, options)) }
     }
 }
 
