@@ -9,12 +9,9 @@ use jiff::tz::TimeZone;
 use super::{CliError, Common, output};
 use moulinette_cohort::Row;
 use moulinette_cohort::export::{
-    self, Filled, GRADEBOOK, Gradebook, Report, Review, WORKSHEET, Withheld, Worksheet,
+    self, FEEDBACK, Filled, GRADEBOOK, Gradebook, Report, Review, WORKSHEET, Withheld, Worksheet,
 };
 use moulinette_report as report;
-
-/// The name of the zip of reports that Moodle imports as feedback files.
-const FEEDBACK: &str = "moodle-feedback.zip";
 
 #[derive(Debug, Default, Args)]
 pub(super) struct ExportArgs {
@@ -119,8 +116,17 @@ impl Exports {
         }
     }
 
+    /// Returns the names of the files that [`Self::write`] writes.
+    pub(crate) fn files(&self) -> Vec<&'static str> {
+        let mut files = Vec::new();
+        files.extend(self.worksheet.is_some().then_some(WORKSHEET));
+        files.extend(self.gradebook.is_some().then_some(GRADEBOOK));
+        files.extend(self.feedback.then_some(FEEDBACK));
+        files
+    }
+
     /// Writes the requested exports into `dir`: Moodle's worksheet, Canvas's gradebook and Moodle's
-    /// zip of feedback. Warns of each file that an earlier run wrote and this run does not update.
+    /// zip of feedback.
     ///
     /// `rows` has the students' marks, and `report` renders a student's feedback. The times in the
     /// worksheet are in `zone`.
@@ -134,17 +140,11 @@ impl Exports {
     ) -> Result<(), CliError> {
         let folder = Folder { dir, common };
 
-        match &self.worksheet {
-            Some(worksheet) => {
-                folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.exported_anyway))?
-            }
-            None => folder.warn_if_stale(WORKSHEET),
+        if let Some(worksheet) = &self.worksheet {
+            folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.exported_anyway))?;
         }
-        match &self.gradebook {
-            Some(gradebook) => {
-                folder.write_sheet(GRADEBOOK, gradebook.fill(rows, &self.exported_anyway))?
-            }
-            None => folder.warn_if_stale(GRADEBOOK),
+        if let Some(gradebook) = &self.gradebook {
+            folder.write_sheet(GRADEBOOK, gradebook.fill(rows, &self.exported_anyway))?;
         }
 
         // Warn of students who were graded on older data than the worksheet shows, such as an
@@ -156,20 +156,14 @@ impl Exports {
             );
         }
 
-        match &self.worksheet {
-            Some(worksheet) if self.feedback => {
-                let mut zip = Cursor::new(Vec::new());
-                let warnings = export::write_feedback(
-                    rows,
-                    report,
-                    worksheet,
-                    &self.exported_anyway,
-                    &mut zip,
-                )
-                .map_err(|error| failed(FEEDBACK, &error))?;
-                folder.write_feedback(zip.get_ref(), &warnings)?;
-            }
-            _ => folder.warn_if_stale(FEEDBACK),
+        if let Some(worksheet) = &self.worksheet
+            && self.feedback
+        {
+            let mut zip = Cursor::new(Vec::new());
+            let warnings =
+                export::write_feedback(rows, report, worksheet, &self.exported_anyway, &mut zip)
+                    .map_err(|error| failed(FEEDBACK, &error))?;
+            folder.write_feedback(zip.get_ref(), &warnings)?;
         }
         Ok(())
     }
@@ -221,15 +215,6 @@ impl Folder<'_> {
             output::warn(&warning, self.common);
         }
         Ok(())
-    }
-
-    /// Warns if `file`, which this run does not write, is left from an earlier run.
-    fn warn_if_stale(&self, file: &str) {
-        if self.dir.join(file).exists() {
-            let warning =
-                format!("{file}: left from an earlier run; repeat its option to update it");
-            output::warn(&warning, self.common);
-        }
     }
 
     fn warn(&self, file: &str, warnings: &[String]) {

@@ -164,6 +164,7 @@ pub(super) fn finish(
     };
 
     update.review_export(exports.review(), &catalog.rules);
+    update.planned_exports = exports.files();
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
 

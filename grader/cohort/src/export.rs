@@ -38,6 +38,8 @@ const SERVICES: &str = "moodle-grades";
 pub const WORKSHEET: &str = "moodle-worksheet.csv";
 /// The name of the filled copy of Canvas's gradebook.
 pub const GRADEBOOK: &str = "canvas-gradebook.csv";
+/// The name of the zip of reports that Moodle imports as feedback files.
+pub const FEEDBACK: &str = "moodle-feedback.zip";
 
 /// A kind of mark that is not exported unless the instructor asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, derive_more::Display)]

@@ -14,6 +14,7 @@ mod fresh;
 mod marking;
 mod model;
 mod scenarios;
+mod stops;
 
 use fixture::Fixture;
 use model::{Adjustment, Command, Handed, Marks, Model, Policy, STUDENTS, Work};
@@ -66,7 +67,7 @@ struct Sequence {
     has_roster: bool,
     lms: BTreeMap<&'static str, Vec<Work>>,
     clock: u32,
-    /// The marks that `grades.csv` may show. After a kill it can be one state behind.
+    /// The marks that `grades.csv` may show. After a kill the file may be missing.
     shown: Vec<Marks>,
     log: Vec<String>,
 }
@@ -291,10 +292,10 @@ impl Sequence {
             );
             *tally.entry("moved marks").or_default() += moved.len();
 
-            if !is_killed {
-                self.shown.clear();
-            }
-            self.shown.push(self.model.marks.clone());
+            self.shown = vec![self.model.marks.clone()];
+        }
+        if is_killed {
+            self.shown.push(Marks::new());
         }
 
         self.check_files();
@@ -350,7 +351,7 @@ impl Sequence {
     fn play(&mut self, tally: &mut Tally) {
         for _ in 0..=STEPS {
             let command = self.command();
-            let kill_after = (self.dice.below(4) == 0).then(|| self.dice.below(14));
+            let kill_after = (self.dice.below(4) == 0).then(|| self.dice.below(30));
             // After a kill, a user repeats the command or goes on with another download.
             if self.run(&command, kill_after, tally)
                 && (command.name != "cohort"

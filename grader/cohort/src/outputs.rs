@@ -22,8 +22,8 @@ pub(crate) mod page;
 mod spreadsheet;
 pub(crate) mod sync_reports;
 
-const GRADES: &str = "grades.csv";
-const SPREADSHEET: &str = "grades.ods";
+pub(super) const GRADES: &str = "grades.csv";
+pub(super) const SPREADSHEET: &str = "grades.ods";
 pub(super) const PAGE: &str = "index.html";
 
 /// A class whose outputs are up to date.
@@ -114,26 +114,31 @@ pub(super) fn publish<'a>(
     })
 }
 
-/// Replaces the scorecards, the reports and the lines of `grades.csv` of the students with these
-/// `ids`. The class page then lacks `page_lacks` changes.
-///
-/// Returns `false` if the outputs of the whole class must be written instead, because `grades.csv`
-/// was edited or lacks a line or a column.
-pub(super) fn publish_students(
-    class: &Class,
-    catalog: &Catalog,
-    ids: &BTreeSet<StudentId>,
-    page_lacks: usize,
-) -> Result<bool, CohortError> {
-    let old_grades = storage::read(&class.dir.join(GRADES))?.unwrap_or_default();
+/// Returns the contents of `grades.csv`, unless one of the [`Class::grade_files`] is missing or was
+/// edited.
+pub(super) fn read_unedited_grades(class: &Class) -> io::Result<Option<Vec<u8>>> {
     let ledger = Ledger::read(&class.dir);
     for file in class.grade_files() {
         let bytes = storage::read(&class.dir.join(file))?.unwrap_or_default();
         if !ledger.is_unedited(file, &storage::digest(&bytes)) {
-            return Ok(false);
+            return Ok(None);
         }
     }
+    storage::read(&class.dir.join(GRADES))
+}
 
+/// Replaces the scorecards and the reports of the students with these `ids`, and writes `grades.csv`
+/// as `old_grades` with their new lines. The class page then lacks `page_lacks` changes.
+///
+/// Returns `false` if the outputs of the whole class must be written instead, because `old_grades`
+/// lacks a line or a column.
+pub(super) fn publish_students(
+    class: &Class,
+    catalog: &Catalog,
+    old_grades: &[u8],
+    ids: &BTreeSet<StudentId>,
+    page_lacks: usize,
+) -> Result<bool, CohortError> {
     let mut students = Vec::from_iter(&class.state.students);
     students.retain(|student| ids.contains(&student.id));
     let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
@@ -153,7 +158,7 @@ pub(super) fn publish_students(
     add_conflicts_with_lms(class, None, &mut rows)?;
 
     let new_lines = grades::render(&rows, &class.exercises(), &catalog.rules.time_zone)?;
-    let Some(new_grades) = grades::replace_lines(&old_grades, &new_lines) else {
+    let Some(new_grades) = grades::replace_lines(old_grades, &new_lines) else {
         return Ok(false);
     };
     write_grades(class, &writer, &new_grades)?;

@@ -2,7 +2,8 @@
 //!
 //! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which stops
 //! if that would undo an applied change. [`Update::finish`] then announces the marks that move,
-//! records the state in the history and in `class.json`, and only then writes the outputs.
+//! takes away the outputs that become stale, records the state in the history and in `class.json`,
+//! and only then writes the outputs.
 
 use std::fs::File;
 use std::path::Path;
@@ -19,6 +20,7 @@ mod finish;
 mod prepare;
 mod restore;
 mod rubrics;
+mod stale;
 mod suggestions;
 mod synced;
 mod teachers_grades;
@@ -34,6 +36,8 @@ pub struct Update {
     /// Whether the instructor allows undoing applied changes, withdrawing marks, and grading with
     /// another version of moulinette.
     pub confirmed: bool,
+    /// The names of the files for an LMS that the caller writes after [`Self::finish`].
+    pub planned_exports: Vec<&'static str>,
     /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
     /// grades that they already hold.
     export_review: Option<export::Review>,
@@ -78,6 +82,7 @@ impl Update {
         Self {
             class,
             confirmed: false,
+            planned_exports: Vec::new(),
             export_review: None,
             saved_state: saved,
             restored: None,

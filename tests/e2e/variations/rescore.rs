@@ -122,8 +122,9 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
     desk.expect(
         "rescore class --rubrics fresh --apply --confirm",
         0,
-        "left from an earlier run",
+        "is now in `kept/1/canvas-gradebook.csv`",
     );
+    assert!(!root.join("class/canvas-gradebook.csv").exists());
     desk.expect("rescore class", 0, "Changed: 0 of 1");
     assert_eq!(desk.read("class/grades.csv"), desk.read("old/grades.csv"));
 

@@ -20,3 +20,13 @@ pub(crate) const APPLIED_RUBRICS: &str = "applied-rubrics";
 pub(crate) fn history_file(dir: &Path, number: u32) -> PathBuf {
     dir.join(format!("{HISTORY}/{number:04}.json"))
 }
+
+/// Returns the path of the scorecard of the student `id`.
+pub(crate) fn scorecard_path(id: &str) -> String {
+    format!("scorecards/{id}.json")
+}
+
+/// Returns the path of the report of the student `id`.
+pub(crate) fn report_path(id: &str) -> String {
+    format!("reports/{id}.html")
+}

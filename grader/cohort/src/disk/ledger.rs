@@ -15,8 +15,12 @@ use super::storage::{self, Format};
 /// their own because only some runs write an export, and the other runs must not remove it.
 const EXPORTS: &str = ".exports.json";
 
+/// The extension of a ledger's journal, which replaces that of the ledger. A run adds a line to the
+/// journal before it writes a file, so that the next run recognises the files of a run that stopped.
+const JOURNAL: &str = "journal";
+
 /// A list of the files that moulinette wrote: the digest of each file, by its relative path. A file
-/// has no digest while it is being replaced.
+/// without a digest may have been edited.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Ledger {
     format: Format,
@@ -27,6 +31,9 @@ pub(crate) struct Ledger {
     /// The number of changes to students that the class page does not show yet.
     #[serde(default)]
     pub(crate) page_lacks: usize,
+    /// The paths and digests of the files that stopped runs wrote, or were about to write.
+    #[serde(skip)]
+    journal: BTreeSet<(String, String)>,
 }
 
 /// Replaces the outputs of a class with a new set.
@@ -50,25 +57,74 @@ impl Ledger {
     }
 
     fn read_file(path: &Path) -> Self {
-        let Ok(Some(bytes)) = storage::read(path) else {
-            return Self::default();
-        };
-        serde_json::from_slice(&bytes).unwrap_or_default()
+        let read = |path: &Path| storage::read(path).ok().flatten().unwrap_or_default();
+        let mut ledger: Self = serde_json::from_slice(&read(path)).unwrap_or_default();
+
+        // A kill can leave half a line.
+        for line in read(&path.with_extension(JOURNAL)).split(|&byte| byte == b'\n') {
+            ledger.journal.extend(serde_json::from_slice(line).ok());
+        }
+        ledger
     }
 
     /// Returns whether `file`, whose contents now have this `digest`, is as moulinette wrote it.
     pub(crate) fn is_unedited(&self, file: &str, digest: &str) -> bool {
-        match self.files.get(file) {
-            Some(Some(written)) => written == digest,
-            // A run was stopped while it replaced the file, after it had copied any edits.
-            Some(None) => true,
-            None => false,
-        }
+        let recorded = self.files.get(file).and_then(Option::as_deref);
+        recorded == Some(digest) || self.journal.contains(&(file.to_owned(), digest.to_owned()))
+    }
+
+    /// Returns the paths of the files that moulinette may have written.
+    fn paths(&self) -> impl Iterator<Item = &String> {
+        let unfinished = self.journal.iter().map(|(file, _)| file);
+
+        // The ledger may come from another machine, so ignore paths that lead out of its folder.
+        let all = self.files.keys().chain(unfinished);
+        all.filter(|file| stays_inside(file))
     }
 
     fn save(&self, path: &Path) -> io::Result<()> {
         storage::write(path, &serde_json::to_vec(self)?)
     }
+
+    /// Notes in the ledger of the class in `dir` that the outputs show no state in full.
+    fn save_as_unfinished(&mut self, dir: &Path) -> io::Result<()> {
+        if self.state == 0 {
+            return Ok(());
+        }
+        self.state = 0;
+        self.save(&dir.join(LEDGER))
+    }
+}
+
+/// Removes those of the outputs `files` that exist in `dir`. Keeps a copy of each file that the
+/// instructor may have edited, and returns a message for each copy.
+pub(crate) fn remove_outputs(dir: &Path, files: &[String]) -> io::Result<Vec<String>> {
+    let mut ledger = Ledger::read(dir);
+    ledger.save_as_unfinished(dir)?;
+
+    let mut messages = Vec::new();
+    for file in files {
+        messages.extend(remove_or_keep(dir, &ledger, file)?);
+    }
+    Ok(messages)
+}
+
+/// Like [`remove_outputs`], for one export.
+pub(crate) fn remove_export(dir: &Path, file: &str) -> io::Result<Option<String>> {
+    remove_or_keep(dir, &Ledger::read_file(&dir.join(EXPORTS)), file)
+}
+
+fn remove_or_keep(dir: &Path, ledger: &Ledger, file: &str) -> io::Result<Option<String>> {
+    let Some(bytes) = storage::read(&dir.join(file))? else {
+        return Ok(None);
+    };
+
+    let mut message = None;
+    if !ledger.is_unedited(file, &storage::digest(&bytes)) {
+        message = Some(describe_copy(file, &storage::keep_copy(dir, file)?));
+    }
+    storage::remove(&dir.join(file))?;
+    Ok(message)
 }
 
 /// Replaces the export `file` in `dir`. If the instructor had written or edited that file, keeps a
@@ -120,21 +176,21 @@ impl Writer {
         is_untouched: impl Fn(&str) -> bool,
     ) -> io::Result<Self> {
         // The ledger lists the files that the previous run wrote, with their digests.
-        let earlier = Ledger::read(dir);
+        let mut earlier = Ledger::read(dir);
         let mut affected = planned;
-
-        // The ledger may come from another machine, so ignore paths that lead out of `dir`.
-        affected.extend(
-            earlier
-                .files
-                .keys()
-                .filter(|file| stays_inside(file))
-                .cloned(),
-        );
-
+        affected.extend(earlier.paths().cloned());
         affected.retain(|file| !is_untouched(file));
+
         let mut untouched = earlier.files.clone();
         untouched.retain(|file, _| is_untouched(file));
+
+        // This run ends the journal, so the ledger takes over the files that only the journal has.
+        for (file, digest) in &earlier.journal {
+            let is_kept = is_untouched(file) && stays_inside(file);
+            if is_kept && digest_on_disk(dir, file)?.as_ref() == Some(digest) {
+                untouched.insert(file.clone(), Some(digest.clone()));
+            }
+        }
 
         let mut digests_on_disk = BTreeMap::new();
         let mut backups = Vec::new();
@@ -150,16 +206,7 @@ impl Writer {
             digests_on_disk.insert(file.clone(), digest);
         }
 
-        // Record the files without digests, which marks them as being replaced. If this run is
-        // killed, the next one then does not mistake their new contents for the instructor's edits.
-        let mut being_replaced = Ledger {
-            files: untouched.clone(),
-            ..Ledger::default()
-        };
-        for file in affected {
-            being_replaced.files.insert(file, None);
-        }
-        being_replaced.save(&dir.join(LEDGER))?;
+        earlier.save_as_unfinished(dir)?;
 
         Ok(Self {
             dir: dir.to_owned(),
@@ -182,6 +229,8 @@ impl Writer {
     pub(crate) fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
         if self.digests_on_disk.get(file) != Some(&digest) {
+            self.keep_recent_edit(file)?;
+            self.add_to_journal(file, &digest)?;
             storage::write(&self.dir.join(file), bytes)?;
         }
 
@@ -190,15 +239,35 @@ impl Writer {
         Ok(())
     }
 
+    /// Keeps a copy of `file` if the instructor has saved it since this run began to write.
+    fn keep_recent_edit(&self, file: &str) -> io::Result<()> {
+        let digest = digest_on_disk(&self.dir, file)?;
+        if digest.is_some() && digest.as_ref() != self.digests_on_disk.get(file) {
+            storage::keep_copy(&self.dir, file)?;
+        }
+        Ok(())
+    }
+
+    fn add_to_journal(&self, file: &str, digest: &str) -> io::Result<()> {
+        // The line break comes first, to end any half line of a killed run.
+        let line = format!("\n{}", serde_json::to_string(&(file, digest))?);
+
+        // Appending is not atomic on a network file system, so the threads take turns.
+        let _turn = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        storage::append(&self.journal_path(), line.as_bytes())
+    }
+
+    fn journal_path(&self) -> PathBuf {
+        self.dir.join(LEDGER).with_extension(JOURNAL)
+    }
+
     /// Removes the outputs of earlier runs that were not written again, and the temporary files
     /// that a killed run left behind. Then saves the ledger.
     pub(crate) fn finish(self) -> io::Result<()> {
-        let mut written = self
-            .written
-            .into_inner()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         for file in self.digests_on_disk.keys() {
             if !written.files.contains_key(file) {
+                self.keep_recent_edit(file)?;
                 storage::remove(&self.dir.join(file))?;
             }
         }
@@ -212,9 +281,16 @@ impl Writer {
             remove_temporary_files(&self.dir.join(folder))?;
         }
 
-        written.files.extend(self.untouched);
-        written.save(&self.dir.join(LEDGER))
+        written.files.extend(self.untouched.clone());
+        written.save(&self.dir.join(LEDGER))?;
+        storage::remove(&self.journal_path())
     }
+}
+
+/// Returns the digest of `file` in `dir`, or `None` if the file does not exist.
+fn digest_on_disk(dir: &Path, file: &str) -> io::Result<Option<String>> {
+    let bytes = storage::read(&dir.join(file))?;
+    Ok(bytes.map(|bytes| storage::digest(&bytes)))
 }
 
 /// Returns whether the path `file` is relative, and never leads to a parent.
@@ -239,6 +315,33 @@ fn remove_temporary_files(folder: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn begin(dir: &Path) -> Writer {
+        let planned = BTreeSet::from(["grades.csv".to_owned()]);
+        Writer::begin_except(dir, planned, |_, _| false, |_| false).unwrap()
+    }
+
+    #[test]
+    fn a_file_without_a_digest_counts_as_edited() {
+        let dir = tempfile::tempdir().unwrap();
+        let ledger = r#"{"format": "moulinette.class/2", "files": {"grades.csv": null}}"#;
+        fs::write(dir.path().join(LEDGER), ledger).unwrap();
+        fs::write(dir.path().join("grades.csv"), "edited").unwrap();
+
+        assert_eq!(begin(dir.path()).backups.len(), 1);
+    }
+
+    #[test]
+    fn an_edit_during_a_run_is_kept() {
+        let dir = tempfile::tempdir().unwrap();
+        let writer = begin(dir.path());
+        fs::write(dir.path().join("grades.csv"), "edited").unwrap();
+
+        writer.write("grades.csv", b"new").unwrap();
+
+        let copy = fs::read(dir.path().join("kept/1/grades.csv")).unwrap();
+        assert_eq!(copy, b"edited");
+    }
 
     #[test]
     fn an_export_is_copied_before_it_is_replaced_only_if_it_was_edited() {

@@ -2,7 +2,7 @@
 
 use std::fs::{File, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use fs_err as fs;
@@ -22,6 +22,8 @@ const SHARED_FOLDER: u32 = 0o2070;
 /// The permissions of the files in a folder that a Unix group shares: read and write for the owner
 /// and the group.
 const SHARED_FILE: u32 = 0o660;
+/// The permissions of the files in any other folder.
+const PRIVATE_FILE: u32 = 0o600;
 
 /// The version of the class directory's format. Each stored file names its version, and a file with
 /// another version is refused.
@@ -45,10 +47,31 @@ pub(crate) enum StateFormat {
 /// Replaces the file at `path` atomically, and creates missing parent folders. Waits until the file
 /// is on disk.
 pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    write_and_rename(path, bytes).map_err(|error| {
-        let message = format!("cannot write `{}`: {error}", path.display());
-        io::Error::new(error.kind(), message)
-    })
+    write_and_rename(path, bytes).map_err(|error| name_unwritten_file(path, &error))
+}
+
+/// Adds `bytes` to the end of the file at `path`, which is created if necessary. Unlike [`write()`],
+/// this is not atomic, and does not wait for the disk.
+pub(crate) fn append(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    open_and_append(path, bytes).map_err(|error| name_unwritten_file(path, &error))
+}
+
+fn name_unwritten_file(path: &Path, error: &io::Error) -> io::Error {
+    let message = format!("cannot write `{}`: {error}", path.display());
+    io::Error::new(error.kind(), message)
+}
+
+fn open_and_append(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let folder = path.parent().unwrap_or(Path::new("."));
+    create_folder(folder)?;
+
+    #[cfg(test)]
+    crate::model_test::count_operation()?;
+    let mut options = File::options();
+    options.append(true).create(true).mode(PRIVATE_FILE);
+    let mut file = options.open(path)?;
+    share_file(&file, folder)?;
+    file.write_all(bytes)
 }
 
 /// Writes a temporary file next to `path` and renames it, so that nobody ever sees half a file.

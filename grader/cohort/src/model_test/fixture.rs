@@ -221,7 +221,7 @@ impl Fixture {
     }
 }
 
-fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, CohortError> {
+pub fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, CohortError> {
     let dir = &update.class.dir;
     let folder = match command.policy {
         Some(Policy::COURSE) => None,

@@ -33,7 +33,7 @@ fn on_day(day: u32) -> String {
 impl Fixture {
     /// Returns the announcement.
     #[track_caller]
-    fn succeed(&self, command: &Command) -> String {
+    pub(super) fn succeed(&self, command: &Command) -> String {
         let (result, announced) = self.run(command, &BTreeMap::new(), None);
         result.map(|()| announced).unwrap()
     }

@@ -1,11 +1,12 @@
 //! The second half of an update: scores the class, and previews or records the new marks.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::{io, mem};
 
 use jiff::Timestamp;
 
 use super::announce;
+use super::stale::Scope;
 use super::{Update, encode};
 use crate::class::ResultsError;
 use crate::class::history;
@@ -31,6 +32,9 @@ impl Update {
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
+        }
+        if self.lacks_outputs() {
+            text += "\nNote: a run was stopped before it wrote all outputs, such as grades.csv.";
         }
         if !self.undone.is_empty() {
             let undone = announce::list(&self.undone, &self.class.state);
@@ -105,13 +109,15 @@ impl Update {
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
         let (marks, _) = self.compute_marks(catalog)?;
-        self.record_marks(marks, command, announce)
+        self.record_marks(marks, Scope::Class, command, announce)
     }
 
-    /// Like [`Self::record`], but takes `marks` as the outcomes of all students.
+    /// Like [`Self::record`], but takes `marks` as the outcomes of all students. `scope` has the
+    /// outputs that the caller writes afterwards.
     pub(super) fn record_marks(
         &mut self,
         marks: Outcomes,
+        scope: Scope<'_>,
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
@@ -138,16 +144,19 @@ impl Update {
         }
 
         // The marks now reflect all changed settings, so none is left to announce.
-        self.class.state.marks = marks;
+        let earlier_marks = mem::replace(&mut self.class.state.marks, marks);
         self.class.state.unannounced_changes = None;
 
         // Set each student's upload and submission time to those of the attempt that was marked.
         self.class.state.select_attempts();
 
-        if self.has_unsaved_changes() {
-            self.record_state(command, description)?;
+        if !self.has_unsaved_changes() {
+            return Ok(());
         }
-        Ok(())
+        if has_earlier_marks {
+            self.withdraw_stale_outputs(&earlier_marks, scope)?;
+        }
+        Ok(self.record_state(command, description)?)
     }
 
     /// Returns the number of the state that this update records.

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use super::Update;
+use super::stale::Scope;
 use crate::class::state_diff;
 use crate::class::synced::Participant;
 use crate::decisions::adjustments;
@@ -70,10 +71,8 @@ impl Update {
             .expect("`sync` creates the class first");
         let (marks, changed) = self.score_news(saved, news.concerned.clone(), catalog)?;
 
-        // The ledger is for another state if a run was killed while it wrote the outputs.
         let ledger = Ledger::read(&self.class.dir);
-        let is_interrupted =
-            saved.unannounced_changes.is_some() || ledger.state != saved.revision.number;
+        let is_interrupted = saved.unannounced_changes.is_some() || self.lacks_outputs();
         let changes_since_page = ledger.page_lacks + changed.len();
         let is_page_due =
             news.needs_page || changes_since_page * STUDENTS_PER_CHANGE >= marks.len();
@@ -88,8 +87,18 @@ impl Update {
             return Ok(());
         }
 
-        self.record_marks(marks, COMMAND, |_| Ok(()))?;
-        if !outputs::publish_students(&self.class, catalog, &changed, changes_since_page)? {
+        // Recording takes `grades.csv` away, and the other students' lines are still needed.
+        let old_grades = outputs::read_unedited_grades(&self.class)?;
+        self.record_marks(marks, Scope::Students(&changed), COMMAND, |_| Ok(()))?;
+
+        let class = &self.class;
+        let is_published = match &old_grades {
+            Some(old) => {
+                outputs::publish_students(class, catalog, old, &changed, changes_since_page)?
+            }
+            None => false,
+        };
+        if !is_published {
             self.publish_all(catalog)?;
         }
         Ok(())

@@ -6,6 +6,7 @@ use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::work::{self, NO_UPLOAD, OtherTexts, Work};
+use crate::disk::layout;
 use crate::{Attention, Concern, Found, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -144,12 +145,12 @@ impl Student {
 
     /// Returns the path of the instructor's scorecard, relative to the class directory.
     pub(crate) fn scorecard_path(&self) -> String {
-        format!("scorecards/{}.json", self.id)
+        layout::scorecard_path(self.id.as_str())
     }
 
     /// Returns the path of the student's report, relative to the class directory.
     pub(crate) fn report_path(&self) -> String {
-        format!("reports/{}.html", self.id)
+        layout::report_path(self.id.as_str())
     }
 
     /// Returns the [version](super::work) of the upload that counts, or [`NO_UPLOAD`].
