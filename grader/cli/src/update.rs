@@ -10,12 +10,12 @@ use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::statement;
 use moulinette_cohort::Concern;
 use moulinette_cohort::{
-    AttentionList, Class, FolderLink, Materials, Roster, RosterFiles, Row, Student, Update,
+    AttentionList, Class, FolderLink, Materials, Roster, RosterFiles, Student, Update,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
 use moulinette_model::advise;
-use moulinette_model::points::Points;
+use moulinette_report::figures::Figures;
 use moulinette_report::{count, escape, sanitize};
 
 #[derive(Debug, Args)]
@@ -166,7 +166,7 @@ pub(super) fn finish(
     update.review_export(exports.review(), &catalog.rules);
     update.planned_exports = exports.files();
     let published = update.finish(catalog, command, announce)?;
-    output::print(&sanitize(&summary(published.class, &published.rows)))?;
+    output::print(&sanitize(&summary(published.class, &published.figures)))?;
 
     let class = published.class;
     let rules = &catalog.rules;
@@ -212,42 +212,13 @@ pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliErro
     require_no_gaps(gaps, &remedy)
 }
 
-fn summary(class: &Class, rows: &[Row<'_>]) -> String {
+fn summary(class: &Class, figures: &Figures) -> String {
     format!(
-        "{}\nWrote {}, index.html, reports/ and scorecards/ in `{}` (state {}).",
-        count_grades(rows),
+        "{figures}\nWrote {}, index.html, reports/ and scorecards/ in `{}` (state {}).",
         class.grade_files().join(", "),
         class.dir.display(),
         class.state.revision.number
     )
-}
-
-/// Returns a line that says how many students have a grade, with their mean mark.
-fn count_grades(rows: &[Row<'_>]) -> String {
-    // An upload that matches no student has a row too, which must not be counted.
-    let rows: Vec<_> = rows
-        .iter()
-        .filter(|row| !row.student.is_unmatched_author)
-        .collect();
-    let marks: Vec<Points> = rows.iter().filter_map(|row| row.mark).collect();
-    let automatic_parts: Vec<Points> = rows.iter().filter_map(|row| row.automatic_part).collect();
-    let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
-
-    // While hand marks are awaited, the few final marks are often those of absentees, so their mean
-    // would mislead. Show the mean of the automatic parts instead.
-    if !automatic_parts.is_empty() {
-        let awaiting = automatic_parts.len();
-        let mean = mean(&automatic_parts);
-        text += &format!("; {awaiting} awaiting hand marks, automatic part: mean {mean:.1}");
-    } else if !marks.is_empty() {
-        let passed = rows.iter().filter(|row| row.passed == Some(true)).count();
-        text += &format!(": mean {:.1}, {passed} passed", mean(&marks));
-    }
-    text
-}
-
-fn mean(marks: &[Points]) -> f64 {
-    marks.iter().copied().sum::<Points>().number() / marks.len() as f64
 }
 
 /// Returns the section "Needs attention" of the output, which starts with an empty line.

@@ -15,6 +15,7 @@ use moulinette_model::command_line;
 use moulinette_model::language::Language;
 use moulinette_model::locale;
 use moulinette_report::class::ClassPage;
+use moulinette_report::figures::Figures;
 
 pub(crate) mod grades;
 mod heading;
@@ -32,6 +33,8 @@ pub struct Published<'a> {
     pub class: &'a Class,
     /// The lines of `grades.csv`.
     pub rows: Vec<Row<'a>>,
+    /// The figures that the class page shows.
+    pub figures: Figures,
     /// The things that need attention.
     pub attention: AttentionList<'a>,
 }
@@ -91,6 +94,7 @@ pub(super) fn publish<'a>(
     let attention = review::list(&scorer, &rows, &all_notes);
 
     // Write the files that describe the whole class.
+    let figures = class_page.figures.clone();
     let zone = &catalog.rules.time_zone;
     let grades = grades::render(&rows, &class.exercises(), zone)?;
     write_grades(class, &writer, &grades)?;
@@ -110,6 +114,7 @@ pub(super) fn publish<'a>(
     Ok(Published {
         class,
         rows,
+        figures,
         attention,
     })
 }
@@ -251,9 +256,6 @@ fn write_student<'a>(
     let class = scorer.class;
     let mut entry = scorer.mark(student)?;
     review::review(scorer, &mut entry);
-    if entry.row.status == Status::Awaiting {
-        entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
-    }
 
     if let Some(card) = &entry.card {
         let json = serde_json::to_vec(card).map_err(io::Error::from)?;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::figures::Figures;
 use crate::overall::describe_rounding;
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
@@ -34,6 +35,10 @@ pub struct Student {
     pub report: String,
     /// A remark for the staff, such as the reason for a missing mark.
     pub note: String,
+    /// Whether the instructor has excused the student. `note` then says so, with the reason.
+    pub is_excused: bool,
+    /// Whether this is the author of an upload that matches nobody on the roster.
+    pub is_unmatched: bool,
     /// The team's name, or empty.
     pub team: String,
     /// The days by which the work that counts was late.
@@ -74,6 +79,8 @@ pub struct ClassPage {
     pub attention: Vec<Attention>,
     /// The name of the assignment, or the IDs of its exercises.
     pub assignment: String,
+    /// The figures at the top of the page.
+    pub figures: Figures,
     uncounted: uncounted::Checks,
     scale: Scale,
     pass_mark: Points,
@@ -92,8 +99,6 @@ struct Row {
     /// Whether hand marks are awaited, so that the student's results show only the automatic part.
     is_awaiting: bool,
     mark: Option<Points>,
-    /// The mark from the checks alone, while hand marks are awaited.
-    automatic_part: Option<Points>,
     passed: bool,
     /// Whether the range of a provisional mark has both passing and failing marks.
     is_undecided: bool,
@@ -110,12 +115,22 @@ impl Row {
         self.is_awaiting = card.automatic_only;
         self.adjustments.clone_from(&card.adjustments);
         self.mark = if card.automatic_only { None } else { card.mark };
-        self.automatic_part = card.mark.filter(|_| card.automatic_only);
         self.passed = card.passed;
 
         let upper_bound = self.student.mark_at_most;
         let could_pass = upper_bound.is_some_and(|bound| bound >= card.pass_mark);
         self.is_undecided = self.mark.is_some() && !card.passed && could_pass;
+    }
+
+    /// Returns whether any exercise is capped.
+    fn is_capped(&self) -> bool {
+        self.cells.values().any(|cell| cell.is_capped)
+    }
+
+    /// Returns whether an adjustment applies to `exercise`, or for `None` to the overall mark.
+    fn is_adjusted(&self, exercise: Option<&ExerciseId>) -> bool {
+        let mut adjustments = self.adjustments.iter();
+        adjustments.any(|it| it.exercise.as_ref() == exercise)
     }
 }
 
@@ -125,6 +140,7 @@ struct Cell {
     state: State,
     mark: Points,
     is_provisional: bool,
+    is_capped: bool,
 }
 
 #[derive(Debug, Default)]
@@ -194,6 +210,7 @@ impl ClassPage {
                 state: exercise.state,
                 mark: card.scale.mark(&exercise.exact),
                 is_provisional: exercise.provisional,
+                is_capped: exercise.cap.is_some() && !exercise.is_cap_undecided(),
             };
             row.cells.insert(exercise.id.clone(), cell);
         }

@@ -60,11 +60,15 @@ impl From<&Scorecard> for Marks {
 /// Compares the old and the new marks of the same students, which are keyed by student ID.
 ///
 /// Returns a text that lists the students whose marks differ, largest loss first, and then counts
-/// of the changes and the mean. `reasons` may have the cause of a student's change.
+/// of the changes and the change of the mean. `reasons` may have the cause of a student's change.
+///
+/// Only the `members` of the class count in the figures. The other IDs are those of unmatched
+/// uploads, and of students who have left.
 pub fn classes(
     old: &BTreeMap<String, Marks>,
     new: &BTreeMap<String, Marks>,
     reasons: &BTreeMap<String, String>,
+    members: &BTreeSet<String>,
 ) -> String {
     let mut lines = Vec::new();
     let mut changes = Vec::new();
@@ -73,6 +77,7 @@ pub fn classes(
         if before != after {
             changes.push(MarkChange {
                 id: escape::line(id),
+                is_member: members.contains(id),
                 before,
                 after,
                 gain: gain(before.overall, after.overall).unwrap_or(0.0),
@@ -95,11 +100,14 @@ pub fn classes(
         lines.push(line);
     }
 
-    lines.push(totals(&changes, new.len()));
-    lines.push(format!(
-        "Mean: {}",
-        format_mark_change(mean(old), mean(new))
-    ));
+    let listed = changes.len();
+    changes.retain(|change| change.is_member);
+    let mut totals = totals(&changes, members.len());
+    if listed > changes.len() {
+        totals += &format!(" Unmatched or removed: {}.", listed - changes.len());
+    }
+    lines.push(totals);
+    lines.extend(describe_mean_change(old, new, members));
 
     sanitize(&lines.join("\n"))
 }
@@ -108,6 +116,7 @@ pub fn classes(
 struct MarkChange<'a> {
     /// The student's ID, escaped for display.
     id: String,
+    is_member: bool,
     before: &'a Marks,
     after: &'a Marks,
     /// The change of the overall mark; 0 if the old or the new mark is missing.
@@ -211,9 +220,33 @@ fn mark_text(mark: Option<Points>) -> String {
     }
 }
 
-/// Returns the mean of the students who have a mark, if any do.
-fn mean(class: &BTreeMap<String, Marks>) -> Option<Points> {
-    view::mean(class.values().filter_map(|marks| marks.overall))
+/// Describes how the mean moves for the `members` who have both an old and a new mark, if any do.
+fn describe_mean_change(
+    old: &BTreeMap<String, Marks>,
+    new: &BTreeMap<String, Marks>,
+    members: &BTreeSet<String>,
+) -> Option<String> {
+    let mut before = Vec::new();
+    let mut after = Vec::new();
+    for id in members {
+        if let (Some(old_mark), Some(new_mark)) = (old[id].overall, new[id].overall) {
+            before.push(old_mark);
+            after.push(new_mark);
+        }
+    }
+
+    let compared = before.len();
+    let old_mean = view::mean(before.into_iter())?;
+    let new_mean = view::mean(after.into_iter())?;
+    let mut line = format!(
+        "Mean: {}",
+        format_mark_change(Some(old_mean), Some(new_mean))
+    );
+    if compared < members.len() {
+        let students = view::count(compared, "student");
+        line += &format!(", for the {students} with a mark both before and after");
+    }
+    Some(line)
 }
 
 #[cfg(test)]
@@ -239,13 +272,14 @@ mod tests {
             ["a", "b", "c", "d", "e"],
             [Some(55.0), Some(49.0), None, Some(70.0), None],
         );
-        insta::assert_snapshot!(classes(&old, &new, &BTreeMap::new()), @r"
+        let members = old.keys().cloned().collect();
+        insta::assert_snapshot!(classes(&old, &new, &BTreeMap::new(), &members), @r"
         b  50.00 -> 49.00 (-1.00), NOW FAILS
         c  60.00 -> no mark
         e  80.00 -> no mark
         a  40.00 -> 55.00 (+15.00), NOW PASSES
         Changed: 4 of 5 students. Higher: 1. Lower: 1. Newly passing: 1. Newly failing: 1.
-        Mean: 60.00 -> 58.00 (-2.00)
+        Mean: 53.33 -> 58.00 (+4.67), for the 3 students with a mark both before and after
         ");
     }
 }

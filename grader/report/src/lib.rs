@@ -33,6 +33,7 @@ pub mod escape;
 mod excerpts;
 mod explain;
 mod failures;
+pub mod figures;
 mod gates;
 mod github;
 mod gradescope;

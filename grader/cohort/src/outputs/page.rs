@@ -8,7 +8,7 @@ use maud::html;
 
 use crate::disk::ledger::Writer;
 use crate::scoring::entry::{Entry, Scorer};
-use crate::{Attempt, AttentionList, Class, ClassState, Concern};
+use crate::{Attempt, AttentionList, Class, ClassState, Concern, Status};
 use moulinette_model::locale::{self, Language, tr, translate_remark};
 use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, layout};
@@ -30,6 +30,8 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
         name: student.name_or_id().to_owned(),
         report: student.report_path(),
         note: translate_remark(&row.reason, language),
+        is_excused: row.status == Status::Excused,
+        is_unmatched: student.is_unmatched_author,
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
@@ -41,6 +43,7 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
         counted: row.attempt,
     };
     locale::with(language, || page.add(listed, entry.card.as_ref()));
+    page.figures.add(row.standing());
 }
 
 /// Returns `attempt` as the page shows it, with its time in the course's zone.

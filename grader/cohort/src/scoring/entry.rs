@@ -15,6 +15,7 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
+use moulinette_report::figures::Standing;
 use moulinette_score::scorecard::{Scorecard, State};
 
 mod parallel;
@@ -111,6 +112,21 @@ impl<'a> Row<'a> {
         let mut kinds = Vec::from_iter(self.attention.iter().map(|item| item.concern.to_string()));
         kinds.dedup();
         kinds.join(" ")
+    }
+
+    /// Returns what this line contributes to the figures of the class.
+    pub(crate) fn standing(&self) -> Standing {
+        if self.student.is_unmatched_author {
+            return Standing::Unmatched;
+        }
+
+        let passed = self.passed;
+        match (self.mark, self.automatic_part) {
+            (Some(mark), _) => Standing::Marked { mark, passed },
+            (None, Some(automatic_part)) => Standing::Awaiting(automatic_part),
+            (None, None) if self.status == Status::Excused => Standing::Excused,
+            (None, None) => Standing::Unmarked,
+        }
     }
 
     /// Returns whether this student's work got no mark because of an unsolved problem, which makes

@@ -1,6 +1,6 @@
 //! Describes a change to a class: the settings that differ, and whose marks move and why.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::class::setting_change::{Change, DEDUCTIONS};
 use crate::{ClassState, Outcome, Status, Student, StudentId};
@@ -59,8 +59,14 @@ pub(crate) fn describe(
     if changes.iter().any(is_scale) {
         details += "The old and the new marks are on different scales.\n";
     }
-    details += &diff::classes(&before, &after, &reasons);
+    details += &diff::classes(&before, &after, &reasons, &list_members(state));
     Description { summary, details }
+}
+
+/// Returns the IDs of the students of the class, without the authors of unmatched uploads.
+fn list_members(state: &ClassState) -> BTreeSet<String> {
+    let members = state.students.iter().filter(|it| !it.is_unmatched_author);
+    members.map(|student| student.id.to_string()).collect()
 }
 
 /// Lists `changes` as indented lines, with times in the time zone of `class`.

@@ -18,6 +18,7 @@ use crate::scoring::review;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+use moulinette_report::figures::Figures;
 
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
@@ -26,10 +27,11 @@ impl Update {
     /// [`Self::finish`] would change, and the number of students whose work would be left without a
     /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        let (marks, unapplied_decisions) = self.compute_marks(catalog)?;
+        let (marks, unapplied_decisions, figures) = self.compute_marks(catalog)?;
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
+        text += &format!("\nWith these marks, {figures}");
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
         }
@@ -108,7 +110,7 @@ impl Update {
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
-        let (marks, _) = self.compute_marks(catalog)?;
+        let (marks, ..) = self.compute_marks(catalog)?;
         self.record_marks(marks, Scope::Class, command, announce)
     }
 
@@ -191,17 +193,22 @@ impl Update {
     }
 
     /// Scores every student, and returns their outcomes by ID. Also returns the *doubts*: an
-    /// indented line for each hand mark or adjustment that cannot be applied yet.
+    /// indented line for each hand mark or adjustment that cannot be applied yet, and the figures
+    /// of the class.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
-    fn compute_marks(&self, catalog: &Catalog) -> Result<(Outcomes, Vec<String>), CohortError> {
+    fn compute_marks(
+        &self,
+        catalog: &Catalog,
+    ) -> Result<(Outcomes, Vec<String>, Figures), CohortError> {
         let class = &self.class;
         let scorer = Scorer::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
         let mut unapplied_decisions = Vec::new();
         let mut withdrawn = Vec::new();
+        let mut figures = Figures::default();
 
         // The first closure scores students in parallel, and the second gets the results in order.
         stream(
@@ -216,6 +223,8 @@ impl Update {
             },
             |scored| -> Result<(), CohortError> {
                 let (outcome, row) = scored?;
+                figures.add(row.standing());
+
                 let id = &row.student.id;
                 for item in &row.attention {
                     if item.concern == Concern::Decision {
@@ -244,7 +253,7 @@ impl Update {
         )?;
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok((marks, unapplied_decisions));
+            return Ok((marks, unapplied_decisions, figures));
         }
         Err(ResultsError::MarksWouldBeLost {
             dir: class.dir.clone(),

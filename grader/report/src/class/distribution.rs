@@ -3,7 +3,6 @@
 use maud::{Markup, html};
 
 use super::ClassPage;
-use crate::view;
 use moulinette_model::locale::{decimal, tr};
 use moulinette_model::points::Points;
 
@@ -18,19 +17,13 @@ const AXIS_PARTS: u32 = 4;
 /// In the mean, the median and the histogram, a student who awaits hand marks counts with the
 /// automatic part of the mark. The labels then say so.
 pub(super) fn render(page: &ClassPage) -> Markup {
-    let rows = page.rows.iter();
-    let mut marks = Vec::from_iter(rows.filter_map(|row| row.mark.or(row.automatic_part)));
-    marks.sort();
-
-    let awaiting = page.count(|row| row.automatic_part.is_some());
-    let passed = page.count(|row| row.mark.is_some() && row.passed);
-    let undecided = page.count(|row| row.is_undecided);
-    let not_passed = marks.len() - awaiting - passed - undecided;
+    let class = &page.figures;
+    let awaiting = class.awaiting;
 
     let mut figures = Vec::new();
     let averages = [
-        (tr!("class-mean"), view::mean(marks.iter().copied())),
-        (tr!("class-median"), median(&marks)),
+        (tr!("class-mean"), class.mean()),
+        (tr!("class-median"), class.median()),
     ];
     for (mut label, average) in averages {
         if awaiting > 0 {
@@ -40,12 +33,14 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     }
 
     let counts = [
-        (tr!("class-students"), page.rows.len()),
-        (tr!("class-passed"), passed),
-        (tr!("class-not-passed"), not_passed),
-        (tr!("class-undecided"), undecided),
+        (tr!("class-students"), class.students()),
+        (tr!("class-passed"), class.passed),
+        (tr!("class-not-passed"), class.not_passed),
+        (tr!("class-undecided"), class.undecided),
         (tr!("class-awaiting"), awaiting),
-        (tr!("class-no-mark"), page.rows.len() - marks.len()),
+        (tr!("class-excused"), class.excused),
+        (tr!("class-no-mark"), class.unmarked),
+        (tr!("class-unmatched"), class.unmatched),
     ];
     for (label, count) in counts {
         if count > 0 {
@@ -56,9 +51,9 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     html! {
         div.distribution {
             dl.figures { @for (label, value) in figures { div { dt { (label) } dd { (value) } } } }
-            @if !marks.is_empty() {
+            @if !class.marks.is_empty() {
                 figure {
-                    (histogram(page, &marks))
+                    (histogram(page, &class.marks))
                     figcaption.footnote {
                         (tr!("class-histogram", mark = page.pass_mark))
                         @if awaiting > 0 { " " (tr!("class-awaiting-note")) }
@@ -67,13 +62,6 @@ pub(super) fn render(page: &ClassPage) -> Markup {
             }
         }
     }
-}
-
-/// Returns the median of the `sorted` marks, unless there are none.
-fn median(sorted: &[Points]) -> Option<Points> {
-    let upper = *sorted.get(sorted.len() / 2)?;
-    let lower = sorted[(sorted.len() - 1) / 2];
-    view::mean([lower, upper].into_iter())
 }
 
 /// Draws the number of students in each range of marks, with a line at the pass mark.

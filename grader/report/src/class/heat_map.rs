@@ -13,6 +13,9 @@ use moulinette_score::scorecard::State;
 
 /// The symbol that follows a provisional mark.
 const PROVISIONAL: &str = "*";
+/// The signs that precede a capped and an adjusted mark.
+const CAPPED: &str = "▼";
+const ADJUSTED: &str = "±";
 /// The symbols that stand for an exercise without points, each with the message that explains it.
 const SYMBOLS: [(State, &str, &str); 4] = [
     (State::Missing, "–", "state-missing"),
@@ -68,6 +71,12 @@ fn key(page: &ClassPage) -> String {
     if has_range || cells.iter().any(|cell| cell.is_provisional) {
         entries.push(format!("{PROVISIONAL} {}", tr!("provisional")));
     }
+    if page.count(Row::is_capped) > 0 {
+        entries.push(format!("{CAPPED} {}", tr!("class-key-capped")));
+    }
+    if page.count(|row| !row.adjustments.is_empty()) > 0 {
+        entries.push(format!("{ADJUSTED} {}", tr!("breakdown-adjusted")));
+    }
 
     if entries.is_empty() {
         return String::new();
@@ -88,22 +97,58 @@ fn student(page: &ClassPage, row: &Row, has_days_late: bool) -> Markup {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
                 // The ID tells students with the same name apart.
                 @if has_namesake { " " span.faint { (row.student.id) } }
+                @if let Some(remarks) = remarks(row) { " " small { (remarks) } }
             }
             @if let Some(mark) = row.mark {
                 // A failing mark is highlighted, unless it is provisional and may still pass.
-                td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
+                td.bad[!row.passed && !row.is_undecided] data-signs=[signs(row, None)] data-value=(mark) {
                     (decimal(mark.number()))
                     @if let Some(bound) = row.student.mark_at_most { "–" (decimal(bound.number())) (PROVISIONAL) }
                 }
             } @else {
                 td.faint data-value="" title=(escape::line(&row.student.note)) {
-                    @if row.is_awaiting { (tr!("class-cell-awaiting")) } @else { (tr!("class-cell-no-mark")) }
+                    @if row.is_awaiting { (tr!("class-cell-awaiting")) }
+                    @else if row.student.is_excused { (tr!("class-cell-excused")) }
+                    @else { (tr!("class-cell-no-mark")) }
                 }
             }
             @if has_days_late { td.warning data-value=(days_late) { @if days_late > 0 { (days_late) } } }
             @for id in page.exercises.keys() { (cell(row, id, page.scale)) }
         }
     }
+}
+
+/// Returns the words below a student's name, if any. The filter of the table finds these words.
+fn remarks(row: &Row) -> Option<String> {
+    let mut remarks = Vec::new();
+    if row.student.is_unmatched {
+        remarks.push(tr!("class-row-unmatched"));
+    }
+    if row.student.is_excused {
+        remarks.push(escape::line(&row.student.note));
+    }
+    if row.is_capped() {
+        remarks.push(tr!("is-capped"));
+    }
+    if !row.adjustments.is_empty() {
+        remarks.push(tr!("class-row-adjusted"));
+    }
+    (!remarks.is_empty()).then(|| remarks.join(", "))
+}
+
+/// Returns the signs of the mark in `exercise`, or for `None` of the overall mark. The style sheet
+/// draws the signs, so that a copy of the table has plain numbers.
+fn signs(row: &Row, exercise: Option<&ExerciseId>) -> Option<String> {
+    let cell = exercise.and_then(|id| row.cells.get(id));
+
+    let mut signs = String::new();
+    if cell.is_some_and(|cell| cell.is_capped) {
+        signs += CAPPED;
+    }
+    if row.is_adjusted(exercise) {
+        signs += ADJUSTED;
+    }
+    (!signs.is_empty()).then_some(signs)
 }
 
 /// Returns the symbol that says why the exercise of `cell` has no points, if there is such a reason.
@@ -123,7 +168,7 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
 
     let symbol = find_symbol(cell);
     let link = html! {
-        a href={ (row.student.report) "#" (id) } {
+        a href={ (row.student.report) "#" (id) } data-signs=[signs(row, Some(id))] {
             @if let Some(symbol) = symbol { (symbol) } @else { (decimal(cell.mark.number())) }
             @if cell.is_provisional { (PROVISIONAL) }
         }
@@ -136,7 +181,8 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
 }
 
 fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
-    let cells = page.rows.iter().filter_map(|row| row.cells.get(id));
+    let students = page.rows.iter().filter(|row| !row.student.is_unmatched);
+    let cells = students.filter_map(|row| row.cells.get(id));
     let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
     view::mean(graded.map(|cell| cell.mark))
 }

@@ -2,11 +2,13 @@
 
 use super::sample::card;
 use crate::class::{ClassPage, Student};
+use crate::figures::Standing;
+use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::locale::{self, Language};
 use moulinette_model::points::Points;
 use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::verdict::Verdict;
-use moulinette_score::scorecard::{MissingCompletion, Scorecard, State};
+use moulinette_score::scorecard::{CapScore, MissingCompletion, Scorecard, State};
 
 /// Returns a scorecard with checks `hidden/c0` to `hidden/c19`, all passed but those in `open`.
 fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
@@ -43,6 +45,14 @@ fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
     for (count, card) in class {
         for _ in 0..*count {
             page.add(Student::default(), card.as_ref());
+            page.figures
+                .add(match card.as_ref().and_then(|it| it.mark) {
+                    Some(mark) => Standing::Marked {
+                        mark,
+                        passed: Some(true),
+                    },
+                    None => Standing::Unmarked,
+                });
         }
     }
     let html = page.render("");
@@ -106,6 +116,43 @@ fn students_without_a_mark_do_not_lower_the_mean() {
     }
 
     assert!(!section("marks", &[]).contains("Mean"));
+}
+
+#[test]
+fn capped_and_adjusted_marks_have_words_signs_and_a_key() {
+    let plain = with_verdict(Verdict::Passed, &[]);
+    let mut card = plain.clone();
+    card.exercises[0].provisional = false;
+    card.exercises[0].cap = Some(CapScore {
+        limit: Points::rounded(70.0),
+        uncapped: Points::FULL,
+        scaled: Points::rounded(70.0),
+        checks: Vec::new(),
+    });
+    card.adjustments.push(AppliedAdjustment {
+        exercise: None,
+        before: Points::ZERO,
+        after: Points::FULL,
+        reason: "Oral exam".to_owned(),
+    });
+    let class = [(1, Some(card))];
+
+    for (language, texts) in [
+        (
+            Language::English,
+            ["<small>capped, adjusted<", "▼ capped", "± adjusted"],
+        ),
+        (
+            Language::French,
+            ["<small>plafonné, ajusté<", "▼ plafonné", "± ajusté"],
+        ),
+    ] {
+        let html = locale::with(language, || section("students", &class));
+        for text in texts.into_iter().chain(["signs=\"▼\"", "signs=\"±\""]) {
+            assert_eq!(html.matches(text).count(), 1, "{text}: {html}");
+        }
+    }
+    assert!(!section("students", &[(1, Some(plain))]).contains(['▼', '±']));
 }
 
 #[test]

@@ -221,6 +221,7 @@ fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> Strin
 fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
     row.days_late = automatic.row.days_late;
+    row.automatic_part = automatic.card.as_ref().and_then(|card| card.mark);
     Entry {
         row,
         card: automatic.card,
