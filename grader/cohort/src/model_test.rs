@@ -9,6 +9,7 @@ use std::io;
 
 use super::CohortError;
 
+mod figures;
 mod fixture;
 mod fresh;
 mod marking;

@@ -1,6 +1,6 @@
 //! Writes everything that is derived from a recorded state.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::StudentId;
@@ -97,7 +97,11 @@ pub(super) fn publish<'a>(
     let figures = class_page.figures.clone();
     let zone = &catalog.rules.time_zone;
     let grades = grades::render(&rows, &class.exercises(), zone)?;
-    write_grades(class, &writer, &grades)?;
+    writer.write(GRADES, &grades)?;
+    if class.grade_files().contains(&SPREADSHEET) {
+        let render = || spreadsheet::render(&rows, &class.exercises(), zone);
+        writer.write(SPREADSHEET, &locale::with(class.state.language, render)?)?;
+    }
     writer.write(
         PAGE,
         page::render(class, class_page, &attention)?.as_bytes(),
@@ -119,28 +123,33 @@ pub(super) fn publish<'a>(
     })
 }
 
-/// Returns the contents of `grades.csv`, unless one of the [`Class::grade_files`] is missing or was
-/// edited.
-pub(super) fn read_unedited_grades(class: &Class) -> io::Result<Option<Vec<u8>>> {
+/// The contents of the [`Class::grade_files`], by their names.
+pub(super) type GradeFiles = BTreeMap<&'static str, Vec<u8>>;
+
+/// Reads the [`Class::grade_files`]. Returns `None` if one of them is missing or was edited.
+pub(super) fn read_unedited_grades(class: &Class) -> io::Result<Option<GradeFiles>> {
     let ledger = Ledger::read(&class.dir);
+
+    let mut files = GradeFiles::new();
     for file in class.grade_files() {
         let bytes = storage::read(&class.dir.join(file))?.unwrap_or_default();
         if !ledger.is_unedited(file, &storage::digest(&bytes)) {
             return Ok(None);
         }
+        files.insert(file, bytes);
     }
-    storage::read(&class.dir.join(GRADES))
+    Ok(Some(files))
 }
 
-/// Replaces the scorecards and the reports of the students with these `ids`, and writes `grades.csv`
-/// as `old_grades` with their new lines. The class page then lacks `page_lacks` changes.
+/// Replaces the scorecards and the reports of the students with these `ids`, and writes
+/// `old_grades` with their new lines. The class page then lacks `page_lacks` changes.
 ///
 /// Returns `false` if the outputs of the whole class must be written instead, because `old_grades`
 /// lacks a line or a column.
 pub(super) fn publish_students(
     class: &Class,
     catalog: &Catalog,
-    old_grades: &[u8],
+    old_grades: &GradeFiles,
     ids: &BTreeSet<StudentId>,
     page_lacks: usize,
 ) -> Result<bool, CohortError> {
@@ -162,11 +171,19 @@ pub(super) fn publish_students(
     }
     add_conflicts_with_lms(class, None, &mut rows)?;
 
-    let new_lines = grades::render(&rows, &class.exercises(), &catalog.rules.time_zone)?;
-    let Some(new_grades) = grades::replace_lines(old_grades, &new_lines) else {
+    let zone = &catalog.rules.time_zone;
+    let new_lines = grades::render(&rows, &class.exercises(), zone)?;
+    let Some(new_grades) = grades::replace_lines(&old_grades[GRADES], &new_lines) else {
         return Ok(false);
     };
-    write_grades(class, &writer, &new_grades)?;
+    if let Some(old) = old_grades.get(SPREADSHEET) {
+        let replace = || spreadsheet::replace_lines(old, &rows, &class.exercises(), zone);
+        let Some(new) = locale::with(class.state.language, replace) else {
+            return Ok(false);
+        };
+        writer.write(SPREADSHEET, &new)?;
+    }
+    writer.write(GRADES, &new_grades)?;
 
     writer.set_state(class.state.revision.number, page_lacks);
     writer.finish()?;
@@ -182,18 +199,6 @@ impl Class {
             Language::French => vec![GRADES, SPREADSHEET],
         }
     }
-}
-
-/// Writes `grades`, the contents of `grades.csv`, into each of the [`Class::grade_files`].
-fn write_grades(class: &Class, writer: &Writer, grades: &[u8]) -> io::Result<()> {
-    writer.write(GRADES, grades)?;
-
-    if class.grade_files().contains(&SPREADSHEET) {
-        let convert = || spreadsheet::convert(grades, class.exercises().len());
-        let copy = locale::with(class.state.language, convert)?;
-        writer.write(SPREADSHEET, &copy)?;
-    }
-    Ok(())
 }
 
 /// Adds a remark to each of `rows` whose mark conflicts with a grade or an attempt in the LMS. The

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::layout::LEDGER;
 use super::storage::{self, Format};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The name of the file that lists the exports which moulinette wrote. Exports have a ledger of
 /// their own because only some runs write an export, and the other runs must not remove it.
@@ -98,7 +100,7 @@ impl Ledger {
 
 /// Removes those of the outputs `files` that exist in `dir`. Keeps a copy of each file that the
 /// instructor may have edited, and returns a message for each copy.
-pub(crate) fn remove_outputs(dir: &Path, files: &[String]) -> io::Result<Vec<String>> {
+pub(crate) fn remove_outputs(dir: &Path, files: &[String]) -> io::Result<Vec<Message>> {
     let mut ledger = Ledger::read(dir);
     ledger.save_as_unfinished(dir)?;
 
@@ -110,11 +112,11 @@ pub(crate) fn remove_outputs(dir: &Path, files: &[String]) -> io::Result<Vec<Str
 }
 
 /// Like [`remove_outputs`], for one export.
-pub(crate) fn remove_export(dir: &Path, file: &str) -> io::Result<Option<String>> {
+pub(crate) fn remove_export(dir: &Path, file: &str) -> io::Result<Option<Message>> {
     remove_or_keep(dir, &Ledger::read_file(&dir.join(EXPORTS)), file)
 }
 
-fn remove_or_keep(dir: &Path, ledger: &Ledger, file: &str) -> io::Result<Option<String>> {
+fn remove_or_keep(dir: &Path, ledger: &Ledger, file: &str) -> io::Result<Option<Message>> {
     let Some(bytes) = storage::read(&dir.join(file))? else {
         return Ok(None);
     };
@@ -129,7 +131,7 @@ fn remove_or_keep(dir: &Path, ledger: &Ledger, file: &str) -> io::Result<Option<
 
 /// Replaces the export `file` in `dir`. If the instructor had written or edited that file, keeps a
 /// copy and returns a message that says where the copy is.
-pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
+pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<Message>> {
     let mut ledger = Ledger::read_file(&dir.join(EXPORTS));
 
     let mut message = None;
@@ -158,8 +160,8 @@ pub(crate) fn read_export(dir: &Path, file: &str) -> io::Result<Option<Vec<u8>>>
 }
 
 /// Tells the instructor where their version of `file` is now.
-pub(crate) fn describe_copy(file: &str, copy: &str) -> String {
-    format!("`{file}` had contents of yours, which are now in `{copy}`")
+pub(crate) fn describe_copy(file: &str, copy: &str) -> Message {
+    msg!("remark-kept", file = file, copy = copy)
 }
 
 impl Writer {

@@ -245,7 +245,7 @@ impl Update {
                     && is_withdrawal(recorded, &outcome)
                     && !lacks_added_exercise
                 {
-                    withdrawn.push((id.clone(), row.reason));
+                    withdrawn.push((id.clone(), row.reason.text));
                 }
                 marks.insert(id.clone(), outcome);
                 Ok(())

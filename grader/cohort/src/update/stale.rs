@@ -11,6 +11,7 @@ use crate::disk::{layout, storage};
 use crate::export::{FEEDBACK, GRADEBOOK, WORKSHEET};
 use crate::outputs::{GRADES, PAGE, SPREADSHEET};
 use crate::{Concern, Outcome, StudentId};
+use moulinette_model::locale::msg;
 
 /// The outputs that a run writes once it has recorded its state.
 #[derive(Clone, Copy)]
@@ -92,8 +93,11 @@ impl Update {
         } else {
             let copy = storage::keep_copy(dir, file)?;
             storage::remove(&dir.join(file))?;
-            Some(format!(
-                "`{file}` was out of date, and is now in `{copy}`; give `{option}` to write it again"
+            Some(msg!(
+                "remark-stale-export",
+                file = file,
+                copy = copy,
+                option = option
             ))
         };
         if let Some(message) = message {

@@ -667,6 +667,7 @@ class-concern =
         [uncompiled] compilation
         [refused] refusé
         [capped] plafonné
+        [late] retard
         [empty] vide
         [decision] décision
         [attempts] tentatives
@@ -712,75 +713,6 @@ grades-value =
         [false] non
        *[other] { $value }
     }
-
-# The remarks that a class stores as English text. The rules of `runtime-phrases` apply.
-class-phrases =
-    .absent = aucun dépôt
-    .not-accepted = aucun dépôt accepté
-    .pending = pas encore corrigé
-    .excused = dispense : { $text }
-    .given-mark = aucun dépôt ; la note est donc celle que vous avez donnée
-    .unused-comments = sans dépôt ni note, les commentaires des correcteurs ne figurent dans aucun rapport
-    .empty = le dépôt ne contient aucun des exercices ; vérifiez qu'il concerne ce devoir
-    .added-exercise = le dépôt a été enregistré avant l'ajout de { $id } à la classe ; corrigez un téléchargement qui contient cet exercice
-    .uncompiled = { $id } ne compile pas : { $text }
-    .partly-graded = { $id } a été noté sans le code qui ne compile pas : { $text }
-    .partly-compiled = { $id } ne compile qu'en partie : { $text }
-    .no-test = { $id } ne compile avec aucun test : { $text }
-    .refused = { $id } n'a pas été compilé : { $text }
-    .signature = { $id } : lisez le code avant d'accepter la note ; le rapport indique : { $text }
-    .capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vérifications critiques en échec, et ajoutez un ajustement si le travail doit être validé
-    .unsteady = { $check } a tantôt échoué, tantôt réussi, sans incident de la machine ; la note est donc un intervalle ; cherchez du code qui dépend du temps ou du hasard avant de relancer la correction
-    .inconclusive = une vérification est indécise ; la note est donc un intervalle ; la prochaine correction réessaiera
-    .completion = il manque à { $id } les déclarations de son complément ; la note est donc un intervalle ; demandez un nouveau dépôt, ou donnez à `rescore` l'option `--require-completions` pour rendre la borne basse définitive
-    .other-attempt = une autre tentative est peut-être la meilleure : { $cause }
-    .crate = { $id } a besoin d'une crate que le cours ne propose pas ; { $phrase }
-    .folder = { $id } a besoin d'un dossier qui manque au dépôt ; { $phrase }
-    .source = { $id } a une dépendance qui ne vient pas de crates.io ; { $phrase }
-    .allow-crate = donnez à `cohort` l'option `--allow-crate { $name }` ou { $option }
-    .refuse-crate = attendez un autre dépôt, ou donnez à `cohort` l'option { $option }
-    .awaiting = en attente de la correction manuelle : { $phrase }, puis lancez `{ $command }`
-    .fill-in = notez { $names } avec `{ $command }`
-    .waiting-points = vérifiez les points en attente pour { $names }
-    .disputed = en attente de la correction manuelle : des points sont en désaccord, erronés ou à redonner
-    .withheld = le rapport omet les vérifications cachées ; lancez `{ $command }` après { $time }
-    .no-owner = `{ $name }` ne correspond à personne dans la liste ; pour attribuer ce dépôt, nommez-le dans la colonne `upload` de la liste
-    .possible-owner = `{ $name }` est peut-être le travail de { $ids }, mais { $phrase } ; pour confirmer, nommez ce dépôt dans la colonne `upload` de la liste
-    .other-uploads = la liste nomme d'autres dépôts
-    .no-fit = aucun identifiant ni aucun nom ne correspond
-    .inexact = la correspondance n'est pas exacte, ou un numéro, un nom ou une adresse diffère
-    .several-fit = plusieurs étudiants ou équipes correspondent
-    .team-and-student = ce nom est celui d'une équipe et d'un étudiant
-    .no-team = ce nom d'équipe signifie l'absence d'équipe
-    .namesakes = le même nom figure avec des numéros ou des adresses différents
-    .suggested = pour confirmer les attributions proposées, vérifiez `{ $path }` et donnez ce fichier à `--roster`
-    .more-work = `{ $name }` est peut-être aussi un travail de { $id } ; si oui, nommez les deux dépôts dans la colonne `upload` d'une liste
-    .unknown-upload = le dépôt `{ $name }` n'existe pas ; corrigez la colonne `upload` de la liste
-    .unknown-columns = colonnes inconnues de la liste, ignorées : { $text } ; les colonnes connues sont { $names }
-    .unlisted = absent de la dernière liste, et conservé ; `--remove ID` retire un étudiant de la classe
-    .former-member = { $id } est absent de la dernière liste, mais compte encore dans l'équipe { $text }
-    .removed = { $id } a été retiré, mais figure dans le dernier téléchargement ou la dernière liste ; `--reinstate { $name }` annule ce retrait
-    .not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour corriger un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
-    .forgotten-assignment = aucun dépôt n'a d'exercice hors de `{ $name }`, mais d'autres, comme { $id }, comptent pour 0 ; pour ne corriger que ce devoir, ajoutez `--assignment { $text } --confirm`
-    .new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
-    .kept = `{ $file }` contenait vos modifications, qui sont maintenant dans `{ $copy }`
-    .no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
-    .no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
-    .late-in-lms = en retard d'après la plateforme, mais rien n'est déduit sans la colonne « rendu le »
-    .same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
-    .unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; corrigez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
-    .early-files = le travail a été enregistré après l'échéance, mais ses fichiers sont plus anciens ; s'il était à l'heure, accordez une prolongation dans Moodle
-    .moodle-late = Moodle signale des retards, mais rien n'est déduit : `rubrics/course.toml` ne fixe aucune échéance
-    .later-attempt = la tentative { $count } compte selon votre choix, bien que la tentative { $number } soit arrivée plus tard
-    .no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
-    .several-attempts = le dépôt contient plusieurs tentatives, de la plus ancienne à la plus récente : { $text }
-    .several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique la plus récente : { $text }
-    .other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été corrigées ; vérifiez qu'il ne s'agit pas du travail
-    .draft = déposé dans Moodle, mais non remis ; la note n'est exportée qu'avec `--export-anyway unsubmitted`
-    .later-draft = la dernière tentative est un brouillon ; la note du dernier dépôt remis n'est envoyée qu'avec `--export-anyway unsubmitted`
-    .reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
-    .lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
-    .unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
 
 ## Platform reports
 
