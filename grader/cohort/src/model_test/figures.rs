@@ -58,7 +58,7 @@ fn the_preview_the_terminal_and_the_page_agree_without_the_unmatched_upload() {
         "Mean</dt><dd>60.00<",
         "Passed</dt><dd>2<",
         "Excused</dt><dd>1<",
-        "not counted</dt><dd>1<",
+        "Unmatched uploads</dt><dd>1<",
         "<small>excused: Ill<",
         "<small>unmatched upload<",
         "<td></td><td>60.00</td>",
@@ -75,9 +75,10 @@ fn a_mark_that_lateness_brought_to_zero_is_listed() {
             due: Some(1),
             ..Policy::COURSE
         };
-        let late_policy = format!("floor = 0\ndeduct_from = '{source}'");
+        let late_policy = format!("points_per_day = 10\ndeduct_from = '{source}'");
         for (name, text) in rubric_files(policy) {
-            let text = text.replace("floor = 50", &late_policy);
+            let text = text.replace("percent_per_day = 10", &late_policy);
+            let text = text.replace("floor = 50", "floor = 0");
             fixture.write(&format!("rubrics/{name}"), &text);
         }
         let rubrics = fixture.path("rubrics");

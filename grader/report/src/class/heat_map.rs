@@ -15,7 +15,7 @@ use moulinette_score::scorecard::State;
 const PROVISIONAL: &str = "*";
 /// The signs that precede a capped and an adjusted mark.
 const CAPPED: &str = "▼";
-const ADJUSTED: &str = "±";
+const ADJUSTED: &str = "✎";
 /// The symbols that stand for an exercise without points, each with the message that explains it.
 const SYMBOLS: [(State, &str, &str); 4] = [
     (State::Missing, "–", "state-missing"),

@@ -120,14 +120,15 @@ fn students_without_a_mark_do_not_lower_the_mean() {
 
 #[test]
 fn capped_and_adjusted_marks_have_words_signs_and_a_key() {
-    let plain = with_verdict(Verdict::Passed, &[]);
+    let plain = with_verdict(Verdict::Failed, &[0]);
     let mut card = plain.clone();
     card.exercises[0].provisional = false;
+    card.exercises[0].checks[0].critical = true;
     card.exercises[0].cap = Some(CapScore {
         limit: Points::rounded(70.0),
         uncapped: Points::FULL,
         scaled: Points::rounded(70.0),
-        checks: Vec::new(),
+        checks: vec!["hidden/c0".parse().unwrap()],
     });
     card.adjustments.push(AppliedAdjustment {
         exercise: None,
@@ -140,19 +141,19 @@ fn capped_and_adjusted_marks_have_words_signs_and_a_key() {
     for (language, texts) in [
         (
             Language::English,
-            ["<small>capped, adjusted<", "▼ capped", "± adjusted"],
+            ["<small>capped, adjusted<", "▼ capped", "✎ adjusted"],
         ),
         (
             Language::French,
-            ["<small>plafonné, ajusté<", "▼ plafonné", "± ajusté"],
+            ["<small>plafonné, ajusté<", "▼ plafonné", "✎ ajusté"],
         ),
     ] {
         let html = locale::with(language, || section("students", &class));
-        for text in texts.into_iter().chain(["signs=\"▼\"", "signs=\"±\""]) {
+        for text in texts.into_iter().chain(["signs=\"▼\"", "signs=\"✎\""]) {
             assert_eq!(html.matches(text).count(), 1, "{text}: {html}");
         }
     }
-    assert!(!section("students", &[(1, Some(plain))]).contains(['▼', '±']));
+    assert!(!section("students", &[(1, Some(plain))]).contains(['▼', '✎']));
 }
 
 #[test]
