@@ -31,7 +31,7 @@ impl Update {
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
-        text += &format!("\nWith these marks, {figures}");
+        text += &format!("\n{figures}");
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
         }
