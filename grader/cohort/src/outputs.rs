@@ -1,6 +1,6 @@
 //! Writes everything that is derived from a recorded state.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::StudentId;
@@ -15,6 +15,7 @@ use moulinette_model::command_line;
 use moulinette_model::language::Language;
 use moulinette_model::locale;
 use moulinette_report::class::ClassPage;
+use moulinette_report::figures::Figures;
 
 pub(crate) mod grades;
 mod heading;
@@ -22,8 +23,8 @@ pub(crate) mod page;
 mod spreadsheet;
 pub(crate) mod sync_reports;
 
-const GRADES: &str = "grades.csv";
-const SPREADSHEET: &str = "grades.ods";
+pub(super) const GRADES: &str = "grades.csv";
+pub(super) const SPREADSHEET: &str = "grades.ods";
 pub(super) const PAGE: &str = "index.html";
 
 /// A class whose outputs are up to date.
@@ -32,6 +33,8 @@ pub struct Published<'a> {
     pub class: &'a Class,
     /// The lines of `grades.csv`.
     pub rows: Vec<Row<'a>>,
+    /// The figures that the class page shows.
+    pub figures: Figures,
     /// The things that need attention.
     pub attention: AttentionList<'a>,
 }
@@ -86,6 +89,7 @@ pub(super) fn publish<'a>(
     let attention = review::list(&scorer, &rows, &all_notes);
 
     // Write the files that describe the whole class.
+    let figures = class_page.figures.clone();
     let zone = &catalog.rules.time_zone;
     let grades = grades::render(&rows, &class.exercises(), zone)?;
     writer.write(GRADES, &grades)?;
@@ -109,30 +113,41 @@ pub(super) fn publish<'a>(
     Ok(Published {
         class,
         rows,
+        figures,
         attention,
     })
 }
 
-/// Replaces the scorecards, the reports and the lines of `grades.csv` of the students with these
-/// `ids`. The class page then lacks `page_lacks` changes.
-///
-/// Returns `false` if the outputs of the whole class must be written instead, because `grades.csv`
-/// was edited or lacks a line or a column.
-pub(super) fn publish_students(
-    class: &Class,
-    catalog: &Catalog,
-    ids: &BTreeSet<StudentId>,
-    page_lacks: usize,
-) -> Result<bool, CohortError> {
-    let old_grades = storage::read(&class.dir.join(GRADES))?.unwrap_or_default();
+/// The contents of the [`Class::grade_files`], by their names.
+pub(super) type GradeFiles = BTreeMap<&'static str, Vec<u8>>;
+
+/// Reads the [`Class::grade_files`]. Returns `None` if one of them is missing or was edited.
+pub(super) fn read_unedited_grades(class: &Class) -> io::Result<Option<GradeFiles>> {
     let ledger = Ledger::read(&class.dir);
+
+    let mut files = GradeFiles::new();
     for file in class.grade_files() {
         let bytes = storage::read(&class.dir.join(file))?.unwrap_or_default();
         if !ledger.is_unedited(file, &storage::digest(&bytes)) {
-            return Ok(false);
+            return Ok(None);
         }
+        files.insert(file, bytes);
     }
+    Ok(Some(files))
+}
 
+/// Replaces the scorecards and the reports of the students with these `ids`, and writes
+/// `old_grades` with their new lines. The class page then lacks `page_lacks` changes.
+///
+/// Returns `false` if the outputs of the whole class must be written instead, because `old_grades`
+/// lacks a line or a column.
+pub(super) fn publish_students(
+    class: &Class,
+    catalog: &Catalog,
+    old_grades: &GradeFiles,
+    ids: &BTreeSet<StudentId>,
+    page_lacks: usize,
+) -> Result<bool, CohortError> {
     let mut students = Vec::from_iter(&class.state.students);
     students.retain(|student| ids.contains(&student.id));
     let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
@@ -153,12 +168,11 @@ pub(super) fn publish_students(
 
     let zone = &catalog.rules.time_zone;
     let new_lines = grades::render(&rows, &class.exercises(), zone)?;
-    let Some(new_grades) = grades::replace_lines(&old_grades, &new_lines) else {
+    let Some(new_grades) = grades::replace_lines(&old_grades[GRADES], &new_lines) else {
         return Ok(false);
     };
-    if class.grade_files().contains(&SPREADSHEET) {
-        let old = storage::read(&class.dir.join(SPREADSHEET))?.unwrap_or_default();
-        let replace = || spreadsheet::replace_lines(&old, &rows, &class.exercises(), zone);
+    if let Some(old) = old_grades.get(SPREADSHEET) {
+        let replace = || spreadsheet::replace_lines(old, &rows, &class.exercises(), zone);
         let Some(new) = locale::with(class.state.language, replace) else {
             return Ok(false);
         };
@@ -240,10 +254,7 @@ fn write_student<'a>(
     student: &'a Student,
 ) -> Result<Entry<'a>, CohortError> {
     let class = scorer.class;
-    let mut entry = review::score(scorer, student)?;
-    if entry.row.status == Status::Awaiting {
-        entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
-    }
+    let entry = review::score(scorer, student)?;
 
     if let Some(card) = &entry.card {
         let json = serde_json::to_vec(card).map_err(io::Error::from)?;

@@ -62,6 +62,9 @@ pub(super) enum Refusal {
     /// The student has no mark, for the reason in `grades.csv`.
     #[error("{reason}")]
     NoMark { reason: String },
+    /// A doubt holds the student's mark.
+    #[error("{reason}; the mark is held")]
+    Held { reason: String },
     /// The student is absent, and may still hand in work.
     #[error(
         "no upload; an absentee gets 0 after the late period, or with `--accept absent` of `rescore`"
@@ -422,11 +425,11 @@ pub(super) fn choose_row<'a>(
 
 /// Returns the refusal for a student who has no mark.
 pub(super) fn describe_lack_of_mark(row: &Row<'_>) -> Refusal {
-    let reason = match row.status {
-        Status::Held => format!("held: {}", row.reason),
-        _ => row.reason.to_string(),
-    };
-    Refusal::NoMark { reason }
+    let reason = row.reason.to_string();
+    match row.status {
+        Status::Held => Refusal::Held { reason },
+        _ => Refusal::NoMark { reason },
+    }
 }
 
 /// Fails unless the absentee of `row` gets a 0 at `now`. `line` is that student in the LMS's file,

@@ -274,7 +274,7 @@ impl Sequence {
     fn compare(&mut self) {
         let new = self.desk.build_anew(&self.lms, self.plan);
 
-        for student in STUDENTS {
+        for (index, student) in STUDENTS.into_iter().enumerate() {
             let id = StudentId::new(student);
             let outcome = self.outcome(student).clone();
             let expected = &new.state.marks[&id];
@@ -289,12 +289,16 @@ impl Sequence {
                 self.count("listed marks that differ");
             }
 
-            if self.is_calm {
+            let has_dropped_work = self.plan.has_beta && self.lms.has_dropped_exercise(index);
+            if self.is_calm && !has_dropped_work {
                 self.count("calm students");
 
                 if is_listed {
                     self.count(LISTED);
-                    eprintln!("{}: {student} is listed", self.log[0]);
+                    eprintln!(
+                        "{}: {student} is listed: {:?}",
+                        self.log[0], outcome.concerns
+                    );
                 }
             }
         }

@@ -117,6 +117,15 @@ impl Site {
         update.finish(&catalog, "cohort", |_| Ok(())).map(drop)
     }
 
+    /// Applies the marks, and accepts the `remarks` that the class then has.
+    fn accept(&self, remarks: &str) {
+        let mut update = Update::begin(&self.fixture.path("class"), || {}).unwrap();
+        let catalog = fixture::read_catalog(&self.course);
+        update.prepare(&self.course, &catalog).unwrap();
+        update.accept(&remarks.parse().unwrap(), &catalog).unwrap();
+        update.finish(&catalog, "rescore", |_| Ok(())).unwrap();
+    }
+
     /// Applies the marks, and returns that of each student.
     fn rescore(&self) -> Vec<String> {
         self.run(&[], false).unwrap();
@@ -415,8 +424,11 @@ fn old_comment_beside_new_points_waits_alone() {
     let site = resubmitted();
     site.save("bob", "3", "ada", points(17));
 
-    assert_eq!(site.rescore()[0], "ada 97.00");
+    assert_eq!(site.rescore()[0], "ada ");
     assert!(site.attention().contains("so its comments wait"));
+
+    site.accept("decision");
+    assert_eq!(site.rescore()[0], "ada 97.00");
     assert!(!site.report().contains("s words"));
 }
 
@@ -430,5 +442,6 @@ fn waiting_points_hold_back_the_mark_for_an_exercise_that_is_missing_now() {
     assert_eq!(site.fixture.grades()[0], "ada ");
 
     site.save("bob", "2", "ada", points(0));
+    site.accept("unread");
     assert_eq!(site.rescore()[0], "ada 0.00");
 }

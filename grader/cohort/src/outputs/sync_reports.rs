@@ -199,9 +199,10 @@ impl<'a> Reports<'a> {
     }
 
     /// Returns the HTML of the student's final report, or `None` if the student has no scorecard.
+    /// A doubt does not withdraw the report on a grade that was sent before.
     pub fn render_final(&self, student: &'a Student) -> Result<Option<String>, CohortError> {
         let rules = &self.scorer.catalog.rules;
-        let card = review::score(&self.scorer, student)?.card;
+        let card = self.scorer.mark(student)?.card;
         Ok(card.map(|card| self.scorer.class.render_report(&card, &[student], rules)))
     }
 

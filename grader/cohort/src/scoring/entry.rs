@@ -19,6 +19,7 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
+use moulinette_report::figures::Standing;
 use moulinette_score::scorecard::{Scorecard, State};
 
 mod parallel;
@@ -111,9 +112,11 @@ impl<'a> Row<'a> {
 
     /// Returns the student's line with the status and the mark that the class has recorded in
     /// `outcome`, under these `rules`. The other cells are empty.
+    ///
+    /// The line is for comparing with a grade that was sent earlier, so a held mark counts too.
     pub(crate) fn recorded(student: &'a Student, outcome: &Outcome, rules: &CourseRules) -> Self {
         Self {
-            mark: outcome.marks.overall,
+            mark: outcome.marks.overall.or(outcome.held_mark),
             scale: rules.scale,
             pass_mark: rules.scale.threshold(rules.pass_mark),
             ..Self::unmarked(student, outcome.status, Message::default())
@@ -125,6 +128,21 @@ impl<'a> Row<'a> {
         let mut kinds = Vec::from_iter(self.attention.iter().map(|item| item.concern.to_string()));
         kinds.dedup();
         kinds.join(" ")
+    }
+
+    /// Returns what this line contributes to the figures of the class.
+    pub(crate) fn standing(&self) -> Standing {
+        if self.student.is_unmatched_author {
+            return Standing::Unmatched;
+        }
+
+        let passed = self.passed;
+        match (self.mark, self.automatic_part) {
+            (Some(mark), _) => Standing::Marked { mark, passed },
+            (None, Some(automatic_part)) => Standing::Awaiting(automatic_part),
+            (None, None) if self.status == Status::Excused => Standing::Excused,
+            (None, None) => Standing::Unmarked,
+        }
     }
 
     /// Returns whether this student's work got no mark because of an unsolved problem, which makes
@@ -170,6 +188,7 @@ impl<'a> Entry<'a> {
             concerns,
             status: row.status,
             marks,
+            held_mark: row.held_mark,
             attempt: row.attempt,
             attempts: row.student.attempts.len(),
             upload: upload_key,

@@ -18,6 +18,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 mod absence;
 mod attempt;
 mod holds;
+mod lateness;
 mod missing_attempts;
 mod time;
 mod unread;
@@ -85,6 +86,7 @@ pub(crate) fn collect(
         items.extend(card.exercises.iter().filter_map(review_refusal));
         items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(card.exercises.iter().filter_map(review_compilation));
+        items.extend(lateness::review(row, card));
         items.extend(ask_about_crates(card));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {

@@ -168,7 +168,7 @@ fn removed_upload_is_held_back_until_the_next_upload() {
                 printed.contains("no grade: the upload was removed"),
                 "{printed}"
             );
-            assert_eq!(fixture.column("attention"), ["conflict"]);
+            assert_eq!(fixture.column("attention"), ["held conflict"]);
             assert_eq!(fixture.gradebook(), [None]);
         }
 

@@ -162,10 +162,7 @@ fn upload_that_cannot_be_graded_gets_a_report_that_says_why() {
         fixture.report(14, 0)
     );
     assert!(fixture.report(15, 0).contains("in no group"));
-    assert_eq!(
-        fixture.settled_marks(),
-        [Some(0.0), Some(0.0), None, Some(0.0), None]
-    );
+    assert_eq!(fixture.settled_marks(), [None, None, None, Some(0.0), None]);
 }
 
 #[test]
@@ -355,7 +352,7 @@ fn unapplied_edits_survive_and_stay_with_the_work_that_they_were_made_for() {
     fixture.rescore();
     assert_eq!(
         [fixture.column("mark"), fixture.column("attention")],
-        [["20.00"], ["decision"]]
+        [[""], ["held decision"]]
     );
 }
 

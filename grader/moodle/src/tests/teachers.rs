@@ -194,5 +194,5 @@ fn reset_of_the_course_is_a_conflict() {
 
     fixture.moodle.site().reset();
     fixture.sync();
-    assert_eq!(fixture.column("attention"), ["conflict"]);
+    assert_eq!(fixture.column("attention"), ["held conflict"]);
 }

@@ -105,7 +105,7 @@ fn numbered_decisions_do_not_follow_a_student_to_another_team() {
     scene.upload(&[]);
     assert_eq!(
         scene.summary(),
-        ["graded decision", "graded", "graded decision", "graded"]
+        ["held decision", "graded", "held decision", "graded"]
     );
 }
 
@@ -191,7 +191,7 @@ fn later_work_on_an_added_exercise_is_another_attempt() {
         class.run(extended, &download(beta, false), true).unwrap();
         let outcomes = Vec::from_iter(class.state.marks.values());
         assert_eq!((outcomes[0].attempt, outcomes[0].attempts), (Some(2), 2));
-        assert!(outcomes[0].concerns.contains(&Concern::Time));
+        assert!(outcomes[0].concerns.contains(&Concern::Undated));
         assert_eq!(outcomes[2].attempts, 1);
     }
 }
@@ -241,7 +241,7 @@ fn changed_answer_makes_points_and_adjustments_wait_until_they_are_confirmed() {
 
         scene.mark(&["11"]);
         scene.rescore().unwrap();
-        assert_eq!(scene.summary()[..2], ["graded", "graded decision"]);
+        assert_eq!(scene.summary()[..2], ["graded", "held decision"]);
 
         scene.adjust(&adjustment(", attempt = 2"));
         scene.rescore().unwrap();

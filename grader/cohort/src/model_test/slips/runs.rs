@@ -7,7 +7,7 @@ use super::super::fixture::{self, Fixture};
 use crate::{Class, CohortError, Completion, Input, Record, Remarks, Roster, RosterFiles};
 use crate::{Settings, Update};
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, read_rules};
+use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{ExerciseRun, Grading};
 use moulinette_model::run_results::RunResults;
 use moulinette_score::testing::session;
@@ -76,11 +76,11 @@ impl Directory {
     }
 
     fn catalog(&self, assignment: Option<&str>) -> Catalog {
-        let rules = read_rules(&self.course).unwrap();
-        let selected = assignment.map(|name| rules.assignment(name).unwrap());
-        let exercises = selected.map_or(&[][..], |it| &it.exercises);
-
-        let mut catalog = Catalog::read(&self.course, exercises).unwrap();
+        let mut catalog = Catalog::clone(&fixture::read_catalog(&self.course));
+        if let Some(name) = assignment {
+            let exercises = catalog.rules.assignment(name).unwrap().exercises.clone();
+            catalog.packages.retain(|id, _| exercises.contains(id));
+        }
         catalog.rules.selected_assignment = assignment.map(str::to_owned);
         catalog
     }

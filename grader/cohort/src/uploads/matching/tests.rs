@@ -346,3 +346,13 @@ fn separate_uploads_of_a_team_keep_their_authors_times() {
         );
     }
 }
+
+#[test]
+fn one_number_with_two_names_is_a_doubt_about_both() {
+    let entries = ["Ada Example_7", "Ada Sample_7", "Bob Example_8"];
+    let uploads = entries.map(|entry| upload(Platform::Moodle, entry));
+
+    let students = students(&uploads, None);
+    let doubts = Vec::from_iter(students.iter().map(|it| it.has_concern(Concern::Identity)));
+    assert_eq!(doubts, [true, true, false]);
+}

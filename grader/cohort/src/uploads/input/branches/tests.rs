@@ -3,9 +3,11 @@ use std::cell::Cell;
 use tempfile::TempDir;
 
 use super::*;
+use crate::model_test::slips::runs::course;
+use moulinette_course::catalog::Catalog;
 use moulinette_score::testing::exercise_id;
 
-/// An upload with a repository, whose branch `main` has the starters of `ex00` and `ex01`.
+/// An upload with a repository, whose branch `main` has the starters of `alpha` and `gamma`.
 struct Upload {
     folder: TempDir,
     commits: Cell<u32>,
@@ -18,8 +20,8 @@ impl Upload {
             commits: Cell::new(0),
         };
         upload.git("init -b main");
-        upload.commit("ex00/src/lib.rs", "starter");
-        upload.commit("ex01/src/lib.rs", "starter");
+        upload.commit("alpha/src/lib.rs", "starter");
+        upload.commit("gamma/src/lib.rs", "starter");
         upload
     }
 
@@ -59,9 +61,8 @@ impl Upload {
     /// Returns the exercises with newer work, if the upload is the folder `inner`.
     fn list_newer(&self, inner: &str) -> Vec<String> {
         let upload = self.folder.path().join(inner);
-        let course = crate::model_test::fixture::course(&["ex00", "ex02"], &[]);
-        let catalog = moulinette_course::catalog::Catalog::read(&course, &[]).unwrap();
-        let mut folders = BTreeMap::from([(exercise_id("ex00"), "ex00".to_owned())]);
+        let catalog = Catalog::read(&course(""), &[]).unwrap();
+        let mut folders = BTreeMap::from([(exercise_id("alpha"), "alpha".to_owned())]);
         folders.retain(|_, folder| upload.join(folder).exists());
 
         let newer = find_newer(&upload, &catalog.exercises(), &folders).unwrap();
@@ -72,10 +73,10 @@ impl Upload {
 #[test]
 fn only_newer_code_of_a_graded_exercise_counts() {
     for (file, expected) in [
-        ("ex00/src/lib.rs", &["ex00"][..]),
-        ("ex02/src/lib.rs", &["ex02"]),
-        ("ex01/src/lib.rs", &[]),
-        ("ex00/README.md", &[]),
+        ("alpha/src/lib.rs", &["alpha"][..]),
+        ("beta/src/lib.rs", &["beta"]),
+        ("gamma/src/lib.rs", &[]),
+        ("alpha/README.md", &[]),
     ] {
         let upload = Upload::new();
         upload.commit_on_branch(file);
@@ -89,13 +90,13 @@ fn only_newer_code_of_a_graded_exercise_counts() {
 fn a_branch_that_is_merged_squashed_abandoned_or_passed_over_does_not_count() {
     let steps: [fn(&Upload); 4] = [
         |upload| upload.git("merge week-1"),
-        |upload| upload.commit("ex00/src/lib.rs", "work"),
-        |upload| upload.commit("ex00/src/lib.rs", "better work"),
+        |upload| upload.commit("alpha/src/lib.rs", "work"),
+        |upload| upload.commit("alpha/src/lib.rs", "better work"),
         |upload| upload.git("checkout --detach main"),
     ];
     for (index, step) in steps.into_iter().enumerate() {
         let upload = Upload::new();
-        upload.commit_on_branch("ex00/src/lib.rs");
+        upload.commit_on_branch("alpha/src/lib.rs");
         step(&upload);
 
         assert_eq!(upload.list_newer(""), [""; 0], "step {index}");
@@ -105,22 +106,22 @@ fn a_branch_that_is_merged_squashed_abandoned_or_passed_over_does_not_count() {
 #[test]
 fn a_clone_has_the_branches_of_its_origin() {
     let upload = Upload::new();
-    upload.commit_on_branch("ex00/src/lib.rs");
+    upload.commit_on_branch("alpha/src/lib.rs");
     upload.git("clone . clone");
     upload.git("clone --bare . wrapped/bare.git");
     upload.git("symbolic-ref HEAD refs/heads/master");
     upload.git("clone . unborn");
 
     for inner in ["clone", "wrapped", "unborn"] {
-        assert_eq!(upload.list_newer(inner), ["ex00"], "{inner}");
+        assert_eq!(upload.list_newer(inner), ["alpha"], "{inner}");
     }
 }
 
 #[test]
 fn the_settings_of_the_repository_are_not_read() {
     let upload = Upload::new();
-    upload.commit_on_branch("ex00/src/lib.rs");
+    upload.commit_on_branch("alpha/src/lib.rs");
     fs::write(upload.folder.path().join(".git/config"), "[no setting").unwrap();
 
-    assert_eq!(upload.list_newer(""), ["ex00"]);
+    assert_eq!(upload.list_newer(""), ["alpha"]);
 }
