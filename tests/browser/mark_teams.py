@@ -34,7 +34,7 @@ class TwoExercises(mark.PageTest):
         self.saved(page)
         page.reload()
         expect(page.locator(".line.commented")).to_have_count(1)
-        expect(page.locator(".criterion").first).to_contain_text("scaled to 16.67 of 100")
+        expect(page.locator(".criterion").first).to_contain_text("scaled to 16.67 points")
 
         page.set_viewport_size({"width": 800, "height": 720})
         expect(page.locator("#students")).to_be_in_viewport()

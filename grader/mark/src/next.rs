@@ -66,18 +66,21 @@ impl Search {
     }
 
     /// Returns whether the student or team with `key` needs a marker. In a class without manual
-    /// criteria, markers only comment, so every student does.
+    /// criteria, markers only comment, so every student does who is not excused.
     fn needs_marking(
         &self,
         marking: &Marking,
         keys: &Keys,
         key: &str,
     ) -> Result<bool, CohortError> {
-        if marking.criteria().is_empty() {
-            return Ok(true);
-        }
-
         for member in keys.members(key)? {
+            if marking.is_excused(member) {
+                continue;
+            }
+            if marking.criteria().is_empty() {
+                return Ok(true);
+            }
+
             let marks = marking.marks(member)?;
             if !marks.earlier.is_empty() {
                 return Ok(true);

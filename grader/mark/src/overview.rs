@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::roster;
 use moulinette_cohort::decisions::marking::{Marking, Stage};
-use moulinette_cohort::{CohortError, Concern, Status};
+use moulinette_cohort::{CohortError, Concern};
 
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
 pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, CohortError> {
@@ -14,7 +14,6 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
     let lms_conflicts = marking.class().list_lms_conflicts(marking.rules())?;
 
     let mut uploaders = BTreeSet::new();
-    let mut unexcused = BTreeSet::new();
     let mut reasons_by_key: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for progress in &overview {
         let Some(outcome) = marking.class().state.marks.get(&progress.student) else {
@@ -23,9 +22,6 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
         let key = roster::key_of(progress);
         if outcome.attempts > 0 {
             uploaders.insert(key.clone());
-        }
-        if outcome.status != Status::Excused {
-            unexcused.insert(key.clone());
         }
 
         let reasons = reasons_by_key.entry(key).or_default();
@@ -47,7 +43,7 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
         let lacks_marks = has_stage(Stage::Unmarked)
             || has_stage(Stage::Outdated)
             || entry.has_marks_on_other_work;
-        if lacks_marks && unexcused.contains(&entry.key) {
+        if lacks_marks {
             unmarked += 1;
         }
 

@@ -33,6 +33,8 @@ pub(crate) struct Entry {
     pub(crate) name: Option<String>,
     #[serde(rename = "has_earlier")]
     pub(crate) has_marks_on_other_work: bool,
+    /// Whether the student, or every member of the team, is excused.
+    pub(crate) is_excused: bool,
     pub(crate) criteria: BTreeMap<String, Stage>,
 }
 
@@ -40,7 +42,11 @@ impl Keys {
     pub(crate) fn new(overview: &[Progress]) -> Self {
         let mut keys_by_id = HashMap::new();
         let mut members_by_key: HashMap<String, Vec<String>> = HashMap::new();
-        for progress in overview {
+
+        // The first member stands for a team, so a member who is excused comes last.
+        let mut students = Vec::from_iter(overview);
+        students.sort_by_key(|progress| progress.is_excused);
+        for progress in students {
             let id = progress.student.to_string();
             let key = key_of(progress);
 
@@ -103,7 +109,7 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
     }
 
     let mut entries = Vec::new();
-    for (key, members) in members_by_key {
+    for (key, mut members) in members_by_key {
         let first = &members[0];
         let names = Vec::from_iter(members.iter().map(|member| member.name.as_str())).join(", ");
         let (kind, name) = match first.team.as_str() {
@@ -111,11 +117,13 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
             team => ("Team", format!("{team}: {names}")),
         };
 
+        members.retain(|member| !member.is_excused);
         entries.push(Entry {
             alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
             key,
             name: (!hides_names).then(|| escape::line(&name)),
             has_marks_on_other_work: members.iter().any(|member| member.has_earlier),
+            is_excused: members.is_empty(),
             criteria: combine_stages(&members),
         });
     }

@@ -383,8 +383,7 @@ impl OpenClass {
         }
 
         let deductions = self.marking.deductions()?;
-        let criteria = self.marking.criteria();
-        let mut review = views::review(key, self.version, &marks, &deductions, criteria);
+        let mut review = views::review(key, self.version, &marks, &deductions, &self.marking);
         review["is_replaced"] = is_replaced.into();
         Ok(review)
     }

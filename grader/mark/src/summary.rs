@@ -20,9 +20,9 @@ pub(crate) fn statements(marking: &Marking) -> Value {
 /// personal, so assistants do not get it.
 pub(crate) fn mark_so_far(mut mark: MarkSoFar, role: Role) -> Value {
     if let MarkSoFar::Scored(score) = &mut mark {
-        for adjustment in &mut score.adjustments {
-            adjustment.reason = match role {
-                Role::Instructor => escape::line(&adjustment.reason),
+        for reason in score.reasons_mut() {
+            *reason = match role {
+                Role::Instructor => escape::line(reason),
                 Role::Assistant => String::new(),
             };
         }

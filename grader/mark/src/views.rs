@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use moulinette_cohort::decisions::marking::{
-    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, ManualCriterion, Marks, Work,
+    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marking, Marks, Work,
 };
 use moulinette_report::{escape, markup, results};
 use moulinette_score::scorecard::Scorecard;
@@ -42,14 +42,10 @@ fn exercise(files: &ExerciseFiles, card: Option<&Scorecard>) -> Value {
         .zip(score)
         .map(|(card, score)| results::render(card, score).into_string());
 
-    let criteria = score.iter().flat_map(|score| &score.criteria);
-    let scaled_maxima = BTreeMap::from_iter(criteria.map(|it| (&it.id, it.points.possible)));
-
     json!({
         "id": files.exercise,
         "title": score.map_or(files.exercise.as_str(), |score| score.title.as_str()),
         "results": results,
-        "scaled_maxima": scaled_maxima,
         "contents": select_files(files, false),
     })
 }
@@ -105,7 +101,7 @@ pub(crate) fn review(
     version: u64,
     members: &[Marks],
     deductions: &[Deduction],
-    criteria: &[ManualCriterion],
+    marking: &Marking,
 ) -> Value {
     let mut marks = combine(members);
 
@@ -124,7 +120,12 @@ pub(crate) fn review(
         texts.push(&deduction.text);
         texts.extend(deduction.note.as_deref());
     }
-    texts.extend(criteria.iter().filter_map(|it| it.note.as_deref()));
+    texts.extend(
+        marking
+            .criteria()
+            .iter()
+            .filter_map(|it| it.note.as_deref()),
+    );
 
     let mut html = BTreeMap::new();
     for text in texts {
@@ -136,6 +137,7 @@ pub(crate) fn review(
         "version": version,
         "marks": marks,
         "deductions": deductions,
+        "reported": marking.convert_for_report(&marks, deductions),
         "html": html,
     })
 }

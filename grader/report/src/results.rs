@@ -8,7 +8,8 @@ use super::{escape, view};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// Renders the automatic results of an exercise for the marking page: its outcome, lost points,
-/// compiler errors, failed checks and findings.
+/// compiler errors, failed checks and findings. `card` must have been converted
+/// [for display](Scorecard::for_display).
 ///
 /// The HTML has no inline style, which the marking page forbids. A link to a line of code is a
 /// button with the attributes `data-file` and `data-line`.

@@ -168,6 +168,25 @@ pub(crate) fn select(
     student: &Student,
     number: Option<usize>,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
+    let selection = sort_out(class, decisions, student, number)?;
+    Ok((selection.applied, selection.attention))
+}
+
+/// The adjustments of one student, as they stand for one attempt.
+pub(crate) struct Selection {
+    applied: Vec<Adjustment>,
+    /// The adjustments that were made for other work, and about which the instructor must decide.
+    pub(crate) lapsed: Vec<Adjustment>,
+    attention: Vec<Attention>,
+}
+
+/// Works like [`select`], and also returns the adjustments that have lapsed.
+pub(crate) fn sort_out(
+    class: &Class,
+    decisions: &Decisions,
+    student: &Student,
+    number: Option<usize>,
+) -> Result<Selection, CohortError> {
     let state = &class.state;
 
     // An absentee may have an upload that the instructor has not accepted.
@@ -185,6 +204,7 @@ pub(crate) fn select(
 
     let mut comparer = WorkComparer::new(class);
     let mut applied = Vec::new();
+    let mut lapsed = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
         // The adjustment applies if the given attempt has the same text files as one of these
         // versions.
@@ -211,16 +231,24 @@ pub(crate) fn select(
             let has_successor = adjustments_of(student, decisions)
                 .iter()
                 .any(|other| other.attempt == number && describe(other) == describe(adjustment));
-            if would_end && !has_successor {
-                attention.push(report_other_attempt(&description, named, counted));
+            if !would_end || has_successor {
+                continue;
             }
+            attention.push(report_other_attempt(&description, named, counted));
+        } else {
+            continue;
         }
+        lapsed.push(adjustment.clone());
     }
 
     if let Some(grade) = state.teachers_grades.get(&student.id) {
         attention.push(grade.apply(class, decisions, student, &mut applied)?);
     }
-    Ok((applied, attention))
+    Ok(Selection {
+        applied,
+        lapsed,
+        attention,
+    })
 }
 
 /// Returns whether an adjustment sets the student's whole mark, and applies to their attempt with

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use moulinette_course::catalog::Catalog;
+use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::PreparedDeduction;
@@ -21,6 +22,9 @@ pub struct ManualCriterion {
     pub(crate) title: String,
     /// The most points that the criterion can earn, as written in the rubric.
     pub(crate) maximum: Points,
+    /// The same maximum, out of the exercise's 100 points.
+    #[serde(skip)]
+    scaled_maximum: Exact,
     /// The rubric's advice for markers, in Markdown.
     pub note: Option<String>,
     /// The deductions that the rubric prepares.
@@ -43,11 +47,26 @@ impl ManualCriterion {
                     id: criterion.id.clone(),
                     title: criterion.title.default_wording().to_owned(),
                     maximum: criterion.points,
+                    scaled_maximum: criterion.max_points(),
                     note: criterion.note.clone(),
                     deductions: criterion.deductions.clone(),
                 });
             }
         }
         criteria
+    }
+
+    /// Converts `points` that a marker gives to points out of the exercise's 100, as a scorecard
+    /// has them.
+    pub(crate) fn scale_earned(&self, points: Points) -> Points {
+        let share = Exact::from(points).over(&self.maximum.into());
+        share.times(&self.scaled_maximum).round()
+    }
+
+    /// Converts the `points` of a deduction to points out of the exercise's 100, as the comments of
+    /// a scorecard have them.
+    pub(crate) fn scale_cost(&self, points: Points) -> Points {
+        let share = points.number() / self.maximum.number();
+        Points::rounded(share * self.scaled_maximum.round().number())
     }
 }

@@ -15,10 +15,11 @@
 //! | Fill in the scorecard, and report the marks that wait | `scoring`, `waiting` |
 //! | Announce changes, and notice lost marks | `changes` |
 //! | Show a student's files, and what a resubmission changed | `work`, `earlier`, `lines` |
+//! | Show the points as the report will have them | `reported` |
 //! | Save an edit from the marking page | `edit`, `deduction_edit`, `validation` |
 //! | Record which student each marker has open | `presence` |
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::adjustments;
 use crate::class::marker_files::MarkerFiles;
@@ -26,7 +27,7 @@ use crate::class::materials::Materials;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::disk::storage;
 use crate::uploads::matching::spellings::is_placeholder;
-use crate::{Class, CohortError, Student};
+use crate::{Class, CohortError, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -41,6 +42,7 @@ mod file_times;
 mod lines;
 mod links;
 mod presence;
+mod reported;
 mod scoring;
 mod standing;
 mod store;
@@ -61,6 +63,7 @@ pub use links::Links;
 pub use moulinette_model::comment::Place;
 pub use moulinette_report::notes::{Note, NoteKind};
 pub use presence::{MarkersByStudent, Presence, RequestNumber};
+pub use reported::Reported;
 pub(crate) use standing::Standing;
 pub(crate) use store::Store;
 pub use views::{
@@ -76,6 +79,8 @@ pub struct Marking {
     pub(crate) catalog: Catalog,
     criteria: Vec<ManualCriterion>,
     pub(crate) materials: Materials,
+    /// The IDs of the students who are excused.
+    excused: BTreeSet<String>,
     /// The times that the class's files had before the class was read.
     file_times: FileTimes,
 }
@@ -106,6 +111,7 @@ impl Marking {
 
         Ok(Self {
             criteria: ManualCriterion::list(&catalog),
+            excused: list_excused(&class, &catalog),
             class,
             catalog,
             materials,
@@ -136,6 +142,11 @@ impl Marking {
     /// Returns the criteria that are marked by hand.
     pub fn criteria(&self) -> &[ManualCriterion] {
         &self.criteria
+    }
+
+    /// Returns whether the student with this ID is excused, and so needs no marks.
+    pub fn is_excused(&self, student: &str) -> bool {
+        self.excused.contains(student)
     }
 
     /// Reads the deductions. Those of the rubrics come first, and the others follow in the order of
@@ -171,6 +182,7 @@ impl Marking {
                 team: team_of(student),
                 criteria: stages,
                 has_earlier,
+                is_excused: self.is_excused(student.id.as_str()),
             });
         }
         Ok(overview)
@@ -261,6 +273,18 @@ impl Marking {
             name: name.to_owned(),
         })
     }
+}
+
+/// Returns the IDs of the students whom `adjustments.toml` excuses. While that file has a mistake,
+/// these are the students who were excused in the last run.
+fn list_excused(class: &Class, catalog: &Catalog) -> BTreeSet<String> {
+    if let Ok(decisions) = adjustments::parse(class, catalog.rules.scale) {
+        return decisions.excused.into_keys().collect();
+    }
+
+    let outcomes = class.state.marks.iter();
+    let excused = outcomes.filter(|(_, outcome)| outcome.status == Status::Excused);
+    excused.map(|(id, _)| id.to_string()).collect()
 }
 
 /// Returns whether the upload that counts for `student` may have files for `exercise`.

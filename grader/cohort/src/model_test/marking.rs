@@ -14,6 +14,7 @@ use moulinette_score::testing::exercise_id;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 
 mod deductions;
+mod page;
 
 const CODE: &str = "fn one() {}\nfn two() {}\n";
 /// Stands in place of the code for an upload that lacks the exercise.

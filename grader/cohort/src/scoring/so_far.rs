@@ -6,13 +6,15 @@ use super::entry::Scorer;
 use crate::class::marker_files::MarkerFiles;
 use crate::decisions::marking::Marking;
 use crate::{Class, CohortError, Status, Student};
-use moulinette_model::adjustment::AppliedAdjustment;
+use moulinette_model::adjustment::{Adjustment, AppliedAdjustment, Change};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
+use moulinette_model::rules::DeductFrom;
 use moulinette_model::scale::Scale;
-use moulinette_score::scorecard::Scorecard;
+use moulinette_score::scorecard::{LateDeduction, Scorecard};
 
 mod adjust;
+mod effect;
 
 pub use adjust::AdjustmentEdit;
 
@@ -44,14 +46,58 @@ pub struct ScoreSoFar {
     /// Whether the student gets no mark until markers give or settle some points.
     is_awaiting: bool,
     exercises: Vec<ExerciseSoFar>,
+    /// Whether the course deducts late points from the overall mark, and so only after the
+    /// adjustments of exercises.
+    deducts_from_mark: bool,
+    /// The late points that the overall mark loses.
+    late_deduction: Option<LateDeduction>,
     /// The adjustments that the mark includes.
-    pub adjustments: Vec<AppliedAdjustment>,
+    adjustments: Vec<AppliedAdjustment>,
+    /// The adjustments that were made for earlier work. The student has no mark until the
+    /// instructor decides about them.
+    lapsed: Vec<LapsedAdjustment>,
+}
+
+impl ScoreSoFar {
+    /// Returns the reasons of all adjustments, whether they apply or have lapsed.
+    pub fn reasons_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let applied = self.adjustments.iter_mut().map(|it| &mut it.reason);
+        let lapsed = self.lapsed.iter_mut().map(|it| &mut it.reason);
+        applied.chain(lapsed)
+    }
 }
 
 #[derive(Debug, Clone, Serialize)]
+struct LapsedAdjustment {
+    /// The exercise, or `None` for the overall mark.
+    exercise: Option<ExerciseId>,
+    /// The operation on the mark: `+`, `−` or `=`.
+    operator: char,
+    points: Points,
+    reason: String,
+}
+
+impl From<Adjustment> for LapsedAdjustment {
+    fn from(adjustment: Adjustment) -> Self {
+        let (operator, points) = match adjustment.change {
+            Change::Add(points) => ('+', points),
+            Change::Subtract(points) => ('−', points),
+            Change::Set(mark) => ('=', mark),
+        };
+        Self {
+            exercise: adjustment.exercise,
+            operator,
+            points,
+            reason: adjustment.reason,
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 struct ExerciseSoFar {
     id: ExerciseId,
     mark: Points,
+    mark_at_most: Points,
     days_late: u32,
 }
 
@@ -94,8 +140,11 @@ impl Marking {
             mark,
             mark_at_most,
             is_awaiting: bounds.is_awaiting,
-            exercises: list_exercises(&bounds.lower),
+            exercises: list_exercises(&bounds.lower, &bounds.upper),
+            deducts_from_mark: self.catalog.rules.late.deduct_from == DeductFrom::Mark,
+            late_deduction: bounds.lower.late_deduction,
             adjustments: bounds.lower.adjustments,
+            lapsed: bounds.lapsed.into_iter().map(Into::into).collect(),
         }))
     }
 
@@ -109,12 +158,15 @@ impl Marking {
     }
 }
 
-fn list_exercises(card: &Scorecard) -> Vec<ExerciseSoFar> {
+/// Lists the exercises of a student whose mark lies between the scorecards `lower` and `upper`.
+fn list_exercises(lower: &Scorecard, upper: &Scorecard) -> Vec<ExerciseSoFar> {
     let mut exercises = Vec::new();
-    for exercise in &card.exercises {
+    for (exercise, at_best) in lower.exercises.iter().zip(&upper.exercises) {
+        let (best_mark, best_bound) = upper.marks_of(at_best);
         exercises.push(ExerciseSoFar {
             id: exercise.id.clone(),
-            mark: card.scale.mark(&exercise.exact),
+            mark: lower.scale.mark(&exercise.exact),
+            mark_at_most: best_bound.unwrap_or(best_mark),
             days_late: exercise.late.as_ref().map_or(0, |late| late.days),
         });
     }

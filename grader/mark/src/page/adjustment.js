@@ -1,4 +1,4 @@
-// The dialog in which the instructor gives points back, after a preview of the new mark.
+// The dialog in which the instructor raises or lowers a mark, after a preview of the new mark.
 
 import { callNow } from "./api.js";
 import { byId, h, readPoints } from "./dom.js";
@@ -20,10 +20,10 @@ function open() {
   const { student, upload, exercises } = state.work;
   subject = { student, upload, mark: markSoFar };
 
-  byId("adjustment-title").textContent = `Give points back to ${nameOf(findStudent(student))}`;
+  byId("adjustment-title").textContent = `Adjust the mark of ${nameOf(findStudent(student))}`;
   byId("adjustment-scale").textContent = `Points to add, of ${markSoFar.scale}`;
   form.reset();
-  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)));
+  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)), new Option("Overall mark", ""));
   fields.exercise.value = activeCriterion()?.exercise ?? exercises[0].id;
 
   forgetPreview();
@@ -35,20 +35,31 @@ function showEffect(...paragraphs) {
   byId("adjustment-effect").replaceChildren(...paragraphs);
 }
 
+/**
+ * Says at which step of the computation the points count.
+ *
+ * @returns {string}
+ */
+function describeStep() {
+  if (!fields.exercise.value) return "The points count last, after lateness and rounding.";
+  if (!subject.mark.deducts_from_mark) return "The points count after caps, penalties and lateness.";
+  return "The points count after caps and penalties. Late points are then deducted from the overall mark.";
+}
+
 function forgetPreview() {
   subject = { ...subject };
   isPreviewed = false;
-  showEffect(h("p.faint", {}, "The points are added after caps, penalties and lateness. You see the effect first."));
+  showEffect(h("p.faint", {}, describeStep()), h("p.faint", {}, "A negative number lowers the mark. You see the effect first."));
   byId("submit-adjustment").textContent = "Preview";
 }
 
 /** Returns the request that the fields describe, or null if they are invalid. */
 function readRequest() {
-  const points = readPoints(fields.points, subject.mark.scale);
+  const points = readPoints(fields.points, subject.mark.scale, -subject.mark.scale);
   if (points === null) return null;
 
   const { student, upload } = subject;
-  return { student, edit: { upload, exercise: fields.exercise.value, points, reason: fields.reason.value } };
+  return { student, edit: { upload, exercise: fields.exercise.value || null, points, reason: fields.reason.value } };
 }
 
 /** Shows the mark before and after `request`. Shows nothing if the dialog has changed meanwhile. */
@@ -67,15 +78,15 @@ async function preview(request) {
 
   const before = subject.mark;
   const { exercise } = request.edit;
-  const markOf = ({ exercises }) => exercises.find(({ id }) => id === exercise).mark;
+  const markOf = ({ exercises }) => formatMark(exercises.find(({ id }) => id === exercise));
   const row = (label, old, changed) => h("p", {}, `${label}: ${old} → `, h("strong", {}, `${changed}`));
   showEffect(
-    before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
+    exercise && before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
     row("Mark", formatMark(before), formatMark(after)),
     h("p.faint", {}, "This goes into adjustments.toml, where you can change or remove it."));
 
   isPreviewed = true;
-  byId("submit-adjustment").textContent = "Give back";
+  byId("submit-adjustment").textContent = request.edit.points < 0 ? "Take off" : "Give back";
 }
 
 function save(request) {

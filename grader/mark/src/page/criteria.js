@@ -1,7 +1,7 @@
 // The panel of manual criteria: points, deductions and disagreements.
 
 import { renderCost, renderMarkdown } from "./comments.js";
-import { deductionsOf } from "./deduction-list.js";
+import { deductionsOf, describeCost } from "./deduction-list.js";
 import { changeDeduction, createDeduction } from "./deductions.js";
 import { byId, formatTime, h, kbd, keepingFocus, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
@@ -10,6 +10,7 @@ import { save } from "./outbox.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
 import { activeCriterion, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
+import { findStudent } from "./students.js";
 import { offerUndo, remember } from "./undo.js";
 
 const isMissing = (criterion) => marksOf(criterion).stage === "missing";
@@ -111,6 +112,7 @@ function renderDeduction(deduction) {
       renderCost(deduction, isVoid),
       h("div", {},
         renderMarkdown(deduction.text),
+        renderReportedCost(deduction),
         renderNote(deduction.note),
         others.size > 0 && h("small.faint", {}, `Applied by ${[...others].join(", ")}`),
         deduction.points === null && h("small.bad", {}, "This was changed in two places at once. Edit it to settle its points."))),
@@ -155,12 +157,33 @@ function describeScore({ stage, points }) {
 }
 
 /**
- * Explains why reports show a different maximum for the criterion: reports rescale a rubric whose
- * points do not add up to 100.
+ * Returns the line below the title of a criterion. It gives the points on the course's scale, if
+ * these differ from the points of the rubric, in which markers count.
+ *
+ * @param {{ name: string }} criterion
+ * @returns {string}
  */
-function renderScale({ exercise, id, maximum }) {
-  const scaled = state.work.exercises.find((it) => it.id === exercise)?.scaled_maxima[id] ?? maximum;
-  return scaled !== maximum && h("small.faint", {}, `In the report, scaled to ${scaled} of 100.`);
+function describeWorth({ name }) {
+  const criterion = findCriterion(name);
+  const reported = state.review.reported.criteria[name];
+  if (findStudent(state.work.student)?.is_excused) return "The student is excused, so it needs no points.";
+  if (isMissing({ name })) return "Not handed in, so it needs no points.";
+  if (!reported || reported.possible === criterion?.maximum) return "";
+
+  const { earned, possible } = reported;
+  return earned === null ? `In the report, scaled to ${possible} points.` : `In the report, scaled to ${earned} of ${possible} points.`;
+}
+
+/**
+ * Returns the element with the cost of a deduction on the course's scale, if that cost differs.
+ *
+ * @param {{ id: string, points: number | null, is_bonus: boolean }} deduction
+ * @returns {HTMLElement | null}
+ */
+function renderReportedCost(deduction) {
+  const points = state.review.reported.deductions[deduction.id];
+  if (points === undefined || points === deduction.points) return null;
+  return h("small.faint.reported", {}, `${describeCost({ ...deduction, points })} in the report`);
 }
 
 function renderCriterion(criterion) {
@@ -173,7 +196,7 @@ function renderCriterion(criterion) {
     h("header", {},
       h("h3", {}, titleOf(criterion)),
       h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
-    isMissing(criterion) ? h("small.faint", {}, "Not handed in, so it needs no points.") : renderScale(criterion),
+    h("small.faint.worth", {}, describeWorth(criterion)),
     renderNote(criterion.note),
     renderGiven(criterion, marks),
     h("ul.deductions", {}, deductionsOf(criterion).map(renderDeduction)),
@@ -223,6 +246,7 @@ function updateScores() {
     const marks = marksOf({ name: section.dataset.name });
     section.dataset.stage = marks.stage;
     section.querySelector(".score strong").textContent = describeScore(marks);
+    section.querySelector(".worth").textContent = describeWorth({ name: section.dataset.name });
   }
 }
 

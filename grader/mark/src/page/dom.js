@@ -60,18 +60,19 @@ export function formatTime(time) {
 }
 
 /** Returns the points in `text`, with a decimal point or comma, or null if they are invalid. */
-export function parsePoints(text, maximum) {
-  const number = text.trim().replace(",", ".");
-  const isValid = /^(\d+(\.\d{0,2})?|\.\d{1,2})$/.test(number) && Number(number) <= maximum;
+export function parsePoints(text, maximum, minimum = 0) {
+  const number = text.trim().replace(",", ".").replace("−", "-");
+  const digits = minimum < 0 ? number.replace(/^[-+]/, "") : number;
+  const isValid = /^(\d+(\.\d{0,2})?|\.\d{1,2})$/.test(digits) && Number(number) >= minimum && Number(number) <= maximum;
   return isValid ? Number(number) : null;
 }
 
-export const describeValidPoints = (maximum) => `Write a number from 0 to ${maximum}, with at most two decimals`;
+export const describeValidPoints = (maximum, minimum = 0) => `Write a number from ${minimum} to ${maximum}, with at most two decimals`;
 
 /** Returns the points in a field. If they are invalid, says so and returns null. */
-export function readPoints(field, maximum) {
-  const points = parsePoints(field.value, maximum);
-  field.setCustomValidity(points === null ? `${describeValidPoints(maximum)}.` : "");
+export function readPoints(field, maximum, minimum = 0) {
+  const points = parsePoints(field.value, maximum, minimum);
+  field.setCustomValidity(points === null ? `${describeValidPoints(maximum, minimum)}.` : "");
   field.addEventListener("input", () => field.setCustomValidity(""), { once: true });
   field.reportValidity();
   return points;

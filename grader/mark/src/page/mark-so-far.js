@@ -61,10 +61,10 @@ export function reloadMark() {
 
 function show(mark, error) {
   markSoFar = mark;
-  const isFinal = mark?.kind === "scored" && !mark.is_awaiting;
+  const isFinal = mark?.kind === "scored" && !mark.is_awaiting && mark.lapsed.length === 0;
   byId("mark-so-far").replaceChildren(h("h3", {}, isFinal ? "Mark" : "Mark so far"), describe(mark, error));
 
-  const remarks = mark?.kind === "scored" ? [...describeLateness(mark), ...mark.adjustments.map(describeAdjustment)] : [];
+  const remarks = mark?.kind === "scored" ? [...describeLateness(mark), ...mark.adjustments.map(describeAdjustment), ...mark.lapsed.map(describeLapse)] : [];
   if (error) remarks.push(h("li.bad", {}, `The mark is unknown: ${error.message}.`));
   byId("mark-remarks").replaceChildren(...remarks);
   emit("mark-so-far");
@@ -80,7 +80,12 @@ function describe(mark, error) {
   return h("span.score", { title }, h("strong", {}, formatMark(mark)), ` / ${mark.scale}`);
 }
 
-function describeLateness({ exercises }) {
+function describeLateness({ exercises, late_deduction }) {
+  if (late_deduction) {
+    const { days, before, after } = late_deduction;
+    return [h("li", {}, `The work is ${count(days, "day")} late, so the overall mark goes from ${before} to ${after}.`)];
+  }
+
   const late = exercises.filter((exercise) => exercise.days_late > 0);
   return late.map(({ id, days_late }) => h("li", {}, `${id} is ${count(days_late, "day")} late.`));
 }
@@ -88,6 +93,20 @@ function describeLateness({ exercises }) {
 function describeAdjustment({ exercise, before, after, reason }) {
   const change = `${exercise ?? "The mark"} is adjusted from ${before} to ${after}`;
   return h("li", {}, reason ? `${change}: ${reason}` : `${change}.`);
+}
+
+/**
+ * Returns the remark on an adjustment that was made for earlier work. An assistant gets no `reason`.
+ *
+ * @param {{ exercise: string | null, operator: string, points: number, reason: string }} adjustment
+ * @returns {HTMLElement}
+ */
+function describeLapse({ exercise, operator, points, reason }) {
+  const change = `${exercise ?? "mark"} ${operator}${points}`;
+  const remedy = state.class.role === "instructor"
+    ? "The student has no mark until you decide: in adjustments.toml, give it the new attempt, or delete it."
+    : "The student has no mark until the instructor decides.";
+  return h("li.lapsed", {}, `The adjustment (${reason ? `${change}: ${reason}` : change}) was for earlier work. ${remedy}`);
 }
 
 on("marks", update);

@@ -12,6 +12,7 @@ const STATUS_LABELS = {
   disputed: "The points differ",
   outdated: "Changed since it was marked",
   absent: "Nothing to mark",
+  excused: "Excused",
 };
 
 /** The students in the order of the list. */
@@ -29,6 +30,8 @@ const isNeeded = (stage) => stage !== undefined && stage !== "missing";
 
 /** Returns one status for a student, from the stages of the criteria that the marker has chosen. */
 function statusOf(student, criteria = takenCriteria()) {
+  if (student.is_excused) return "excused";
+
   const stages = criteria.map((criterion) => student.criteria[criterion.name]).filter(isNeeded);
   if (stages.includes("disputed")) return "disputed";
   if (stages.includes("outdated") || student.has_earlier) return "outdated";
@@ -109,7 +112,7 @@ function renderProgress() {
   const criteria = takenCriteria();
   const statuses = listed.map((student) => statusOf(student, criteria));
   const number = (wanted) => statuses.filter((status) => status === wanted).length;
-  const total = listed.length - number("absent");
+  const total = listed.length - number("absent") - number("excused");
 
   const disputed = number("disputed") > 0 ? `, ${number("disputed")} disputed` : "";
   const text = `${number("marked")} of ${total} marked${disputed}`;

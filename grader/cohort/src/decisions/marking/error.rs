@@ -1,5 +1,6 @@
 //! The reasons for which a marker's request is refused.
 
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
 /// A marker's request is invalid, so nothing was saved. The page shows the message.
@@ -44,7 +45,7 @@ pub enum RequestError {
     LongText { max_bytes: usize },
     #[error("give points from 0 to {maximum}")]
     TooManyPoints { maximum: Points },
-    #[error("give more than 0 points, and at most {maximum}")]
+    #[error("give points from −{maximum} to {maximum}, other than 0")]
     InvalidAdjustmentPoints { maximum: Points },
     #[error("give a reason on one line, of at most {max_bytes} bytes")]
     InvalidReason { max_bytes: usize },
@@ -52,4 +53,26 @@ pub enum RequestError {
     NoUpload,
     #[error("an earlier adjustment with these points was made for other work; give other points")]
     IneffectiveAdjustment,
+    #[error("the student has this adjustment already")]
+    RepeatedAdjustment,
+    #[error("the student has no mark now")]
+    NoMarkToAdjust,
+    #[error(
+        "the mark would stay at {mark}, because late points are deducted from the overall mark, after the exercises; give an extension, or adjust the overall mark"
+    )]
+    LostToLateness { mark: Points },
+    #[error(
+        "the mark would stay at {mark}, because it is rounded to a multiple of {step}; give more points, or adjust the overall mark"
+    )]
+    LostToRounding { mark: Points, step: Points },
+    #[error(
+        "{exercise} already has {mark}, and can go no further; choose another exercise, or the overall mark"
+    )]
+    ExerciseAtLimit { exercise: ExerciseId, mark: Points },
+    #[error("the mark is already {mark}, and can go no further; write a comment instead")]
+    MarkAtLimit { mark: Points },
+    #[error(
+        "the mark would stay at {mark}, because another decision sets it; change that adjustment in `adjustments.toml`, or the grade in Moodle"
+    )]
+    MarkIsSet { mark: Points },
 }

@@ -113,9 +113,9 @@ impl Standing<'_> {
         }
 
         // The scorecard lacks a criterion without points in an exercise that was not handed in.
-        let Some(score) = exercise.criteria.iter().find(|score| score.id == *id) else {
+        if !exercise.criteria.iter().any(|score| score.id == *id) {
             return Some(comment);
-        };
+        }
         comment.criterion = Some(id.clone());
 
         // Show the cost of the comment's deduction, if any. When several markers agree on the
@@ -124,8 +124,7 @@ impl Standing<'_> {
         if let Some(deduction) = self.find_charged_deduction(criterion, entry, remark)
             && let Some(points) = deduction.points.filter(|&points| points > Points::ZERO)
         {
-            let share = points.number() / criterion.maximum.number();
-            let scaled = Points::rounded(share * score.points.possible.number());
+            let scaled = criterion.scale_cost(points);
             if deduction.is_bonus {
                 comment.added = Some(scaled);
             } else {

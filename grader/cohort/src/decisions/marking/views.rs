@@ -28,6 +28,8 @@ pub struct Progress {
     /// Whether there are hand marks on other work that a marker must carry over to the current
     /// upload, or dismiss.
     pub has_earlier: bool,
+    /// Whether the student is excused, and so needs no marks.
+    pub is_excused: bool,
 }
 
 /// How far one criterion of one student has been marked. The variants are ordered so that a later

@@ -8,7 +8,7 @@ use super::{Marking, lines};
 use crate::class::materials::{Starter, digest_lines};
 use crate::class::work_comparison::Files;
 use crate::disk::storage;
-use crate::{CohortError, StudentId};
+use crate::{CohortError, Student, StudentId};
 use moulinette_model::ids::ExerciseId;
 use moulinette_report::notes::{self, Note};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
@@ -27,7 +27,8 @@ pub struct Work {
     pub upload: String,
     /// The number of the attempt, which counts from 1. It is `None` for an absentee.
     pub attempt: Option<usize>,
-    /// The instructor's scorecard from the last run, if there is one.
+    /// The instructor's scorecard from the last run, if there is one. It is converted
+    /// [for display](Scorecard::for_display), so its points are on the course's scale.
     pub card: Option<Scorecard>,
     /// The files of each exercise.
     pub exercises: Vec<ExerciseFiles>,
@@ -77,11 +78,7 @@ impl Marking {
         let student = self.student(student)?;
 
         let upload = student.counted_version();
-        let card: Option<Scorecard> =
-            match storage::read(&self.class.dir.join(student.scorecard_path()))? {
-                Some(json) => Some(serde_json::from_slice(&json).map_err(io::Error::from)?),
-                None => None,
-            };
+        let card = self.read_displayed_card(student)?;
 
         let mut exercises = Vec::new();
         for (id, files) in self.class.files(&upload)? {
@@ -100,6 +97,16 @@ impl Marking {
             card,
             exercises,
         })
+    }
+
+    /// Reads the stored scorecard of `student`, with the figures and the titles of their report.
+    fn read_displayed_card(&self, student: &Student) -> Result<Option<Scorecard>, CohortError> {
+        let Some(json) = storage::read(&self.class.dir.join(student.scorecard_path()))? else {
+            return Ok(None);
+        };
+        let stored: Scorecard = serde_json::from_slice(&json).map_err(io::Error::from)?;
+        let displayed = stored.for_display(self.class.state.language);
+        Ok(Some(displayed.into_owned()))
     }
 }
 

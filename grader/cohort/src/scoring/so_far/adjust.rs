@@ -1,4 +1,4 @@
-//! Gives points back to a student, by adding an `[[adjustment]]` to `adjustments.toml`.
+//! Raises or lowers the mark of a student, by adding an `[[adjustment]]` to `adjustments.toml`.
 //!
 //! The adjustment is like one that the instructor typed. The next update announces and records it.
 
@@ -18,28 +18,34 @@ use moulinette_model::points::Points;
 const LOCK: &str = ".adjustments.lock";
 const MAX_REASON_BYTES: usize = 1000;
 
-/// Points that the instructor adds to one exercise of a student or a team.
+/// Points that the instructor adds to a mark of a student or a team, or takes from it.
 #[derive(Debug, Clone, Deserialize)]
 pub struct AdjustmentEdit {
     /// The [version](crate::decisions::marking::Work::upload) of the upload that the instructor
     /// saw.
     upload: String,
-    exercise: ExerciseId,
-    /// The number to add to the exercise's mark, on the course's scale.
-    points: Points,
+    /// The exercise, or `None` for the overall mark.
+    exercise: Option<ExerciseId>,
+    /// The number to add to the mark, on the course's scale. A negative number lowers the mark.
+    points: f64,
     /// The explanation, which the student sees.
     reason: String,
 }
 
 impl Marking {
     /// Returns the mark that the student with this ID would have after `edit`. Nothing is saved.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::save_adjustment`], and also if the same adjustment applies already.
     pub fn preview_adjustment(
         &self,
         student: &str,
         edit: &AdjustmentEdit,
     ) -> Result<MarkSoFar, CohortError> {
         let student = self.student(student)?;
-        self.score_in(&self.apply_adjustment(student, edit)?, student)
+        let adjusted = self.apply_adjustment(student, edit)?;
+        self.score_in(&adjusted.ok_or(RequestError::RepeatedAdjustment)?, student)
     }
 
     /// Adds `edit` to `adjustments.toml`, for the student with this ID and any team mates. The rest
@@ -49,11 +55,14 @@ impl Marking {
     ///
     /// # Errors
     ///
-    /// Fails if the edit or the file is invalid, or if the student has another upload by now.
+    /// Fails if the edit or the file is invalid, if the edit would not change the mark, or if the
+    /// student has another upload by now.
     pub fn save_adjustment(&self, student: &str, edit: &AdjustmentEdit) -> Result<(), CohortError> {
         let student = self.student(student)?;
         let _lock = class::lock_file(&self.class().dir, LOCK, || {})?;
-        let adjusted = self.apply_adjustment(student, edit)?;
+        let Some(adjusted) = self.apply_adjustment(student, edit)? else {
+            return Ok(());
+        };
 
         // If the file is a symbolic link, replace its target.
         let path = self.class().dir.join(ADJUSTMENTS);
@@ -63,26 +72,28 @@ impl Marking {
     }
 
     /// Returns a copy of the class in which `edit` applies to `student`. The adjustments of the
-    /// copy are those of the file, followed by `edit` unless the file has that adjustment already.
+    /// copy are those of the file, followed by `edit`. Returns `None` if the file has that
+    /// adjustment already.
     fn apply_adjustment(
         &self,
         student: &Student,
         edit: &AdjustmentEdit,
-    ) -> Result<Class, CohortError> {
-        self.validate_adjustment(student, edit)?;
+    ) -> Result<Option<Class>, CohortError> {
+        let adjustment = self.validate_adjustment(student, edit)?;
         let attempt = self.shown_attempt(student).ok_or(RequestError::NoUpload)?;
 
         let text = adjustments::read_file(&self.class().dir)?;
         let unchanged = self.copy_with_adjustments(text.clone())?;
-        if self.has_adjustment(&unchanged, student, attempt, edit)? {
-            return Ok(unchanged);
+        if self.has_adjustment(&unchanged, student, attempt, &adjustment)? {
+            return Ok(None);
         }
 
         let extended = self.copy_with_adjustments(append_table(&text, student, edit, attempt))?;
-        if !self.has_adjustment(&extended, student, attempt, edit)? {
+        if !self.has_adjustment(&extended, student, attempt, &adjustment)? {
             return Err(RequestError::IneffectiveAdjustment.into());
         }
-        Ok(extended)
+        self.require_effect(student, &adjustment, &unchanged, &extended)?;
+        Ok(Some(extended))
     }
 
     /// Returns a copy of the class that has read `text` as its `adjustments.toml`.
@@ -95,35 +106,48 @@ impl Marking {
         Ok(class)
     }
 
-    /// Returns whether `class` applies an adjustment that equals `edit` to this `attempt`.
+    /// Returns whether `class` applies the `wanted` adjustment to this `attempt`.
     fn has_adjustment(
         &self,
         class: &Class,
         student: &Student,
         attempt: usize,
-        edit: &AdjustmentEdit,
+        wanted: &Adjustment,
     ) -> Result<bool, CohortError> {
         let decisions = adjustments::parse(class, self.catalog.rules.scale)?;
         let (applied, _) = adjustments::select(class, &decisions, student, Some(attempt))?;
-        Ok(applied.iter().any(|adjustment| edit.matches(adjustment)))
+        Ok(applied.iter().any(|adjustment| {
+            adjustment.exercise == wanted.exercise
+                && adjustment.change == wanted.change
+                && adjustment.reason == wanted.reason
+        }))
     }
 
+    /// Returns the adjustment that `edit` describes, without an attempt. Fails if it is invalid.
     fn validate_adjustment(
         &self,
         student: &Student,
         edit: &AdjustmentEdit,
-    ) -> Result<(), RequestError> {
+    ) -> Result<Adjustment, RequestError> {
         if edit.upload != student.counted_version() {
             return Err(RequestError::ForeignUpload);
         }
-        if !self.catalog.packages.contains_key(&edit.exercise) {
+        if let Some(exercise) = &edit.exercise
+            && !self.catalog.packages.contains_key(exercise)
+        {
             return Err(RequestError::UnknownExercise);
         }
 
         let maximum = self.catalog.rules.scale.maximum();
-        if edit.points == Points::ZERO || edit.points > maximum {
+        let points = Points::new(edit.points.abs()).unwrap_or(Points::ZERO);
+        if points == Points::ZERO || points > maximum {
             return Err(RequestError::InvalidAdjustmentPoints { maximum });
         }
+        let change = if edit.points < 0.0 {
+            Change::Subtract(points)
+        } else {
+            Change::Add(points)
+        };
 
         let reason = edit.reason.trim();
         let is_one_line = !reason.contains(char::is_control);
@@ -132,15 +156,13 @@ impl Marking {
                 max_bytes: MAX_REASON_BYTES,
             });
         }
-        Ok(())
-    }
-}
 
-impl AdjustmentEdit {
-    fn matches(&self, adjustment: &Adjustment) -> bool {
-        adjustment.exercise.as_ref() == Some(&self.exercise)
-            && adjustment.change == Change::Add(self.points)
-            && adjustment.reason == self.reason.trim()
+        Ok(Adjustment {
+            exercise: edit.exercise.clone(),
+            attempt: None,
+            change,
+            reason: reason.to_owned(),
+        })
     }
 }
 
@@ -156,9 +178,11 @@ fn append_table(text: &str, student: &Student, edit: &AdjustmentEdit, attempt: u
         "" => format!("student = {}", quote(student.id.as_str())),
         team => format!("team = {}", quote(team)),
     });
-    lines.push(format!("exercise = {}", quote(edit.exercise.as_str())));
+    if let Some(exercise) = &edit.exercise {
+        lines.push(format!("exercise = {}", quote(exercise.as_str())));
+    }
     lines.push(format!("attempt = {attempt}"));
-    lines.push(format!("points = {}", edit.points.number()));
+    lines.push(format!("points = {}", edit.points));
     lines.push(format!("reason = {}", quote(edit.reason.trim())));
 
     let separator = match text {

@@ -5,7 +5,7 @@ use crate::decisions::adjustments;
 use crate::decisions::manual_criterion::ManualCriterion;
 use crate::scoring::entry::Entry;
 use crate::{CohortError, Status, Student};
-use moulinette_model::adjustment::{HandMark, HandMarks};
+use moulinette_model::adjustment::{Adjustment, HandMark, HandMarks};
 use moulinette_score::scorecard::{Scorecard, State};
 
 /// The scorecards between which a student's mark will lie.
@@ -16,6 +16,8 @@ pub(crate) struct Bounds {
     pub(crate) upper: Scorecard,
     /// Whether hand marks are awaited. If not, the two scorecards are the same.
     pub(crate) is_awaiting: bool,
+    /// The adjustments that were made for other work, and that neither scorecard has.
+    pub(crate) lapsed: Vec<Adjustment>,
 }
 
 impl Scorer<'_> {
@@ -34,11 +36,15 @@ impl Scorer<'_> {
         let Some(card) = card else {
             return Ok(Err(row.status));
         };
+
+        let lapsed =
+            adjustments::sort_out(self.class, &self.decisions, student, row.attempt)?.lapsed;
         if row.status != Status::Awaiting {
             return Ok(Ok(Bounds {
                 lower: card.clone(),
                 upper: card,
                 is_awaiting: false,
+                lapsed,
             }));
         }
 
@@ -54,6 +60,7 @@ impl Scorer<'_> {
             lower: self.score_attempt_again(&row, &rules, given, &applied)?,
             upper: self.score_attempt_again(&row, &rules, completed, &applied)?,
             is_awaiting: true,
+            lapsed,
         }))
     }
 
