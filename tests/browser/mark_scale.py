@@ -10,6 +10,7 @@ import mark_example as example
 RULES = """\
 scale = 20
 round_to = 0.5
+time_zone = "UTC"
 pass_mark = "10/20"
 
 [late]
