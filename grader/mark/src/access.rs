@@ -12,6 +12,7 @@ use crate::marker::{Marker, Role};
 use crate::public_url::PublicUrl;
 use crate::token::Token;
 use moulinette_cohort::decisions::marking::{Links, MarkerName};
+use moulinette_model::locale::tr;
 
 /// The names under which a browser may reach the server without a proxy.
 const LOOPBACK_HOSTS: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];
@@ -25,27 +26,29 @@ pub(crate) struct Instructor {
     pub(crate) token: Token,
 }
 
-/// The reason why a request is refused before its body is read.
+/// The reason why a request gets no reply from a class. The message is in the current language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Refusal {
-    #[error(
-        "this server answers only as 127.0.0.1, as localhost, or at its `--url`; a proxy must pass \
-         on the header `Host`"
-    )]
+    #[error("{}", tr!("marking-error-host"))]
     Host,
-    #[error("this server answers only its own page; a proxy must pass on the header `Host`")]
+    #[error("{}", tr!("marking-error-origin"))]
     Origin,
-    #[error(
-        "this tab's link is incomplete, out of date or revoked; ask the instructor for a new link, \
-         or use the address that your own server printed, and paste it into this tab"
-    )]
+    #[error("{}", tr!("marking-error-token"))]
     Token,
-    #[error("the instructor marks under the name of this link; ask for a link with another name")]
+    #[error("{}", tr!("marking-error-instructors-name"))]
     NameOfInstructor,
-    #[error("there are too many requests; wait a moment")]
+    #[error("{}", tr!("marking-error-too-many"))]
     TooManyRequests,
-    #[error("the server cannot read its `links.json`; tell the instructor")]
+    #[error("{}", tr!("marking-error-links"))]
     UnreadableLinks,
+    #[error("{}", tr!("marking-error-no-page"))]
+    UnknownPath,
+    #[error("{}", tr!("marking-error-too-long"))]
+    LargeBody,
+    #[error("{}", tr!("marking-error-incomplete"))]
+    IncompleteBody,
+    #[error("{}", tr!("marking-error-bug"))]
+    Panic,
 }
 
 impl Refusal {
@@ -55,6 +58,10 @@ impl Refusal {
             Self::Token => StatusCode::UNAUTHORIZED,
             Self::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
             Self::UnreadableLinks => StatusCode::SERVICE_UNAVAILABLE,
+            Self::UnknownPath => StatusCode::NOT_FOUND,
+            Self::LargeBody => StatusCode::PAYLOAD_TOO_LARGE,
+            Self::IncompleteBody => StatusCode::REQUEST_TIMEOUT,
+            Self::Panic => StatusCode::INTERNAL_SERVER_ERROR,
         }
     }
 }

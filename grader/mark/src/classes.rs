@@ -14,6 +14,7 @@ use crate::session::{CallError, Open, OpenError, Options, Session};
 use moulinette_cohort::CohortError;
 use moulinette_cohort::class::folder;
 use moulinette_cohort::decisions::marking::{Links, Marking};
+use moulinette_model::locale::{self, Language};
 
 /// The classes that one server offers: a single class, or all classes of a folder.
 pub struct Classes {
@@ -49,13 +50,27 @@ impl Classes {
     pub async fn serve(self, server: Server) -> io::Result<()> {
         let dir = self.dir.clone();
         let is_folder = self.single.is_none();
-        let handler = move |sender: &Marker, key: Option<&str>, body: &[u8]| match self
-            .answer(sender, key, body)
-        {
-            Ok(reply) => (StatusCode::OK, reply.to_string()),
-            Err(error) => (error.status(), describe_failure(error.describe_for(sender))),
+        let handler = move |sender: &Marker, key: Option<&str>, body: &[u8]| {
+            let language = self.find_language(key).unwrap_or_else(locale::current);
+            locale::with(language, || match self.answer(sender, key, body) {
+                Ok(reply) => (StatusCode::OK, reply.to_string()),
+                Err(error) => (error.status(), describe_failure(error.describe_for(sender))),
+            })
         };
         server.accept(&dir, is_folder, Box::new(handler)).await
+    }
+
+    /// Returns the language of the class with `key`, if that class can be read. The first page of a
+    /// folder has no key, and has the language of the folder's last class.
+    fn find_language(&self, key: Option<&str>) -> Option<Language> {
+        if let Some(session) = &self.single {
+            return session.language();
+        }
+
+        let mut dirs = folder::list_classes(&self.dir).ok()?;
+        dirs.retain(|dir| key.is_none_or(|key| key_of(dir) == key));
+        let mut newest_first = dirs.iter().rev();
+        newest_first.find_map(|dir| self.open_session(dir).ok()?.language())
     }
 
     fn answer(&self, sender: &Marker, key: Option<&str>, body: &[u8]) -> Result<Value, CallError> {
@@ -92,7 +107,7 @@ impl Classes {
             row["key"] = key_of(dir).into();
             rows.push(row);
         }
-        json!({ "title": folder::name_of(&self.dir), "marker": sender.name, "classes": rows })
+        json!({ "title": folder::name_of(&self.dir), "marker": sender.name, "language": locale::current().code(), "classes": rows })
     }
 
     fn open_session(&self, dir: &Path) -> Result<Arc<Session>, CallError> {

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
-use hyper::header::{CONTENT_TYPE, HeaderValue};
+use hyper::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
@@ -29,6 +29,7 @@ use crate::rate_limit::{OpenCall, RateLimiter};
 use crate::token::Token;
 use crate::{assets, links};
 use moulinette_cohort::decisions::marking::{Links, MarkerName};
+use moulinette_model::locale::{self, Language};
 
 /// The largest head of a request, in bytes. It leaves room for the cookies of other applications.
 const MAX_HEAD_BYTES: usize = 64 << 10;
@@ -55,7 +56,8 @@ const HEADERS: [(&str, &str); 6] = [
 ];
 
 /// A function that takes the sender, the key of the class and the body of an authorised API request,
-/// and returns the status and the JSON of the response. The function may block.
+/// and returns the status and the JSON of the response. The function may block. It is called with
+/// the language that the page asks for as the current language.
 pub(crate) type Handler =
     dyn Fn(&Marker, Option<&str>, &[u8]) -> (StatusCode, String) + Send + Sync;
 
@@ -173,9 +175,10 @@ async fn respond(
     site: Arc<Site>,
     activity: Activity,
 ) -> Result<Reply, Infallible> {
+    let language = find_language(&request);
     let mut response = match route(request, site, activity).await {
         Ok(response) => response,
-        Err(refusal) => failure(refusal.status(), refusal),
+        Err(refusal) => locale::with(language, || failure(refusal)),
     };
 
     for (name, value) in HEADERS {
@@ -230,10 +233,18 @@ async fn answer(
 
     let sender = access::identify(request.headers(), &site.instructor, &links)?;
     if request.method() != Method::POST || path != "/api" {
-        return Ok(failure(StatusCode::NOT_FOUND, "there is no such page"));
+        return Err(Refusal::UnknownPath);
     }
     let class = class.map(str::to_owned);
-    Ok(call(request.into_body(), sender, class, open_call, site).await)
+    call(request, sender, class, open_call, site).await
+}
+
+/// Returns the language that the page is shown in. A request that is refused has no class whose
+/// language could be used.
+fn find_language(request: &Request<Incoming>) -> Language {
+    let header = request.headers().get(ACCEPT_LANGUAGE);
+    let code = header.and_then(|value| value.to_str().ok());
+    code.and_then(Language::from_code).unwrap_or_default()
 }
 
 /// Returns the path of `request`, without the path of the reverse proxy. Fails if the request has
@@ -256,36 +267,34 @@ fn find_asset(method: &Method, path: &str) -> Option<Reply> {
     Some(reply(StatusCode::OK, media_type, text))
 }
 
-/// Reads the `body` of a call, and passes it to the handler.
+/// Reads the body of a call, and passes it to the handler.
 async fn call(
-    body: Incoming,
+    request: Request<Incoming>,
     sender: Marker,
     class: Option<String>,
     open_call: OpenCall,
     site: Arc<Site>,
-) -> Reply {
-    let reading = Limited::new(body, MAX_BODY_BYTES).collect();
+) -> Result<Reply, Refusal> {
+    let language = find_language(&request);
+    let reading = Limited::new(request.into_body(), MAX_BODY_BYTES).collect();
     let body = match tokio::time::timeout(READ_TIMEOUT, reading).await {
         Ok(Ok(body)) => body.to_bytes(),
-        Ok(Err(error)) if error.is::<LengthLimitError>() => {
-            return failure(StatusCode::PAYLOAD_TOO_LARGE, "the text is too long");
-        }
-        _ => return failure(StatusCode::REQUEST_TIMEOUT, "the request is incomplete"),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => return Err(Refusal::LargeBody),
+        _ => return Err(Refusal::IncompleteBody),
     };
 
     // The work goes on if the client disconnects, so the work owns the permits.
     let turn = open_call.wait_for_turn().await;
     let work = move || {
         let _permits = (open_call, turn);
-        (site.handler)(&sender, class.as_deref(), &body)
+        locale::with(language, || {
+            (site.handler)(&sender, class.as_deref(), &body)
+        })
     };
     match tokio::task::spawn_blocking(work).await {
-        Ok((status, json)) => reply(status, "application/json", json),
+        Ok((status, json)) => Ok(reply(status, "application/json", json)),
         // The text of a panic may quote the class, so it is only in the server's own output.
-        Err(_panic) => failure(
-            StatusCode::INTERNAL_SERVER_ERROR,
-            "moulinette has a bug; the server's terminal has the details",
-        ),
+        Err(_panic) => Err(Refusal::Panic),
     }
 }
 
@@ -294,8 +303,12 @@ pub(crate) fn describe_failure(reason: impl ToString) -> String {
     serde_json::json!({ "error": reason.to_string() }).to_string()
 }
 
-fn failure(status: StatusCode, reason: impl ToString) -> Reply {
-    reply(status, "application/json", describe_failure(reason))
+fn failure(refusal: Refusal) -> Reply {
+    reply(
+        refusal.status(),
+        "application/json",
+        describe_failure(refusal),
+    )
 }
 
 fn reply(status: StatusCode, media_type: &'static str, body: impl Into<Bytes>) -> Reply {

@@ -13,7 +13,8 @@
 //! | Choose the next student to mark | `next` |
 //! | Name the students, and render their work | `roster`, `views`, `summary` |
 //!
-//! The page is in `page/`, as JavaScript modules that need no build. Start at `main.js`.
+//! The page is in `page/`, as JavaScript modules that need no build. Start at `main.js`. Its
+//! wording is in the model's `locale/mark.LANG.ftl`, which reaches the page through `locale.js`.
 //!
 //! A key must reach the work for which it was typed, whatever the network does: see `outbox.js`,
 //! `navigation.js`, `typeahead.js` and `refresh.js`.

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::roster;
 use moulinette_cohort::decisions::marking::{Marking, Stage};
 use moulinette_cohort::{CohortError, Concern};
+use moulinette_model::locale::tr;
 
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
 pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, CohortError> {
@@ -31,13 +32,13 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
             }
         }
         if lms_conflicts.contains(&progress.student) {
-            reasons.insert("The grade in the LMS differs or was cleared");
+            reasons.insert("marking-decision-lms");
         }
     }
 
     let entries = roster::list(overview, hides_names);
     let mut unmarked = 0;
-    let mut decisions: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    let mut decisions: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for entry in &entries {
         let has_stage = |stage| entry.criteria.values().any(|it| *it == stage);
         let lacks_marks = has_stage(Stage::Unmarked)
@@ -49,11 +50,11 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
 
         let mut reasons = reasons_by_key.remove(&entry.key).unwrap_or_default();
         if has_stage(Stage::Disputed) {
-            reasons.insert("Markers disagree");
+            reasons.insert("marking-decision-disputed");
         }
         for reason in reasons {
             let name = entry.name.as_ref().unwrap_or(&entry.alias);
-            decisions.entry(reason).or_default().push(name);
+            decisions.entry(tr!(reason)).or_default().push(name);
         }
     }
 
@@ -65,16 +66,16 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
     }))
 }
 
-/// Names the decision that `concern` calls for, if any. The class page has the details, which may
-/// quote an adjustment and are not for assistants.
+/// Returns the ID of the message that names the decision which `concern` calls for, if any. The
+/// class page has the details, which may quote an adjustment and are not for assistants.
 fn describe(concern: Concern) -> Option<&'static str> {
     match concern {
-        Concern::Failed => Some("Could not be graded"),
-        Concern::Conflict => Some("Held back by a conflict"),
-        Concern::Unmatched => Some("Unknown author"),
-        Concern::Unsubmitted => Some("Draft not submitted"),
-        Concern::Provisional => Some("The mark is provisional"),
-        Concern::Decision => Some("A late upload, a mark or an adjustment waits"),
+        Concern::Failed => Some("marking-decision-failed"),
+        Concern::Conflict => Some("marking-decision-conflict"),
+        Concern::Unmatched => Some("marking-decision-unmatched"),
+        Concern::Unsubmitted => Some("marking-decision-draft"),
+        Concern::Provisional => Some("marking-decision-provisional"),
+        Concern::Decision => Some("marking-decision-waiting"),
         _ => None,
     }
 }

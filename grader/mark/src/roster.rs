@@ -10,6 +10,7 @@ use serde::Serialize;
 use moulinette_cohort::CohortError;
 use moulinette_cohort::decisions::marking::RequestError;
 use moulinette_cohort::decisions::marking::{Progress, Stage};
+use moulinette_model::locale::tr;
 use moulinette_report::escape;
 
 /// The number of hexadecimal digits in a key.
@@ -112,14 +113,17 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
     for (key, mut members) in members_by_key {
         let first = &members[0];
         let names = Vec::from_iter(members.iter().map(|member| member.name.as_str())).join(", ");
-        let (kind, name) = match first.team.as_str() {
-            "" => ("Student", names),
-            team => ("Team", format!("{team}: {names}")),
+        let (alias, name) = match first.team.as_str() {
+            "" => ("marking-student-alias", names),
+            team => (
+                "marking-team-alias",
+                tr!("labelled", label = team, text = names),
+            ),
         };
 
         members.retain(|member| !member.is_excused);
         entries.push(Entry {
-            alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
+            alias: tr!(alias, code = key[..ALIAS_DIGITS].to_uppercase()),
             key,
             name: (!hides_names).then(|| escape::line(&name)),
             has_marks_on_other_work: members.iter().any(|member| member.has_earlier),

@@ -15,6 +15,7 @@ use crate::{overview, summary, views};
 use moulinette_cohort::decisions::marking::{DeductionEdit, Edit, MarkerName, Marking};
 use moulinette_cohort::decisions::marking::{MarkersByStudent, Presence, RequestNumber};
 use moulinette_cohort::{AdjustmentEdit, CohortError};
+use moulinette_model::locale::{self, Language, tr};
 
 /// The settings of the server.
 #[derive(Clone)]
@@ -112,18 +113,15 @@ enum Call {
 /// sends it again.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum CallError {
-    #[error("the server has no such class; open your link again")]
+    #[error("{}", tr!("marking-error-no-class"))]
     UnknownClass,
-    #[error("the request is invalid: {0}")]
+    #[error("{}", tr!("marking-error-malformed", reason = .0))]
     Malformed(#[from] serde_json::Error),
-    #[error(
-        "this tab was opened for another class or marker; to save its changes, start the server \
-         as before and paste its address here; to mark this class, open your link in a new tab"
-    )]
+    #[error("{}", tr!("marking-error-other-owner"))]
     OtherOwner,
-    #[error("only the instructor can make adjustments")]
+    #[error("{}", tr!("marking-error-not-instructor"))]
     NotInstructor,
-    #[error("the request arrived twice, or after a later request")]
+    #[error("{}", tr!("marking-error-out-of-order"))]
     OutOfOrder,
     #[error("{0}")]
     Reopening(OpenError),
@@ -140,7 +138,7 @@ impl CallError {
             other => other.status().is_server_error(),
         };
         if is_about_files && marker.role == Role::Assistant {
-            return "the server cannot use a file of the class; tell the instructor".to_owned();
+            return tr!("marking-error-file");
         }
         self.to_string()
     }
@@ -171,6 +169,12 @@ impl Session {
             current: Mutex::new(Arc::new(OpenClass::new(marking)?)),
             options,
         })
+    }
+
+    /// Returns the language of the class, or `None` if the class cannot be read.
+    pub(crate) fn language(&self) -> Option<Language> {
+        let class = self.refresh().ok()?;
+        Some(class.marking.class().state.language)
     }
 
     /// Returns the row of the class on the first page of its folder.
@@ -293,6 +297,7 @@ impl Session {
 
         Ok(json!({
             "assignment": assignment.unwrap_or_else(|| exercises.join(", ")),
+            "language": locale::current().code(),
             "version": class.version,
             "owner": self.class_and_marker_digest(marker),
             "marker": marker.name,

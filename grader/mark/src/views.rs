@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use moulinette_cohort::decisions::marking::{
     CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marking, Marks, Work,
 };
+use moulinette_model::locale::translate_phrase;
 use moulinette_report::{escape, markup, results};
 use moulinette_score::scorecard::Scorecard;
 
@@ -57,7 +58,7 @@ fn select_files(all: &ExerciseFiles, is_outside: bool) -> Value {
     let files = all.files.iter().filter(|it| is_wanted(&it.path));
     let left_out = all.left_out.iter().filter(|it| is_wanted(&it.path));
 
-    let describe = |file: &LeftOut| json!({ "label": label(&file.path), "reason": file.reason });
+    let describe = |file: &LeftOut| json!({ "label": label(&file.path), "reason": translate_phrase(&file.reason) });
     json!({
         "files": Vec::from_iter(files.map(file)),
         "left_out": Vec::from_iter(left_out.map(describe)),

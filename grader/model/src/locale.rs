@@ -15,10 +15,12 @@ pub use failure::{TextKind, TextVisitor};
 pub use phrases::{Phrases, Translator, translate_phrase};
 pub use stored::create_message;
 pub use stored::translate_stored;
+pub use templates::list_templates;
 
 mod failure;
 pub mod phrases;
 mod stored;
+mod templates;
 #[cfg(test)]
 mod tests;
 
@@ -139,11 +141,13 @@ fn source(language: Language) -> &'static str {
     match language {
         Language::English => concat!(
             include_str!("locale/en.ftl"),
-            include_str!("locale/class.en.ftl")
+            include_str!("locale/class.en.ftl"),
+            include_str!("locale/mark.en.ftl")
         ),
         Language::French => concat!(
             include_str!("locale/fr.ftl"),
-            include_str!("locale/class.fr.ftl")
+            include_str!("locale/class.fr.ftl"),
+            include_str!("locale/mark.fr.ftl")
         ),
     }
 }

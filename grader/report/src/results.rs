@@ -5,6 +5,7 @@ use maud::{Markup, html};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::{escape, view};
+use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// Renders the automatic results of an exercise for the marking page: its outcome, lost points,
@@ -21,7 +22,7 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
     };
     html! {
         header {
-            h3 { "Automatic results" }
+            h3 { (tr!("marking-results")) }
             @if card.exercises.len() > 1 { span.faint { (exercise.id) } }
         }
         p.(class) { (prose(&view::summary(exercise))) }
@@ -30,7 +31,7 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
             details {
                 summary.bad {
                     (prose(&error.message))
-                    @if error.line > 0 { span.faint { " line " (error.line) } }
+                    @if error.line > 0 { span.faint { " " (tr!("marking-line", line = error.line)) } }
                 }
                 (link(&error.file, error.line))
                 pre { (view::compile_error(error).join("\n")) }

@@ -5,6 +5,7 @@ use serde::Serialize;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::language::Language;
 use moulinette_model::points::Points;
 use moulinette_model::rubric::PreparedDeduction;
 
@@ -34,7 +35,8 @@ pub struct ManualCriterion {
 
 impl ManualCriterion {
     /// Lists the manual criteria of `catalog`, in the order of the exercises and their rubrics.
-    pub(crate) fn list(catalog: &Catalog) -> Vec<Self> {
+    /// The titles are in `language`.
+    pub(crate) fn list(catalog: &Catalog, language: Language) -> Vec<Self> {
         let mut criteria = Vec::new();
         for (exercise, package) in &catalog.packages {
             for criterion in package.rubric.criteria() {
@@ -45,7 +47,7 @@ impl ManualCriterion {
                     name: format!("{exercise}/{}", criterion.id),
                     exercise: exercise.clone(),
                     id: criterion.id.clone(),
-                    title: criterion.title.default_wording().to_owned(),
+                    title: criterion.title.get(language).to_owned(),
                     maximum: criterion.points,
                     scaled_maximum: criterion.max_points(),
                     note: criterion.note.clone(),

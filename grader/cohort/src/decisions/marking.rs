@@ -30,6 +30,7 @@ use crate::uploads::matching::spellings::is_placeholder;
 use crate::{Class, CohortError, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::translate_stored;
 use moulinette_model::rules::CourseRules;
 
 mod changes;
@@ -110,7 +111,7 @@ impl Marking {
         }
 
         Ok(Self {
-            criteria: ManualCriterion::list(&catalog),
+            criteria: ManualCriterion::list(&catalog, class.state.language),
             excused: list_excused(&class, &catalog),
             class,
             catalog,
@@ -232,7 +233,7 @@ impl Marking {
                 .map(|(entry, remark)| Comment::new(entry, remark))
                 .collect(),
             earlier: standing.describe_earlier(&self.class),
-            problems: history.problems.iter().map(ToString::to_string).collect(),
+            problems: history.problems.iter().map(translate_stored).collect(),
         })
     }
 

@@ -2,6 +2,7 @@
 
 import { callNow } from "./api.js";
 import { byId, h, readPoints } from "./dom.js";
+import { tr, withCode } from "./locale.js";
 import { formatMark, markSoFar, reloadMark } from "./mark-so-far.js";
 import { send } from "./outbox.js";
 import { activeCriterion, nameOf, on, state } from "./state.js";
@@ -20,10 +21,10 @@ function open() {
   const { student, upload, exercises } = state.work;
   subject = { student, upload, mark: markSoFar };
 
-  byId("adjustment-title").textContent = `Adjust the mark of ${nameOf(findStudent(student))}`;
-  byId("adjustment-scale").textContent = `Points to add, of ${markSoFar.scale}`;
+  byId("adjustment-title").textContent = tr("marking-adjust", { name: nameOf(findStudent(student)) });
+  byId("adjustment-scale").textContent = tr("marking-points-to-add", { scale: markSoFar.scale });
   form.reset();
-  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)), new Option("Overall mark", ""));
+  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)), new Option(tr("marking-overall-mark"), ""));
   fields.exercise.value = activeCriterion()?.exercise ?? exercises[0].id;
 
   forgetPreview();
@@ -41,16 +42,16 @@ function showEffect(...paragraphs) {
  * @returns {string}
  */
 function describeStep() {
-  if (!fields.exercise.value) return "The points count last, after lateness and rounding.";
-  if (!subject.mark.deducts_from_mark) return "The points count after caps, penalties and lateness.";
-  return "The points count after caps and penalties. Late points are then deducted from the overall mark.";
+  if (!fields.exercise.value) return tr("marking-counts-last");
+  if (!subject.mark.deducts_from_mark) return tr("marking-counts-after-lateness");
+  return tr("marking-counts-before-lateness");
 }
 
 function forgetPreview() {
   subject = { ...subject };
   isPreviewed = false;
-  showEffect(h("p.faint", {}, describeStep()), h("p.faint", {}, "A negative number lowers the mark. You see the effect first."));
-  byId("submit-adjustment").textContent = "Preview";
+  showEffect(h("p.faint", {}, describeStep()), h("p.faint", {}, tr("marking-about-adjustment")));
+  byId("submit-adjustment").textContent = tr("marking-preview");
 }
 
 /** Returns the request that the fields describe, or null if they are invalid. */
@@ -69,9 +70,9 @@ async function preview(request) {
   let after;
   try {
     after = await callNow({ call: "preview_adjustment", ...request });
-    if (after.kind !== "scored") throw new Error("the student has no mark now");
+    if (after.kind !== "scored") throw new Error(tr("marking-no-mark-to-adjust"));
   } catch (error) {
-    if (subject === asked) showEffect(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
+    if (subject === asked) showEffect(h("p.bad", {}, withCode(tr("marking-nothing-changed", { reason: error.message }))));
     return;
   }
   if (subject !== asked) return;
@@ -79,14 +80,14 @@ async function preview(request) {
   const before = subject.mark;
   const { exercise } = request.edit;
   const markOf = ({ exercises }) => formatMark(exercises.find(({ id }) => id === exercise));
-  const row = (label, old, changed) => h("p", {}, `${label}: ${old} → `, h("strong", {}, `${changed}`));
+  const row = (label, old, changed) => h("p", {}, tr("marking-labelled", { label, text: old }), " → ", h("strong", {}, `${changed}`));
   showEffect(
     exercise && before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
-    row("Mark", formatMark(before), formatMark(after)),
-    h("p.faint", {}, "This goes into adjustments.toml, where you can change or remove it."));
+    row(tr("marking-mark"), formatMark(before), formatMark(after)),
+    h("p.faint", {}, tr("marking-adjustment-file")));
 
   isPreviewed = true;
-  byId("submit-adjustment").textContent = request.edit.points < 0 ? "Take off" : "Give back";
+  byId("submit-adjustment").textContent = tr(request.edit.points < 0 ? "marking-take-off" : "marking-give-back");
 }
 
 function save(request) {

@@ -1,7 +1,8 @@
 // Shows whether everything is saved, and what to do if it is not.
 
-import { byId, count, h, kbd, keepingFocus } from "./dom.js";
+import { byId, h, kbd, keepingFocus } from "./dom.js";
 import { RESUME_KEY, keyboard, resumeKeyboard } from "./keyboard.js";
+import { tr, withCode } from "./locale.js";
 import { forgetRefusal, hasUnsavedWork, outbox } from "./outbox.js";
 import { nameOf, on, state } from "./state.js";
 
@@ -24,29 +25,29 @@ export function showReadError(error) {
 function describeStatus() {
   const { pending, refused, error, unsentText } = outbox;
   const areKeysStuck = keyboard.waiting && readError;
-  if (error || refused.length > 0 || unsentText === "invalid" || keyboard.reason || areKeysStuck) return "Not saved";
-  return pending.length > 0 || unsentText || keyboard.waiting ? "Saving…" : "All saved";
+  if (error || refused.length > 0 || unsentText === "invalid" || keyboard.reason || areKeysStuck) return "marking-not-saved";
+  return pending.length > 0 || unsentText || keyboard.waiting ? "marking-saving" : "marking-saved";
 }
 
 function render() {
   const { pending, refused, error } = outbox;
   const status = describeStatus();
-  byId("saving").className = status === "Not saved" ? "bad" : "faint";
-  byId("saving").textContent = status;
+  byId("saving").className = status === "marking-not-saved" ? "bad" : "faint";
+  byId("saving").textContent = tr(status);
 
   // The alert is drawn only when it changes. Otherwise each retry would clear a selection of its
   // text, and screen readers would read it out again.
   const trouble = error ?? readError;
   const waiting = trouble && keyboard.waiting;
   const refusals = refused.map((refusal) => [refusal, nameStudent(refusal.request)]);
-  const contents = JSON.stringify([trouble?.message, error && pending.length, refusals, waiting, keyboard.reason && keyboard, linkProblem]);
+  const contents = JSON.stringify([trouble?.message, error && pending.length, refusals, waiting, keyboard.reason && keyboard, linkProblem, state.class?.language]);
   if (contents === shown) return;
   shown = contents;
 
   const alerts = [
     linkProblem && describeLinkProblem(),
     trouble && describeError(trouble),
-    waiting && h("div", {}, h("p", {}, "These keys wait for the student to open:"), h("pre", {}, waiting)),
+    waiting && h("div", {}, h("p", {}, tr("marking-waiting-keys")), h("pre", {}, waiting)),
     keyboard.reason && describeUnusedKeys(),
     ...refused.map(describeRefusal),
   ];
@@ -55,7 +56,7 @@ function render() {
 
 function describeLinkProblem() {
   const dismiss = { "onclick": () => showLinkProblem(null), "data-focus": "link" };
-  return h("p", {}, h("strong", {}, "The new address is not used. "), `${linkProblem} `, h("button", dismiss, "Dismiss"));
+  return h("p", {}, h("strong", {}, tr("marking-unused-address")), ` ${linkProblem} `, h("button", dismiss, tr("marking-dismiss")));
 }
 
 function describeUnusedKeys() {
@@ -63,26 +64,25 @@ function describeUnusedKeys() {
   const resume = { "onclick": resumeKeyboard, "data-focus": "resume" };
   return h("div", {},
     h("p", {},
-      h("strong", {}, `${reason}, so these keys did nothing. `),
-      isStopped && "Further keys do nothing until you continue. ",
-      h("button", resume, "Continue ", kbd(RESUME_KEY))),
+      h("strong", {}, tr("marking-unused-keys", { reason }), " "),
+      isStopped && `${tr("marking-keys-stopped")} `,
+      h("button", resume, tr("marking-continue"), " ", kbd(RESUME_KEY))),
     h("pre", { id: "unused-keys" }, unused));
 }
 
 function describeError(error) {
   const waiting = outbox.error ? outbox.pending.length : 0;
-  const headline = waiting > 0 ? `${count(waiting, "change")} not saved` : "The page cannot be updated";
-  const kept = waiting > 0 ? "Keep this tab open: it holds your changes, and keeps trying. " : "";
-  return h("p", {}, h("strong", {}, `${headline}: `), `${error.message}. `, kept, error.status === 0 && adviseRestart());
+  const headline = waiting > 0 ? tr("marking-unsaved-changes", { count: waiting }) : tr("marking-cannot-update");
+  const kept = waiting > 0 ? `${tr("marking-keep-tab")} ` : "";
+  return h("p", {}, h("strong", {}, tr("marking-label", { label: headline })), ` ${error.message}. `, kept, error.status === 0 && adviseRestart());
 }
 
 function adviseRestart() {
-  if (state.class?.role !== "instructor") return "If this lasts, tell the instructor.";
+  if (state.class?.role !== "instructor") return tr("marking-tell-instructor");
 
   // Behind a reverse proxy, the page does not know the server's port.
   const isDirect = location.protocol === "http:";
-  const port = isDirect ? [" with ", h("code", {}, `--port ${location.port}`)] : [];
-  return ["If the server has stopped, start it again", ...port, " and paste its new address into this tab."];
+  return isDirect ? withCode(tr("marking-restart-on-port", { port: location.port })) : tr("marking-restart");
 }
 
 /** Returns the name of the student whom `request` is for, or null if there is none or it is unknown. */
@@ -99,9 +99,9 @@ function describeRefusal(refusal) {
   const text = request.edit.text ?? request.edit.reason;
   return h("div", {},
     h("p", {},
-      h("strong", {}, name ? `Not saved for ${name}: ` : "Not saved: "),
-      `${reason}. `,
-      h("button", { "onclick": () => forgetRefusal(refusal), "data-focus": "refusal" }, "Dismiss")),
+      h("strong", {}, tr("marking-label", { label: name ? tr("marking-not-saved-for", { name }) : tr("marking-not-saved") })),
+      ` ${reason}. `,
+      h("button", { "onclick": () => forgetRefusal(refusal), "data-focus": "refusal" }, tr("marking-dismiss"))),
     text && h("pre", {}, text));
 }
 

@@ -1,5 +1,6 @@
 // Calls the server, with the token that `link.js` has stored.
 
+import { language, tr } from "./locale.js";
 import { setOthers } from "./state.js";
 import { load } from "./storage.js";
 
@@ -26,7 +27,7 @@ export class CallError extends Error {
 function post(request, token, options) {
   return fetch("api", {
     method: "POST",
-    headers: { "Authorization": `Bearer ${token}`, "Content-Type": "application/json" },
+    headers: { "Authorization": `Bearer ${token}`, "Content-Type": "application/json", "Accept-Language": language },
     body: JSON.stringify(request),
     ...options,
   });
@@ -43,8 +44,8 @@ export async function callNow(request, token = load("token")) {
     if (error.name === "TimeoutError") timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
 
     // A proxy answers in HTML. It refuses a large request for good, and other requests for now.
-    if (response?.status === 413) throw new CallError(413, "the text is too long");
-    throw new CallError(0, "the server does not answer");
+    if (response?.status === 413) throw new CallError(413, tr("marking-error-too-long"));
+    throw new CallError(0, tr("marking-error-no-answer"));
   }
 
   timeoutMs = MIN_TIMEOUT_MS;

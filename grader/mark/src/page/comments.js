@@ -5,6 +5,7 @@ import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
 import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
 import { comments, keyOf, remove } from "./edits.js";
 import { findLine, unfold } from "./listing.js";
+import { tr } from "./locale.js";
 import { findCriterion, isMine, isOverruled, on, state } from "./state.js";
 
 /** The card of each comment, with the data from which the card was drawn. */
@@ -28,7 +29,7 @@ export function renderCost(deduction, isVoid) {
 function renderDeduction(comment) {
   const deduction = findDeduction(comment.deduction);
   if (!comment.deduction || deduction?.is_deleted) return null;
-  if (!deduction) return h("p.bad", {}, `The deduction ${comment.deduction} no longer exists.`);
+  if (!deduction) return h("p.bad", {}, tr("marking-lost-deduction", { id: comment.deduction }));
   return h("div.deducted", {}, renderCost(deduction, costsNothing(comment)), renderMarkdown(deduction.text));
 }
 
@@ -39,8 +40,8 @@ export function renderCard(comment, actions = []) {
 
   const isAtLine = actions.length > 0 && place && findLine(comment.exercise, place.file, place.end_line);
   const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
-  const when = comment.isPending ? "not saved yet" : comment.time && formatTime(comment.time);
-  const carrier = comment.author && `carried over by ${comment.marker}`;
+  const when = comment.isPending ? tr("marking-not-saved-yet") : comment.time && formatTime(comment.time);
+  const carrier = comment.author && tr("marking-carried-by", { marker: comment.marker });
   const facts = [criterion?.title, where, carrier, when];
 
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
@@ -60,8 +61,8 @@ function costsNothing(comment) {
 function renderActions(comment) {
   if (!isMine(comment)) return [h("span")];
   return [
-    !comment.author && h("button.quiet", { "onclick": () => editComment(comment), "data-focus": `edit ${comment.id}` }, "Edit"),
-    h("button.quiet", { "onclick": () => remove([comment]), "data-focus": `remove ${comment.id}` }, "Remove"),
+    !comment.author && h("button.quiet", { "onclick": () => editComment(comment), "data-focus": `edit ${comment.id}` }, tr("marking-edit")),
+    h("button.quiet", { "onclick": () => remove([comment]), "data-focus": `remove ${comment.id}` }, tr("marking-remove")),
   ];
 }
 

@@ -6,6 +6,7 @@ import { changeDeduction, createDeduction } from "./deductions.js";
 import { byId, formatTime, h, kbd, keepingFocus, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
 import { comments, pointsEdit, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { formatNumber, tr, withCode } from "./locale.js";
 import { save } from "./outbox.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
@@ -44,7 +45,7 @@ function giveFullMarks(criterion) {
   savePoints(criterion, criterion.maximum);
 
   const record = start === null ? remember : offerUndo;
-  record(`Gave full marks for ${titleOf(criterion)}`, [pointsEdit(criterion, start)]);
+  record(tr("marking-gave-full-marks", { title: titleOf(criterion) }), [pointsEdit(criterion, start)]);
   activate(criterion);
   activateNext((next) => !isMissing(next));
 }
@@ -58,11 +59,11 @@ export function fillInFullMarks() {
   const ofOther = marksOf(criterion).given.find((given) => !isMine(given));
 
   if (startOf(criterion) !== null || hasDeducted(criterion)) {
-    toast(`${titleOf(criterion)} keeps the points that you gave.`);
+    toast(tr("marking-keeps-own-points", { title: titleOf(criterion) }));
   } else if (ofOther) {
-    toast(`${titleOf(criterion)} keeps the points from ${ofOther.marker}.`);
+    toast(tr("marking-keeps-others-points", { title: titleOf(criterion), marker: ofOther.marker }));
   } else if (isMissing(criterion)) {
-    toast(`${criterion.exercise} was not handed in, so it needs no points.`);
+    toast(tr("marking-missing-exercise", { exercise: criterion.exercise }));
   } else {
     giveFullMarks(criterion);
     return;
@@ -78,17 +79,17 @@ export function applyDeduction(deduction) {
 
 function renderPoints(criterion) {
   const isDeducted = hasDeducted(criterion);
-  const field = renderPointsField(criterion, isDeducted ? criterion.maximum : "–");
+  const field = renderPointsField(criterion, isDeducted ? formatNumber(criterion.maximum) : "–");
 
   const full = { "onclick": () => giveFullMarks(criterion), "data-focus": `full ${criterion.name}` };
   return h("div.points", {},
-    h("label", {}, field, isDeducted ? "before deductions" : "points", kbd("p")),
-    !isDeducted && !isMissing(criterion) && h("button", full, "Full marks ", startOf(criterion) === null && kbd("f")));
+    h("label", {}, field, tr(isDeducted ? "marking-before-deductions" : "marking-points"), kbd("p")),
+    !isDeducted && !isMissing(criterion) && h("button", full, tr("marking-full-marks"), " ", startOf(criterion) === null && kbd("f")));
 }
 
 /** Returns the element that shows a note of the rubric, if there is a note. */
 function renderNote(note) {
-  return note && h("div.marker-note", { title: "A note for markers. Students do not see it." }, renderMarkdown(note));
+  return note && h("div.marker-note", { title: tr("marking-marker-note") }, renderMarkdown(note));
 }
 
 function renderDeduction(deduction) {
@@ -102,7 +103,7 @@ function renderDeduction(deduction) {
     "onclick": () => applyDeduction(deduction),
   };
   const change = {
-    "aria-label": `Edit: ${deduction.text}`,
+    "aria-label": tr("marking-labelled", { label: tr("marking-edit"), text: deduction.text }),
     "data-focus": `change ${deduction.id}`,
     "onclick": () => changeDeduction(deduction),
   };
@@ -114,19 +115,19 @@ function renderDeduction(deduction) {
         renderMarkdown(deduction.text),
         renderReportedCost(deduction),
         renderNote(deduction.note),
-        others.size > 0 && h("small.faint", {}, `Applied by ${[...others].join(", ")}`),
-        deduction.points === null && h("small.bad", {}, "This was changed in two places at once. Edit it to settle its points."))),
-    h("button.quiet.change", change, "Edit"));
+        others.size > 0 && h("small.faint", {}, tr("marking-applied-by", { names: [...others].join(", ") })),
+        deduction.points === null && h("small.bad", {}, tr("marking-disputed-deduction")))),
+    h("button.quiet.change", change, tr("marking-edit")));
 }
 
 function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
-  const call = (name) => (name === state.class.marker ? "you" : name);
+  const call = (name) => (name === state.class.marker ? tr("marking-by-you") : name);
   const isVoid = overruled_by.length > 0;
-  const overruling = isVoid && `overruled by ${overruled_by.map(call).join(", ")}`;
+  const overruling = isVoid && tr("marking-overruled", { names: overruled_by.map(call).join(", ") });
   const remark = overruling || formatTime(time);
   return h("li", {},
-    h("span", {}, isMine({ marker }) ? "You" : marker, h("small.faint", {}, ` ${remark}`)),
-    h(isVoid ? "strong.overruled" : "strong", {}, `${points ?? "?"}`),
+    h("span", {}, isMine({ marker }) ? tr("marking-you") : marker, h("small.faint", {}, ` ${remark}`)),
+    h(isVoid ? "strong.overruled" : "strong", {}, formatNumber(points ?? "?")),
     problem && h("small", {}, problem));
 }
 
@@ -143,16 +144,16 @@ function renderGiven(criterion, { stage, given }) {
   const hasRival = given.some((entry) => canBeOverruled(entry) && entry.points !== mine?.points);
   const overrule = () => save({ kind: "overrule", criterion: criterion.name });
   return h("div.given.disputed", {},
-    h("p", {}, "The points differ, so the student waits."),
+    h("p", {}, tr("marking-disputed")),
     h("ul", {}, rows),
     mine && h("footer", {},
-      hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, "Keep mine"),
-      h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, "Withdraw mine")));
+      hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, tr("marking-keep-mine")),
+      h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, tr("marking-withdraw-mine"))));
 }
 
 function describeScore({ stage, points }) {
   // The members of a team may have different points, if different attempts count for them.
-  if (stage === "marked") return `${points ?? "various"}`;
+  if (stage === "marked") return formatNumber(points ?? tr("marking-various"));
   return stage === "disputed" ? "?" : "–";
 }
 
@@ -166,12 +167,12 @@ function describeScore({ stage, points }) {
 function describeWorth({ name }) {
   const criterion = findCriterion(name);
   const reported = state.review.reported.criteria[name];
-  if (findStudent(state.work.student)?.is_excused) return "The student is excused, so it needs no points.";
-  if (isMissing({ name })) return "Not handed in, so it needs no points.";
+  if (findStudent(state.work.student)?.is_excused) return tr("marking-worth-excused");
+  if (isMissing({ name })) return tr("marking-worth-missing");
   if (!reported || reported.possible === criterion?.maximum) return "";
 
   const { earned, possible } = reported;
-  return earned === null ? `In the report, scaled to ${possible} points.` : `In the report, scaled to ${earned} of ${possible} points.`;
+  return tr(earned === null ? "marking-worth" : "marking-worth-earned", { earned, count: possible });
 }
 
 /**
@@ -183,7 +184,7 @@ function describeWorth({ name }) {
 function renderReportedCost(deduction) {
   const points = state.review.reported.deductions[deduction.id];
   if (points === undefined || points === deduction.points) return null;
-  return h("small.faint.reported", {}, `${describeCost({ ...deduction, points })} in the report`);
+  return h("small.faint.reported", {}, tr("marking-reported-cost", { cost: describeCost({ ...deduction, points }) }));
 }
 
 function renderCriterion(criterion) {
@@ -195,15 +196,15 @@ function renderCriterion(criterion) {
   return h("section.criterion", { ...attributes, onclick: (event) => event.target.closest("button") || activate(criterion) },
     h("header", {},
       h("h3", {}, titleOf(criterion)),
-      h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
+      h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${formatNumber(criterion.maximum)}`)),
     h("small.faint.worth", {}, describeWorth(criterion)),
     renderNote(criterion.note),
     renderGiven(criterion, marks),
     h("ul.deductions", {}, deductionsOf(criterion).map(renderDeduction)),
     renderPoints(criterion),
     h("footer", {},
-      action("New deduction", () => startDeduction(criterion), "d"),
-      action("Comment", () => startCriterionComment(criterion))));
+      action(tr("marking-new-deduction"), () => startDeduction(criterion), "d"),
+      action(tr("marking-comment"), () => startCriterionComment(criterion))));
 }
 
 /**
@@ -220,7 +221,7 @@ export function startDeduction(criterion = activeCriterion()) {
 function render() {
   const sections = takenCriteria().map(renderCriterion);
   const problems = state.review.marks.problems.map((problem) => h("p.problem", {}, problem));
-  const none = h("p.faint", {}, "The rubrics have no criterion with ", h("code", {}, "manual = true"), ". You can still comment.");
+  const none = h("p.faint", {}, withCode(tr("marking-no-criteria")));
 
   byId("criteria").replaceChildren(...problems, ...(sections.length > 0 ? sections : [none]));
   if (sections.length > 0) activate(activeCriterion());

@@ -1,5 +1,6 @@
 // The deductions as they will be once everything is saved, and the digit that applies each.
 
+import { formatNumber } from "./locale.js";
 import { outbox } from "./outbox.js";
 import { state } from "./state.js";
 import { load, store } from "./storage.js";
@@ -39,5 +40,5 @@ export function deductionsOf(criterion) {
 
 /** Returns the points of a deduction with their sign, such as "−3", or "+2" for a bonus. */
 export function describeCost({ points, is_bonus }) {
-  return `${is_bonus ? "+" : "−"}${points ?? "?"}`;
+  return `${is_bonus ? "+" : "−"}${formatNumber(points ?? "?")}`;
 }

@@ -1,8 +1,9 @@
 // The dialog that creates a deduction, or changes or deletes it for everyone after a preview.
 
 import { call } from "./api.js";
-import { byId, count, h, readPoints } from "./dom.js";
+import { byId, h, readPoints } from "./dom.js";
 import { commentEdit, removalEdit, saveComment } from "./edits.js";
+import { formatNumber, tr } from "./locale.js";
 import { newId, save, send, whenSaved } from "./outbox.js";
 import { activeCriterion, findCriterion, nameOf, state, titleOf } from "./state.js";
 import { findStudent } from "./students.js";
@@ -36,7 +37,7 @@ function show(criteria, { criterion, points, text, is_bonus }) {
   fields.criterion.replaceChildren(...criteria.map((criterion) => new Option(titleOf(criterion), criterion.name)));
   fields.criterion.value = criterion;
   fields.criterion.disabled = criteria.length === 1;
-  fields.points.value = points ?? "";
+  fields.points.value = formatNumber(points ?? "");
   fields.points.setCustomValidity("");
   fields.text.value = text;
   fields.bonus.checked = Boolean(is_bonus);
@@ -48,20 +49,20 @@ function show(criteria, { criterion, points, text, is_bonus }) {
 }
 
 function describeSubject({ deduction }) {
-  if (!deduction) return "All markers can then apply it with one key. It counts once for a student, however many lines have it.";
+  if (!deduction) return tr("marking-about-new-deduction");
 
-  const scope = deduction.is_prepared ? " The rubric stays as it is for other classes." : "";
-  return `This changes it for everyone who has it. You see the effect first.${scope}`;
+  const scope = deduction.is_prepared ? ` ${tr("marking-about-prepared")}` : "";
+  return tr("marking-about-change") + scope;
 }
 
 function forgetPreview() {
   subject = { ...subject, isDeleting: false };
   previewedStudents = null;
   form.noValidate = false;
-  byId("deduction-title").textContent = subject.deduction ? "Change a deduction" : "New deduction";
+  byId("deduction-title").textContent = tr(subject.deduction ? "marking-change-deduction" : "marking-new-deduction");
   byId("delete-deduction").hidden = !subject.deduction;
   byId("effects").replaceChildren(h("p.faint", {}, describeSubject(subject)));
-  byId("submit-deduction").textContent = subject.deduction ? "Preview" : "Create and apply";
+  byId("submit-deduction").textContent = tr(subject.deduction ? "marking-preview" : "marking-create-and-apply");
 }
 
 /** Returns an edit that defines `deduction` again as it is, and replaces its current definitions. */
@@ -105,7 +106,7 @@ function create(edit, comment) {
   save(edit);
   saveComment({ ...comment, id, criterion, deduction, text: "" });
 
-  remember("Applied a deduction", [comment.text.trim() ? commentEdit(comment) : removalEdit({ id })]);
+  remember(tr("marking-applied-deduction"), [comment.text.trim() ? commentEdit(comment) : removalEdit({ id })]);
   close();
 }
 
@@ -120,7 +121,7 @@ async function preview(edit) {
   } catch (error) {
     if (subject !== asked) return;
     forgetPreview();
-    byId("effects").replaceChildren(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
+    byId("effects").replaceChildren(h("p.bad", {}, tr("marking-nothing-changed", { reason: error.message })));
   }
 }
 
@@ -136,24 +137,28 @@ function change(edit) {
 
   if (edit.is_deleted && deduction.points !== null) {
     const versions = [`${state.class.marker}/${id}`];
-    offerUndo("Deleted a deduction", [redefine({ ...deduction, versions })]);
+    offerUndo(tr("marking-deleted-deduction"), [redefine({ ...deduction, versions })]);
   }
 }
 
 function showEffects(effects, isDeletion) {
   const rows = effects.map(({ student, before, after }) => {
     const known = findStudent(student);
-    const name = known ? nameOf(known) : "A new student";
-    return h("li", {}, h("span", {}, name), h("span", {}, `${before ?? "–"} → `, h("strong", {}, `${after ?? "–"}`)));
+    const name = known ? nameOf(known) : tr("marking-new-student");
+    return h("li", {}, h("span", {}, name), h("span", {}, `${formatNumber(before ?? "–")} → `, h("strong", {}, formatNumber(after ?? "–"))));
   });
 
-  const students = count(effects.length, "student");
-  const action = isDeletion ? "Delete" : "Change";
-  const summary = effects.length > 0 ? `This ${action.toLowerCase()}s it for ${students}:` : "Nobody has this deduction.";
+  const count = effects.length;
+  let summary = tr("marking-unused-deduction");
+  let action = tr(isDeletion ? "marking-delete-unused" : "marking-change-unused");
+  if (count > 0) {
+    summary = tr(isDeletion ? "marking-deletes-for" : "marking-changes-for", { count });
+    action = tr(isDeletion ? "marking-delete-for" : "marking-change-for", { count });
+  }
 
   previewedStudents = effects.map((effect) => effect.student);
   byId("effects").replaceChildren(h("p", {}, summary), h("ul", {}, rows));
-  byId("submit-deduction").textContent = effects.length > 0 ? `${action} for ${students}` : action;
+  byId("submit-deduction").textContent = action;
 }
 
 form.addEventListener("submit", (event) => {
@@ -174,7 +179,7 @@ byId("delete-deduction").addEventListener("click", () => {
   forgetPreview();
   subject.isDeleting = true;
   form.noValidate = true;
-  byId("deduction-title").textContent = "Delete a deduction";
+  byId("deduction-title").textContent = tr("marking-delete-deduction");
   byId("delete-deduction").hidden = true;
   byId("submit-deduction").focus();
   preview(readEdit());

@@ -1,5 +1,7 @@
 // Builds elements. Text is always added as text; only `markup` parses HTML.
 
+import { region, tr } from "./locale.js";
+
 export const byId = (id) => document.getElementById(id);
 
 /** Returns an element such as `h("p.faint", { title }, "text")`. Skips children that are falsy. */
@@ -53,10 +55,8 @@ export function toast(...children) {
 
 export const clearToast = () => byId("toast").replaceChildren();
 
-export const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
-
 export function formatTime(time) {
-  return new Date(time).toLocaleString([], { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
+  return new Date(time).toLocaleString(region, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
 }
 
 /** Returns the points in `text`, with a decimal point or comma, or null if they are invalid. */
@@ -67,7 +67,7 @@ export function parsePoints(text, maximum, minimum = 0) {
   return isValid ? Number(number) : null;
 }
 
-export const describeValidPoints = (maximum, minimum = 0) => `Write a number from ${minimum} to ${maximum}, with at most two decimals`;
+export const describeValidPoints = (maximum, minimum = 0) => tr("marking-valid-points", { minimum, maximum });
 
 /** Returns the points in a field. If they are invalid, says so and returns null. */
 export function readPoints(field, maximum, minimum = 0) {

@@ -1,9 +1,10 @@
 // Shows what a resubmission changed, and offers to carry the earlier marks over.
 
 import { renderCard } from "./comments.js";
-import { count, h, kbd, keepingFocus } from "./dom.js";
+import { h, kbd, keepingFocus } from "./dom.js";
 import { pendingEdits } from "./edits.js";
 import { summaryOf } from "./listing.js";
+import { formatNumber, tr } from "./locale.js";
 import { awaitMarks } from "./navigation.js";
 import { save } from "./outbox.js";
 import { findCriterion, on, state } from "./state.js";
@@ -34,7 +35,7 @@ function carryExerciseOver(exercise) {
 
 function dismiss(exercise) {
   const dismissal = save({ kind: "dismiss", exercise });
-  offerUndo("Set the earlier marks aside", [{ kind: "reopen", dismissal }]);
+  offerUndo(tr("marking-set-aside"), [{ kind: "reopen", dismissal }]);
 }
 
 function renderChange({ path, diff }) {
@@ -45,19 +46,19 @@ function renderChange({ path, diff }) {
 function renderNotice({ exercise, points, comments, changes }, at) {
   const given = Object.entries(points).map(([name, value]) => {
     const criterion = findCriterion(name);
-    return criterion ? `${criterion.title} ${value} / ${criterion.maximum}` : `${name} ${value}`;
+    return criterion ? `${criterion.title} ${formatNumber(value)} / ${formatNumber(criterion.maximum)}` : `${name} ${formatNumber(value)}`;
   });
-  if (comments.length > 0) given.push(count(comments.length, "comment"));
+  if (comments.length > 0) given.push(tr("marking-comment-count", { count: comments.length }));
 
   const afresh = { "onclick": () => dismiss(exercise), "data-focus": `dismiss ${exercise}` };
   const carry = { "onclick": () => carryExerciseOver(exercise), "data-focus": `carry ${exercise}` };
   return h("section.earlier", {},
     h("header", {},
-      h("div", {}, h("h3", {}, "Resubmitted since it was marked"), h("p", {}, `Earlier: ${given.join(", ")}`)),
-      h("button", afresh, "Mark afresh"),
-      h("button.primary", carry, "Carry over ", at === 0 && kbd("r"))),
+      h("div", {}, h("h3", {}, tr("marking-resubmitted")), h("p", {}, tr("marking-earlier", { marks: given.join(", ") }))),
+      h("button", afresh, tr("marking-afresh")),
+      h("button.primary", carry, tr("marking-carry-over"), " ", at === 0 && kbd("r"))),
     changes.map(renderChange),
-    comments.length > 0 && h("details", {}, h("summary", {}, "Earlier comments"), comments.map((one) => renderCard(one))));
+    comments.length > 0 && h("details", {}, h("summary", {}, tr("marking-earlier-comments")), comments.map((one) => renderCard(one))));
 }
 
 function render() {

@@ -6,6 +6,7 @@ import { byId, h, kbd } from "./dom.js";
 import { remove, saveComment, toggleDeduction } from "./edits.js";
 import { stopKeyboard } from "./keyboard.js";
 import { findLine, summaryOf, threadOf } from "./listing.js";
+import { tr } from "./locale.js";
 import { newId, setUnsentText } from "./outbox.js";
 import { clearSelection, selection } from "./selection.js";
 import { activeCriterion, emit, findCriterion, on, state, takenCriteria } from "./state.js";
@@ -24,7 +25,7 @@ export function containerOf({ exercise, place }) {
 }
 
 export function describePlace({ line, end_line }) {
-  return line === end_line ? `line ${line}` : `lines ${line}–${end_line}`;
+  return line === end_line ? tr("marking-line", { line }) : tr("marking-lines", { first: line, last: end_line });
 }
 
 /** Starts a comment on the selected lines, or on the whole exercise if there are none. */
@@ -53,13 +54,13 @@ function open(comment, isSaved) {
   const container = containerOf(comment);
   if (!container) {
     // The text of the comment would otherwise run as shortcuts.
-    stopKeyboard("The student has no work to comment on", "");
+    stopKeyboard(tr("marking-stop-no-work"), "");
     return;
   }
 
-  const subject = comment.place ? describePlace(comment.place) : (findCriterion(comment.criterion)?.title ?? "the whole work");
-  const label = comment.deduction ? `Add to “${findDeduction(comment.deduction)?.text}”` : `Comment on ${subject}`;
-  const field = h("textarea", { "rows": 2, "aria-label": label, "placeholder": `${label}, in Markdown`, oninput, onkeydown });
+  const subject = comment.place ? describePlace(comment.place) : (findCriterion(comment.criterion)?.title ?? tr("marking-whole-work"));
+  const label = comment.deduction ? tr("marking-add-to-deduction", { text: findDeduction(comment.deduction)?.text }) : tr("marking-comment-on", { subject });
+  const field = h("textarea", { "rows": 2, "aria-label": label, "placeholder": tr("marking-in-markdown", { label }), oninput, onkeydown });
   field.value = comment.text;
 
   const canDeduct = !comment.deduction && criteriaOf(comment).length > 0;
@@ -67,9 +68,9 @@ function open(comment, isSaved) {
     field,
     canDeduct && !isSaved && renderChips(comment),
     h("footer", {},
-      canDeduct && h("button.quiet", { onclick: keepAsDeduction }, "Keep as a deduction"),
-      h("span.faint", {}, "Saved as you type"),
-      h("button", { onclick: closeEditor }, "Done ", kbd("Esc"))));
+      canDeduct && h("button.quiet", { onclick: keepAsDeduction }, tr("marking-keep-as-deduction")),
+      h("span.faint", {}, tr("marking-saved-as-typed")),
+      h("button", { onclick: closeEditor }, tr("marking-done"), " ", kbd(tr("marking-escape")))));
 
   editor = { comment, element, field, isSaved };
   container.append(element);

@@ -1,6 +1,7 @@
 // The changes that a marker makes to the open student's marks.
 
 import { toast } from "./dom.js";
+import { tr } from "./locale.js";
 import { newId, outbox, save } from "./outbox.js";
 import { findCriterion, isMine, isOutside, marksOf, state, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
@@ -62,7 +63,7 @@ export function toggleDeduction(deduction, selection) {
   const criterion = findCriterion(deduction.criterion);
   const place = selection?.place;
   if (place && !isOutside(place.file) && selection.exercise !== criterion.exercise) {
-    toast(`This deduction is for ${criterion.exercise}, and the selected lines are in ${selection.exercise}.`);
+    toast(tr("marking-other-exercise", { exercise: criterion.exercise, other: selection.exercise }));
     return;
   }
 
@@ -76,13 +77,13 @@ export function toggleDeduction(deduction, selection) {
   const { exercise, name } = criterion;
   const id = newId();
   saveComment({ id, exercise, criterion: name, place, text: "", deduction: deduction.id });
-  remember("Applied a deduction", [removalEdit({ id })]);
+  remember(tr("marking-applied-deduction"), [removalEdit({ id })]);
 }
 
 /** Removes comments of the marker, and offers to bring them back. */
 export function remove(own) {
   for (const comment of own) save(removalEdit(comment));
-  offerUndo(own[0].deduction ? "Removed a deduction" : "Removed a comment", own.map(commentEdit));
+  offerUndo(tr(own[0].deduction ? "marking-removed-deduction" : "marking-removed-comment"), own.map(commentEdit));
 }
 
 /** Removes the marker's points and deductions for a criterion. Text that the marker wrote is kept. */
@@ -99,5 +100,5 @@ export function withdraw(criterion) {
   savePoints(criterion, null);
 
   const restoring = [...uses.map(commentEdit), pointsEdit(criterion, start)];
-  offerUndo(`Withdrew your points for ${titleOf(criterion)}`, restoring);
+  offerUndo(tr("marking-withdrew-points", { title: titleOf(criterion) }), restoring);
 }

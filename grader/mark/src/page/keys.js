@@ -6,57 +6,58 @@ import { byId, h, isField, kbd, toast } from "./dom.js";
 import { carryOver } from "./earlier.js";
 import { closeEditor, startComment } from "./editor.js";
 import { describeKey, stopKeyboard } from "./keyboard.js";
+import { tr } from "./locale.js";
 import { openNeighbour, openNextUnmarked } from "./navigation.js";
 import { goToNextFile, goToNextRemark, moveCursor } from "./selection.js";
 import { activeCriterion, changeSettings, state } from "./state.js";
 import { showStatement } from "./statement.js";
 import { undo } from "./undo.js";
 
-const LABELS = { ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→", Escape: "Esc" };
+const LABELS = { ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→" };
+const NAMES = { Enter: "marking-enter", Escape: "marking-escape" };
 const DIGITS = [..."123456789"];
 
 const toggle = (name) => changeSettings({ [name]: !state.settings[name] });
-const showKeys = () => byId("keys").showModal();
 
 function applyNumber(number) {
   const deduction = deductionsOf(activeCriterion()).find((deduction) => deduction.number === number);
   if (deduction) {
     applyDeduction(deduction);
   } else {
-    toast(`There is no deduction ${number}.`);
+    toast(tr("marking-no-such-deduction", { number }));
   }
 }
 
-/** The shortcuts by subject: keys, description and action. */
+/** The shortcuts by subject: keys, description and action. Subjects and descriptions are IDs of messages. */
 const SHORTCUTS = {
-  Students: [
-    [["n"], "Next unmarked student", openNextUnmarked],
-    [["ArrowRight"], "Next student", () => openNeighbour(1)],
-    [["ArrowLeft"], "Previous student", () => openNeighbour(-1)],
-    [["/"], "Find a student", () => byId("search").focus()],
-    [["h"], "Hide or show names", () => toggle("hideNames")],
-    [["?"], "This list", showKeys],
+  "marking-keys-students": [
+    [["n"], "marking-key-next-unmarked", openNextUnmarked],
+    [["ArrowRight"], "marking-next", () => openNeighbour(1)],
+    [["ArrowLeft"], "marking-previous", () => openNeighbour(-1)],
+    [["/"], "marking-find-student", () => byId("search").focus()],
+    [["h"], "marking-key-names", () => toggle("hideNames")],
+    [["?"], "marking-key-list", showKeys],
   ],
-  Code: [
-    [["j", "ArrowDown"], "Line down; with Shift, select a range", (event) => moveCursor(1, event.shiftKey)],
-    [["k", "ArrowUp"], "Line up", (event) => moveCursor(-1, event.shiftKey)],
-    [["e"], "Next finding or comment", goToNextRemark],
-    [["o"], "Next file", goToNextFile],
-    [["i"], "Show the statement", showStatement],
-    [["s"], "Unfold or fold the starter", () => toggle("showStarter")],
+  "marking-keys-code": [
+    [["j", "ArrowDown"], "marking-key-down", (event) => moveCursor(1, event.shiftKey)],
+    [["k", "ArrowUp"], "marking-key-up", (event) => moveCursor(-1, event.shiftKey)],
+    [["e"], "marking-key-remark", goToNextRemark],
+    [["o"], "marking-key-file", goToNextFile],
+    [["i"], "marking-key-statement", showStatement],
+    [["s"], "marking-key-starter", () => toggle("showStarter")],
   ],
-  Comments: [
-    [["c", "Enter"], "Comment on the selection, or on the whole work", startComment],
-    [["Escape"], "Close the comment, or drop the selection", closeEditor],
-    [["u"], "Undo points, a deduction or a removal", undo],
-    [["r"], "Carry marks over to a resubmission", carryOver],
+  "marking-keys-comments": [
+    [["c", "Enter"], "marking-key-comment", startComment],
+    [["Escape"], "marking-key-close", closeEditor],
+    [["u"], "marking-key-undo", undo],
+    [["r"], "marking-key-carry-over", carryOver],
   ],
-  Criteria: [
-    [DIGITS, "Apply a deduction, or take it back", (_, key) => applyNumber(Number(key))],
-    [["d"], "New deduction", () => startDeduction()],
-    [["f"], "Full marks if unmarked, then the next criterion", fillInFullMarks],
-    [["p"], "Type the points", focusPoints],
-    [["t"], "Next criterion", () => activateNext()],
+  "marking-keys-criteria": [
+    [DIGITS, "marking-key-deduction", (_, key) => applyNumber(Number(key))],
+    [["d"], "marking-new-deduction", () => startDeduction()],
+    [["f"], "marking-key-full-marks", fillInFullMarks],
+    [["p"], "marking-key-points", focusPoints],
+    [["t"], "marking-key-criterion", () => activateNext()],
   ],
 };
 
@@ -80,9 +81,9 @@ function isMeantForElement(event) {
 
 /** Returns the reason why the shortcuts of `subject` have nothing to act on, or null. */
 function findObstacle(subject) {
-  if (subject === "Students") return null;
-  if (!state.work) return "No student is open";
-  if (subject === "Criteria" && !activeCriterion()) return "No criterion is marked by hand";
+  if (subject === "marking-keys-students") return null;
+  if (!state.work) return tr("marking-stop-nobody");
+  if (subject === "marking-keys-criteria" && !activeCriterion()) return tr("marking-stop-no-criterion");
   return null;
 }
 
@@ -110,11 +111,23 @@ addEventListener("keydown", (event) => {
   }
 });
 
-for (const [subject, shortcuts] of Object.entries(SHORTCUTS)) {
-  const rows = shortcuts.flatMap(([keys, description]) => {
-    const labels = keys === DIGITS ? ["1–9"] : keys.map((key) => LABELS[key] ?? key);
-    return [h("dt", {}, labels.map(kbd)), h("dd", {}, description)];
-  });
-  byId("key-list").append(h("section", {}, h("h3", {}, subject), h("dl", {}, rows)));
+/**
+ * Opens the list of shortcuts. It is drawn only now, when the language of the class is known.
+ *
+ * @returns {void}
+ */
+function showKeys() {
+  const nameKey = (key) => (NAMES[key] ? tr(NAMES[key]) : (LABELS[key] ?? key));
+
+  byId("key-list").replaceChildren();
+  for (const [subject, shortcuts] of Object.entries(SHORTCUTS)) {
+    const rows = shortcuts.flatMap(([keys, description]) => {
+      const labels = keys === DIGITS ? ["1–9"] : keys.map(nameKey);
+      return [h("dt", {}, labels.map(kbd)), h("dd", {}, tr(description))];
+    });
+    byId("key-list").append(h("section", {}, h("h3", {}, tr(subject)), h("dl", {}, rows)));
+  }
+  byId("keys").showModal();
 }
+
 byId("show-keys").addEventListener("click", showKeys);

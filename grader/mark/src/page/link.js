@@ -5,6 +5,7 @@
 
 import { showLinkProblem } from "./alerts.js";
 import { callNow, pauseBeforeRetry } from "./api.js";
+import { tr } from "./locale.js";
 import { hasUnsavedWork, outbox } from "./outbox.js";
 import { state } from "./state.js";
 import { store } from "./storage.js";
@@ -45,11 +46,11 @@ async function switchToken(token, tabOwner) {
 
   showLinkProblem(null);
   if (owner === null) {
-    showLinkProblem("It is out of date or revoked.");
+    showLinkProblem(tr("marking-revoked-address"));
   } else if (owner === tabOwner) {
     store("token", token);
   } else if (hasUnsavedWork()) {
-    showLinkProblem("It is for another class or marker, and this tab has unsaved work. Open the address in a new tab.");
+    showLinkProblem(tr("marking-foreign-address"));
   } else {
     history.replaceState(null, "", `#token=${token}`);
     location.reload();

@@ -1,6 +1,7 @@
 // The student's files: their lines, the findings at those lines, and the folds of starter code.
 
-import { byId, count, h, markup } from "./dom.js";
+import { byId, h, markup } from "./dom.js";
+import { tr } from "./locale.js";
 import { isOutside, state } from "./state.js";
 
 /** The number of starter lines that stay visible around the student's own lines. */
@@ -9,7 +10,7 @@ const CONTEXT = 3;
 const MIN_FOLD = 4;
 /** Matches the path of a TOML file, of a lock file, and of a file or folder whose name starts with a dot. */
 const SETTINGS_FILE = /\.(toml|lock)$|\/\.[^./]/;
-const NOTE_LABELS = { error: "Error", warning: "Warning", lint: "Lint", panic: "Panic" };
+const NOTE_LABELS = { error: "marking-note-error", warning: "marking-note-warning", lint: "marking-note-lint", panic: "marking-note-panic" };
 
 /** All lines in order, each `{ index, exercise, file, number, element, fold }`. `exercise` may be null. */
 export let lines = [];
@@ -60,7 +61,7 @@ export function renderListing() {
   const sections = state.work.exercises.map(renderExercise);
   if (state.work.outside) sections.push(renderOutside(state.work.outside));
 
-  const nothing = h("p.empty", {}, "This student has no upload that could be read.");
+  const nothing = h("p.empty", {}, tr("marking-no-readable-upload"));
   byId("listing").replaceChildren(...(sections.length > 0 ? sections : [nothing]));
   showCurrentTab();
 }
@@ -71,13 +72,13 @@ function renderExercise(exercise) {
   summaries.set(exercise.id, summary);
 
   const sections = renderContents(exercise.id, exercise.contents, isAlone ? "" : `${exercise.id}/`);
-  const nothing = exercise.contents.files.length === 0 && h("p.empty", {}, "No files were handed in.");
+  const nothing = exercise.contents.files.length === 0 && h("p.empty", {}, tr("marking-no-files"));
   return h("section.exercise", {}, !isAlone && h("h2", {}, exercise.title), summary, nothing, sections);
 }
 
 function renderOutside(contents) {
   const sections = renderContents(null, contents, "");
-  return h("section.exercise", {}, sections.length > 0 && h("h2", {}, "Other files"), sections);
+  return h("section.exercise", {}, sections.length > 0 && h("h2", {}, tr("marking-other-files")), sections);
 }
 
 /**
@@ -102,14 +103,14 @@ function renderContents(exercise, { files, left_out }, prefix) {
 
   if (left_out.length > 0) {
     sections.push(renderLeftOut(left_out));
-    addTab(`${left_out.length} not shown`, sections.at(-1));
+    addTab(tr("marking-left-out-tab", { count: left_out.length }), sections.at(-1));
   }
   return sections;
 }
 
 function renderLeftOut(files) {
   const items = files.map((file) => h("li", {}, h("code", {}, file.label), " ", h("span.faint", {}, file.reason)));
-  return h("section.file.left-out", {}, h("h3", {}, "Not shown"), h("ul", {}, items));
+  return h("section.file.left-out", {}, h("h3", {}, tr("marking-left-out")), h("ul", {}, items));
 }
 
 function renderFile(exercise, file) {
@@ -128,7 +129,7 @@ function renderFile(exercise, file) {
   for (const note of file.notes) {
     // An error about the end of a file may lie beyond its last line.
     const line = own[note.line - 1] ?? own.at(-1);
-    const label = h("strong", {}, NOTE_LABELS[note.kind]);
+    const label = h("strong", {}, tr(NOTE_LABELS[note.kind]));
     const text = h("div", {}, markup("p", note.html), note.excerpt && h("pre", {}, note.excerpt));
     line.element.classList.add(`has-${note.kind}`);
     threadOf(line).append(h(`div.note.${note.kind}`, {}, label, text));
@@ -140,13 +141,13 @@ function renderFile(exercise, file) {
 
 function describe(file) {
   const changed = file.is_starter.filter((isStarter) => !isStarter).length;
-  let size = count(file.lines.length, "line");
+  let size = tr("marking-line-count", { count: file.lines.length });
   if (changed === 0) {
-    size = file.is_starter.length > 0 ? "same as the starter" : "empty";
+    size = tr(file.is_starter.length > 0 ? "marking-same-as-starter" : "marking-empty-file");
   } else if (changed < file.lines.length) {
-    size = `${changed} of ${size} by the student`;
+    size = tr("marking-own-lines", { count: changed, total: size });
   }
-  return file.is_graded ? size : `${size}, not graded`;
+  return file.is_graded ? size : tr("marking-not-graded-file", { size });
 }
 
 /** Folds each run of starter lines that is far from the student's lines and from any remark. */
@@ -172,7 +173,7 @@ function foldStarter(exercise, file, own) {
 function addFold(run) {
   if (run.length < MIN_FOLD) return;
 
-  const button = h("button.fold", { onclick: () => unfold(run[0]) }, `${run.length} lines of the starter`);
+  const button = h("button.fold", { onclick: () => unfold(run[0]) }, tr("marking-fold", { count: run.length }));
   const fold = { button, lines: run };
   run[0].element.before(button);
   for (const line of run) {

@@ -1,19 +1,20 @@
 // Shows the open student's mark with the points that are saved so far, and the adjustments in it.
 
 import { callNow } from "./api.js";
-import { byId, count, h } from "./dom.js";
+import { byId, h } from "./dom.js";
+import { formatNumber, tr, withCode } from "./locale.js";
 import { emit, on, state } from "./state.js";
 
 const RETRY_MS = 3000;
 
 /** The reason why a student has no mark, by the student's status. */
 const REASONS = {
-  absent: "no upload",
-  awaiting: "no upload",
-  excused: "excused",
-  pending: "not graded yet",
-  failed: "could not be graded",
-  conflict: "no attempt is chosen",
+  absent: "marking-unscored-absent",
+  awaiting: "marking-unscored-absent",
+  excused: "marking-unscored-excused",
+  pending: "marking-unscored-pending",
+  failed: "marking-unscored-failed",
+  conflict: "marking-unscored-conflict",
 };
 
 /** The open student's mark, as the server last gave it, or null. Event: "mark-so-far". */
@@ -25,7 +26,7 @@ let isLoading = false;
 
 /** Returns a mark as text, such as "46.67 to 76.67". */
 export function formatMark({ mark, mark_at_most }) {
-  return mark === mark_at_most ? `${mark}` : `${mark} to ${mark_at_most}`;
+  return mark === mark_at_most ? formatNumber(mark) : tr("marking-range", { lowest: mark, highest: mark_at_most });
 }
 
 /** Requests the mark again if the student or the student's marks have changed. */
@@ -62,37 +63,37 @@ export function reloadMark() {
 function show(mark, error) {
   markSoFar = mark;
   const isFinal = mark?.kind === "scored" && !mark.is_awaiting && mark.lapsed.length === 0;
-  byId("mark-so-far").replaceChildren(h("h3", {}, isFinal ? "Mark" : "Mark so far"), describe(mark, error));
+  byId("mark-so-far").replaceChildren(h("h3", {}, tr(isFinal ? "marking-mark" : "marking-mark-so-far")), describe(mark, error));
 
   const remarks = mark?.kind === "scored" ? [...describeLateness(mark), ...mark.adjustments.map(describeAdjustment), ...mark.lapsed.map(describeLapse)] : [];
-  if (error) remarks.push(h("li.bad", {}, `The mark is unknown: ${error.message}.`));
+  if (error) remarks.push(h("li.bad", {}, tr("marking-unknown-reason", { reason: error.message })));
   byId("mark-remarks").replaceChildren(...remarks);
   emit("mark-so-far");
 }
 
 function describe(mark, error) {
-  if (!mark) return h("span.faint", {}, error ? "unknown" : "…");
-  if (mark.kind === "other_upload") return h("span.faint", {}, "there is a new upload");
-  if (mark.kind === "other_checks") return h("span.faint", {}, "the checks have changed");
-  if (mark.kind === "unscored") return h("span.faint", {}, REASONS[mark.status] ?? mark.status);
+  if (!mark) return h("span.faint", {}, error ? tr("marking-unknown") : "…");
+  if (mark.kind === "other_upload") return h("span.faint", {}, tr("marking-other-upload"));
+  if (mark.kind === "other_checks") return h("span.faint", {}, tr("marking-other-checks"));
+  if (mark.kind === "unscored") return h("span.faint", {}, tr(REASONS[mark.status] ?? "marking-unknown"));
 
-  const title = mark.is_awaiting && "From no points to full points for the criteria that are not marked yet";
-  return h("span.score", { title }, h("strong", {}, formatMark(mark)), ` / ${mark.scale}`);
+  const title = mark.is_awaiting && tr("marking-about-range");
+  return h("span.score", { title }, h("strong", {}, formatMark(mark)), ` / ${formatNumber(mark.scale)}`);
 }
 
 function describeLateness({ exercises, late_deduction }) {
   if (late_deduction) {
     const { days, before, after } = late_deduction;
-    return [h("li", {}, `The work is ${count(days, "day")} late, so the overall mark goes from ${before} to ${after}.`)];
+    return [h("li", {}, tr("marking-late-mark", { count: days, before, after }))];
   }
 
   const late = exercises.filter((exercise) => exercise.days_late > 0);
-  return late.map(({ id, days_late }) => h("li", {}, `${id} is ${count(days_late, "day")} late.`));
+  return late.map(({ id, days_late }) => h("li", {}, tr("marking-late-exercise", { exercise: id, count: days_late })));
 }
 
 function describeAdjustment({ exercise, before, after, reason }) {
-  const change = `${exercise ?? "The mark"} is adjusted from ${before} to ${after}`;
-  return h("li", {}, reason ? `${change}: ${reason}` : `${change}.`);
+  const change = tr(exercise ? "marking-adjusted-exercise" : "marking-adjusted-mark", { exercise, before, after });
+  return h("li", {}, reason ? tr("marking-labelled", { label: change, text: reason }) : `${change}.`);
 }
 
 /**
@@ -102,11 +103,10 @@ function describeAdjustment({ exercise, before, after, reason }) {
  * @returns {HTMLElement}
  */
 function describeLapse({ exercise, operator, points, reason }) {
-  const change = `${exercise ?? "mark"} ${operator}${points}`;
-  const remedy = state.class.role === "instructor"
-    ? "The student has no mark until you decide: in adjustments.toml, give it the new attempt, or delete it."
-    : "The student has no mark until the instructor decides.";
-  return h("li.lapsed", {}, `The adjustment (${reason ? `${change}: ${reason}` : change}) was for earlier work. ${remedy}`);
+  const change = `${exercise ?? tr("marking-lapsed-mark")} ${operator}${formatNumber(points)}`;
+  const explained = reason ? tr("marking-labelled", { label: change, text: reason }) : change;
+  const remedy = tr(state.class.role === "instructor" ? "marking-lapsed-instructor" : "marking-lapsed-assistant");
+  return h("li.lapsed", {}, tr("marking-lapsed", { change: explained }), " ", withCode(remedy));
 }
 
 on("marks", update);

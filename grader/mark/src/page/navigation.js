@@ -6,7 +6,8 @@
 
 import { showReadError } from "./alerts.js";
 import { call, pauseBeforeRetry } from "./api.js";
-import { byId, clearToast, count } from "./dom.js";
+import { byId, clearToast } from "./dom.js";
+import { tr } from "./locale.js";
 import { whenSaved } from "./outbox.js";
 import { emit, findCriterion, on, state } from "./state.js";
 import { load, store } from "./storage.js";
@@ -85,7 +86,7 @@ async function run(target, doubt = null) {
     doubt ??= newDoubt;
   } catch (error) {
     if (error.status === undefined) reportError(error);
-    showNobody("The student cannot be opened", `The reason: ${error.message}.`);
+    showNobody(tr("marking-cannot-open"), tr("marking-cannot-open-reason", { reason: error.message }));
   }
 
   if (state.work) unfinished = null;
@@ -121,7 +122,7 @@ async function arrive(target) {
   const isReplaced = student in seenUploads && seenUploads[student] !== upload;
   seenUploads[student] = upload;
   showWork(reply, target.criterion);
-  return isReplaced ? "The student has a new upload" : null;
+  return isReplaced ? tr("marking-stop-new-upload") : null;
 }
 
 function requestFor({ to }) {
@@ -157,8 +158,8 @@ async function keepTrying(finalStatuses, read) {
 
 /** Says that no student is left to mark, apart from the `skipped` students whom others have open. */
 function showEnd(skipped) {
-  const open = skipped > 0 ? `Other markers have ${count(skipped, "unmarked student")} open. ` : "";
-  showNobody("No other student to mark", `${open}Press ← to go back, or choose a student from the list.`);
+  const open = skipped > 0 ? `${tr("marking-skipped", { count: skipped })} ` : "";
+  showNobody(tr("marking-nobody-left"), open + tr("marking-go-back"));
 }
 
 function storePlace() {
@@ -172,7 +173,7 @@ export async function start() {
 
   const place = load("place");
   if (place?.owner !== state.class.owner) {
-    return run({ to: "first" }, place?.unfinished && "The tab now shows another class or marker");
+    return run({ to: "first" }, place?.unfinished && tr("marking-stop-other-owner"));
   }
 
   seenUploads = place.seenUploads;
@@ -182,7 +183,7 @@ export async function start() {
 
   // A duplicated tab has a copy of the waiting keys. Only the original tab may use them.
   const isReload = performance.getEntriesByType("navigation")[0]?.type === "reload";
-  return run(place.unfinished, isReload ? null : "The keys were typed before this page was opened");
+  return run(place.unfinished, isReload ? null : tr("marking-stop-other-page"));
 }
 
 addEventListener("pagehide", () => state.work && storePlace());

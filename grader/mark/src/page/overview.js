@@ -2,14 +2,15 @@
 
 import { callNow } from "./api.js";
 import { byId, h, keepingFocus } from "./dom.js";
+import { setLanguage, tr } from "./locale.js";
 import { load, store } from "./storage.js";
 
 const REFRESH_MS = 30_000;
 
 function decisions(namesByReason) {
   const items = Object.entries(namesByReason).map(([reason, names]) =>
-    h("li", {}, h("strong.warning", {}, `${reason}: `), names.sort().join("; ")));
-  return items.length > 0 ? h("ul", {}, items) : h("span.faint", {}, "Nobody");
+    h("li", {}, h("strong.warning", {}, tr("marking-label", { label: reason }), " "), names.sort().join("; ")));
+  return items.length > 0 ? h("ul", {}, items) : h("span.faint", {}, tr("marking-nobody"));
 }
 
 function row(summary) {
@@ -17,25 +18,27 @@ function row(summary) {
   const hasUnsavedEdits = load("outbox", path)?.pending.length > 0;
   const name = h("th", { scope: "row" },
     h("a", { "href": path, "data-focus": summary.key }, summary.name),
-    hasUnsavedEdits && h("p.bad", {}, "Open to save your changes"));
+    hasUnsavedEdits && h("p.bad", {}, tr("marking-open-to-save")));
 
   if (summary.error) return h("tr", {}, name, h("td.bad", { colspan: 3 }, summary.error));
   return h("tr", {}, name,
-    h("td", {}, `${summary.uploads} of ${summary.students}`),
+    h("td", {}, tr("marking-uploads", { count: summary.uploads, total: summary.students })),
     h("td", {}, h(summary.unmarked > 0 ? "strong" : "span.faint", {}, `${summary.unmarked}`)),
     h("td", {}, decisions(summary.decisions)));
 }
 
 async function refresh() {
   try {
-    const { title, marker, classes } = await callNow({ call: "overview" });
+    const { title, marker, language, classes } = await callNow({ call: "overview" });
+    setLanguage(language);
     byId("title").textContent = title;
     byId("marker").textContent = marker;
     keepingFocus(() => byId("classes").replaceChildren(...classes.map(row)));
     byId("overview").hidden = false;
     byId("alerts").replaceChildren();
   } catch (error) {
-    byId("alerts").replaceChildren(h("p", {}, h("strong", {}, "The list cannot be loaded: "), error.message));
+    const headline = tr("marking-label", { label: tr("marking-cannot-load") });
+    byId("alerts").replaceChildren(h("p", {}, h("strong", {}, headline), " ", error.message));
   }
 }
 

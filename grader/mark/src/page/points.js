@@ -2,6 +2,7 @@
 
 import { byId, describeValidPoints, h, parsePoints } from "./dom.js";
 import { pointsEdit, savePoints, startOf } from "./edits.js";
+import { formatNumber, tr } from "./locale.js";
 import { refuse, setUnsentText } from "./outbox.js";
 import { state, titleOf } from "./state.js";
 import { remember } from "./undo.js";
@@ -26,7 +27,7 @@ export function renderPointsField(criterion, placeholder) {
     "inputmode": "decimal",
     "autocomplete": "off",
     "data-focus": `points ${criterion.name}`,
-    "value": startOf(criterion),
+    "value": formatNumber(startOf(criterion)),
     "placeholder": placeholder,
     "oninput": saveText,
     "onblur": finishEdit,
@@ -60,12 +61,12 @@ export function renderPointsField(criterion, placeholder) {
     edit = null;
 
     if (!isValid()) {
-      const reason = `“${field.value}” for ${titleOf(criterion)}. ${describeValidPoints(criterion.maximum)}`;
+      const reason = tr("marking-invalid-points", { text: field.value, title: titleOf(criterion), advice: describeValidPoints(criterion.maximum) });
       refuse({ student: state.work.student, edit: { kind: "points", criterion: criterion.name } }, reason);
-      field.value = saved ?? "";
+      field.value = formatNumber(saved ?? "");
     }
     if (saved !== before) {
-      remember(`Changed the points for ${titleOf(criterion)}`, [pointsEdit(criterion, before)]);
+      remember(tr("marking-changed-points", { title: titleOf(criterion) }), [pointsEdit(criterion, before)]);
     }
 
     field.ariaInvalid = "false";

@@ -2,6 +2,7 @@
 
 import { byId, h, kbd } from "./dom.js";
 import { findLine, lineAt, lines, unfold } from "./listing.js";
+import { tr } from "./locale.js";
 import { activeCriterion, emit, on, state } from "./state.js";
 
 /** The line at which the selection began, or null if there is none. */
@@ -13,7 +14,7 @@ let anchor = null;
 let cursor = null;
 let isDragging = false;
 
-const commentButton = h("button.primary.comment-here", { onclick: () => emit("comment") }, "Comment ", kbd("c"));
+const commentButton = h("button.primary.comment-here", { onclick: () => emit("comment") }, " ", kbd("c"));
 
 function selectedLines() {
   if (!anchor) return [];
@@ -45,6 +46,7 @@ function select(line, isExtended = false) {
     unfold(selected);
     selected.element.classList.add("selected");
   }
+  commentButton.firstChild.data = `${tr("marking-comment")} `;
   if (!isDragging) cursor.element.append(commentButton);
 }
 

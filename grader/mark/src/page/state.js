@@ -1,5 +1,6 @@
 // The data that the page shows, and the events by which its parts learn of changes.
 
+import { tr } from "./locale.js";
 import { load, store } from "./storage.js";
 
 const DEFAULT_SETTINGS = { criterion: "", hideNames: false, showStarter: false };
@@ -73,7 +74,7 @@ export function activeCriterion() {
 /** Returns the title of a criterion, with its exercise if the class has several. */
 export function titleOf(criterion) {
   const isAmbiguous = state.class.exercises.length > 1;
-  return isAmbiguous ? `${criterion.exercise}: ${criterion.title}` : criterion.title;
+  return isAmbiguous ? tr("marking-labelled", { label: criterion.exercise, text: criterion.title }) : criterion.title;
 }
 
 export const isMine = (entry) => entry.marker === state.class.marker;

@@ -2,6 +2,7 @@
 
 import { callNow } from "./api.js";
 import { byId, h, markup } from "./dom.js";
+import { tr } from "./locale.js";
 import { activeCriterion, state } from "./state.js";
 
 const dialog = byId("statement");
@@ -29,13 +30,13 @@ export async function showStatement() {
     statements = current;
     render();
   } catch (error) {
-    if (!statements[menu.value]) text.replaceChildren(h("p.bad", {}, `No statement: ${error.message}.`));
+    if (!statements[menu.value]) text.replaceChildren(h("p.bad", {}, tr("marking-no-statement", { reason: error.message })));
   }
 }
 
 function render() {
   const html = statements[menu.value];
-  text.replaceChildren(html === undefined ? h("p.faint", {}, "Loading…") : markup("div.prose", html));
+  text.replaceChildren(html === undefined ? h("p.faint", {}, tr("marking-loading")) : markup("div.prose", html));
 
   // Following a link in this tab would leave the marking page.
   for (const link of text.querySelectorAll("a")) link.target = "_blank";

@@ -2,17 +2,18 @@
 
 import { CallError, call } from "./api.js";
 import { byId, h } from "./dom.js";
+import { setLanguage, tr } from "./locale.js";
 import { hasUnsavedWork } from "./outbox.js";
 import { changeSettings, emit, findCriterion, nameOf, on, state, takenCriteria, titleOf } from "./state.js";
 
 const STATUS_LABELS = {
-  unmarked: "Not marked",
-  started: "Partly marked",
-  marked: "Marked",
-  disputed: "The points differ",
-  outdated: "Changed since it was marked",
-  absent: "Nothing to mark",
-  excused: "Excused",
+  unmarked: "marking-status-unmarked",
+  started: "marking-status-started",
+  marked: "marking-status-marked",
+  disputed: "marking-status-disputed",
+  outdated: "marking-status-outdated",
+  absent: "marking-status-absent",
+  excused: "marking-status-excused",
 };
 
 /** The students in the order of the list. */
@@ -60,10 +61,11 @@ export async function loadClass() {
   // A server of another class accepts this tab's link. The tab's edits belong to the first class.
   if (state.class && loaded.owner !== state.class.owner) {
     if (!hasUnsavedWork()) location.reload();
-    throw new CallError(409, "this tab was opened for another class or marker; open your link in a new tab");
+    throw new CallError(409, tr("marking-error-other-class"));
   }
 
   state.class = loaded;
+  setLanguage(loaded.language);
   byId("app").hidden = false;
   emit("class");
 }
@@ -95,7 +97,7 @@ function showStatus(student) {
   const status = statusOf(student);
   if (button && button.dataset.status !== status) {
     button.dataset.status = status;
-    button.title = STATUS_LABELS[status];
+    button.title = tr(STATUS_LABELS[status]);
   }
 }
 
@@ -104,7 +106,7 @@ function showOthers() {
   for (const label of byId("students").querySelectorAll(".others")) label.remove();
   for (const [key, markers] of Object.entries(state.others)) {
     const names = markers.join(", ");
-    buttons.get(key)?.after(h("span.others", { title: `Open for ${names}` }, names));
+    buttons.get(key)?.after(h("span.others", { title: tr("marking-open-for", { names }) }, names));
   }
 }
 
@@ -114,9 +116,9 @@ function renderProgress() {
   const number = (wanted) => statuses.filter((status) => status === wanted).length;
   const total = listed.length - number("absent") - number("excused");
 
-  const disputed = number("disputed") > 0 ? `, ${number("disputed")} disputed` : "";
-  const text = `${number("marked")} of ${total} marked${disputed}`;
-  byId("progress-text").textContent = criteria.length > 0 ? text : "Comments only";
+  const progress = tr("marking-progress", { count: number("marked"), total });
+  const text = number("disputed") > 0 ? tr("marking-progress-disputed", { progress, count: number("disputed") }) : progress;
+  byId("progress-text").textContent = criteria.length > 0 ? text : tr("marking-comments-only");
   byId("progress").value = total > 0 ? number("marked") / total : 0;
 }
 
@@ -156,8 +158,8 @@ function filter() {
 
 function renderSettings() {
   const { criterion, hideNames, showStarter } = state.settings;
-  const options = state.class.criteria.map((criterion) => new Option(`Only ${titleOf(criterion)}`, criterion.name));
-  byId("only-criterion").replaceChildren(new Option("All criteria", ""), ...options);
+  const options = state.class.criteria.map((criterion) => new Option(tr("marking-only-criterion", { title: titleOf(criterion) }), criterion.name));
+  byId("only-criterion").replaceChildren(new Option(tr("marking-all-criteria"), ""), ...options);
   byId("only-criterion").value = findCriterion(criterion)?.name ?? "";
   byId("only-criterion").hidden = options.length < 2;
   byId("hide-names").checked = hideNames || state.class.hides_names;

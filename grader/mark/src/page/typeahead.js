@@ -4,6 +4,7 @@
 
 import { byId, isField } from "./dom.js";
 import { RESUME_KEY, changeKeyboard, describeKey, keyboard, resumeKeyboard, stopKeyboard } from "./keyboard.js";
+import { tr } from "./locale.js";
 import { isMoving, move } from "./navigation.js";
 import { on } from "./state.js";
 import { load, store } from "./storage.js";
@@ -37,7 +38,7 @@ function nameUnplayable(event) {
   return isShortcut && EDITING_SHORTCUTS.includes(key) ? `${event.metaKey ? "Cmd" : "Ctrl"}+${key}` : null;
 }
 
-const describe = ({ press, text, unplayable }) => text ?? describeKey(press?.key ?? unplayable ?? "click");
+const describe = ({ press, text, unplayable }) => text ?? describeKey(press?.key ?? unplayable ?? tr("marking-click"));
 
 function storeQueue() {
   store("typeahead", queue);
@@ -107,11 +108,11 @@ function play({ press, text, move: target, unplayable }) {
 
     // The later keys were typed in the belief that Enter had closed the field.
     const isRejected = press.key === "Enter" && document.activeElement.matches("#search, dialog input:invalid");
-    if (isRejected) stopKeyboard("The text in the field was not accepted", "");
+    if (isRejected) stopKeyboard(tr("marking-stop-rejected"), "");
   } else if (target) {
     move(target);
   } else if (isField(element) && unplayable) {
-    stopKeyboard("The text cannot be edited with this key before the student is shown", describeKey(unplayable));
+    stopKeyboard(tr("marking-stop-unplayable"), describeKey(unplayable));
   } else if (isField(element)) {
     document.execCommand("insertText", false, text);
   }

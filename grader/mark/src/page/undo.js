@@ -1,6 +1,7 @@
 // Takes back the marker's actions on the open student, the latest first.
 
 import { h, kbd, toast } from "./dom.js";
+import { tr } from "./locale.js";
 import { save } from "./outbox.js";
 import { state } from "./state.js";
 import { load, store } from "./storage.js";
@@ -22,7 +23,7 @@ export function remember(description, edits) {
 /** Like `remember`, for an action that discards something, and so offers to bring it back. */
 export function offerUndo(description, edits) {
   remember(description, edits);
-  toast(`${description}.`, h("button.quiet", { onclick: undo }, "Undo ", kbd("u")));
+  toast(`${description}.`, h("button.quiet", { onclick: undo }, tr("marking-undo"), " ", kbd("u")));
 }
 
 function isOnOpenWork({ owner, student, upload }) {
@@ -32,12 +33,12 @@ function isOnOpenWork({ owner, student, upload }) {
 export function undo() {
   const at = actions.findLastIndex(isOnOpenWork);
   if (at < 0) {
-    toast("There is nothing to undo for this student.");
+    toast(tr("marking-nothing-to-undo"));
     return;
   }
 
   const [{ description, edits }] = actions.splice(at, 1);
   store("undo", actions);
   for (const edit of edits) save(edit);
-  toast(`Undone: ${description}.`);
+  toast(tr("marking-undone", { action: description }));
 }

@@ -2,6 +2,7 @@
 
 import { byId, h, markup } from "./dom.js";
 import { renderListing } from "./listing.js";
+import { tr } from "./locale.js";
 import { goToPlace } from "./selection.js";
 import { emit, marksOf, nameOf, on, state, takenCriteria } from "./state.js";
 import { findStudent, updateProgress } from "./students.js";
@@ -78,15 +79,15 @@ function renderHeading() {
   const markers = state.others[student] ?? [];
 
   byId("student").textContent = known ? nameOf(known) : "";
-  byId("attempt").textContent = attempt > 1 ? `attempt ${attempt}` : "";
-  byId("others").textContent = markers.length > 0 ? `Also open for ${markers.join(", ")}` : "";
+  byId("attempt").textContent = attempt > 1 ? tr("marking-attempt", { number: attempt }) : "";
+  byId("others").textContent = markers.length > 0 ? tr("marking-also-open-for", { names: markers.join(", ") }) : "";
   byId("new-upload").hidden = !state.review?.is_replaced;
-  document.title = `Marking ${state.class.assignment}`;
+  document.title = tr("marking-title-of", { assignment: state.class.assignment });
 }
 
 function renderResults() {
   const sections = state.work.exercises.map((exercise) => {
-    const none = h("section.results", {}, h("p.faint", {}, `${exercise.title} has no automatic results.`));
+    const none = h("section.results", {}, h("p.faint", {}, tr("marking-no-results", { title: exercise.title })));
     const section = exercise.results ? markup("section.results", exercise.results) : none;
     section.addEventListener("click", (event) => {
       const place = event.target.closest("[data-file]")?.dataset;

@@ -40,7 +40,7 @@ fn all_languages_have_the_same_messages_and_variables() {
     }
 }
 
-/// Returns all Rust sources of the grader.
+/// Returns all Rust sources of the grader, and the sources of its web pages.
 fn code() -> String {
     let files = walkdir::WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
         .into_iter()
@@ -49,7 +49,7 @@ fn code() -> String {
         .filter(|file| {
             file.path()
                 .extension()
-                .is_some_and(|extension| extension == "rs")
+                .is_some_and(|extension| ["rs", "js", "html"].iter().any(|it| extension == *it))
         })
         .map(|file| fs_err::read_to_string(file.path()).unwrap())
         .collect()
@@ -164,6 +164,7 @@ fn every_runtime_phrase_is_in_the_code() {
     ];
 
     let mut missing = attributes("runtime-phrases", Language::English);
+    missing.extend(attributes("left-out-phrases", Language::English));
     missing.retain(|phrase| !starts_of_rust.iter().any(|it| phrase.starts_with(it)));
     missing.retain(|phrase| {
         let Template { start, variables } = Template::parse(phrase);

@@ -1,78 +1,72 @@
 //! The reasons for which a marker's request is refused.
 
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 
-/// A marker's request is invalid, so nothing was saved. The page shows the message.
+/// A marker's request is invalid, so nothing was saved. The page shows the message, which is
+/// in the current language.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "each message describes its variant")]
 pub enum RequestError {
-    #[error("the class has no student `{id}`")]
+    #[error("{}", tr!("marking-unknown-student", id = id))]
     UnknownStudent { id: String },
-    #[error("the class has no such student")]
+    #[error("{}", tr!("marking-unknown-student-key"))]
     UnknownStudentKey,
-    #[error("the class has no such exercise")]
+    #[error("{}", tr!("marking-unknown-exercise"))]
     UnknownExercise,
-    #[error("`{name}` is not marked by hand")]
+    #[error("{}", tr!("marking-unknown-criterion", name = name))]
     UnknownCriterion { name: String },
-    #[error("there is no such deduction")]
+    #[error("{}", tr!("marking-unknown-deduction"))]
     UnknownDeduction,
-    #[error("the upload has no such lines")]
+    #[error("{}", tr!("marking-unknown-lines"))]
     UnknownLines,
-    #[error("this upload is no longer the student's; open them again")]
+    #[error("{}", tr!("marking-foreign-upload"))]
     ForeignUpload,
-    #[error("the criterion is of another exercise")]
+    #[error("{}", tr!("marking-criterion-of-other-exercise"))]
     CriterionOfOtherExercise,
-    #[error("a deduction cannot move to another criterion")]
+    #[error("{}", tr!("marking-moved-deduction"))]
     MovedDeduction,
-    #[error("another student has got the deduction since the preview; edit the deduction again")]
+    #[error("{}", tr!("marking-outdated-preview"))]
     OutdatedPreview,
-    #[error("another marker wrote this comment")]
+    #[error("{}", tr!("marking-edit-of-foreign-comment"))]
     EditOfForeignComment,
-    #[error("only its author can remove a comment")]
+    #[error("{}", tr!("marking-removal-of-foreign-comment"))]
     RemovalOfForeignComment,
-    #[error("give points of your own first")]
+    #[error("{}", tr!("marking-no-own-points"))]
     NoOwnPoints,
-    #[error("there are no marks on earlier work")]
+    #[error("{}", tr!("marking-no-earlier-marks"))]
     NoEarlierMarks,
-    #[error("there is nothing to take back")]
+    #[error("{}", tr!("marking-nothing-to-take-back"))]
     NothingToTakeBack,
-    #[error("an ID has 1 to {max_bytes} letters, digits, `-` and `_`")]
+    #[error("{}", tr!("marking-invalid-id", max_bytes = max_bytes))]
     InvalidId { max_bytes: usize },
-    #[error("the text is empty")]
+    #[error("{}", tr!("marking-empty-text"))]
     EmptyText,
-    #[error("the text is longer than {max_bytes} bytes; split it")]
+    #[error("{}", tr!("marking-long-text", max_bytes = max_bytes))]
     LongText { max_bytes: usize },
-    #[error("give points from 0 to {maximum}")]
+    #[error("{}", tr!("marking-too-many-points", maximum = maximum))]
     TooManyPoints { maximum: Points },
-    #[error("give points from −{maximum} to {maximum}, other than 0")]
+    #[error("{}", tr!("marking-invalid-adjustment-points", maximum = maximum))]
     InvalidAdjustmentPoints { maximum: Points },
-    #[error("give a reason on one line, of at most {max_bytes} bytes")]
+    #[error("{}", tr!("marking-invalid-reason", max_bytes = max_bytes))]
     InvalidReason { max_bytes: usize },
-    #[error("the student has no upload; write the adjustment in `adjustments.toml`")]
+    #[error("{}", tr!("marking-no-upload"))]
     NoUpload,
-    #[error("an earlier adjustment with these points was made for other work; give other points")]
+    #[error("{}", tr!("marking-ineffective-adjustment"))]
     IneffectiveAdjustment,
-    #[error("the student has this adjustment already")]
+    #[error("{}", tr!("marking-repeated-adjustment"))]
     RepeatedAdjustment,
-    #[error("the student has no mark now")]
+    #[error("{}", tr!("marking-no-mark-to-adjust"))]
     NoMarkToAdjust,
-    #[error(
-        "the mark would stay at {mark}, because late points are deducted from the overall mark, after the exercises; give an extension, or adjust the overall mark"
-    )]
+    #[error("{}", tr!("marking-lost-to-lateness", mark = mark))]
     LostToLateness { mark: Points },
-    #[error(
-        "the mark would stay at {mark}, because it is rounded to a multiple of {step}; give more points, or adjust the overall mark"
-    )]
+    #[error("{}", tr!("marking-lost-to-rounding", mark = mark, step = step))]
     LostToRounding { mark: Points, step: Points },
-    #[error(
-        "{exercise} already has {mark}, and can go no further; choose another exercise, or the overall mark"
-    )]
+    #[error("{}", tr!("marking-exercise-at-limit", exercise = exercise, mark = mark))]
     ExerciseAtLimit { exercise: ExerciseId, mark: Points },
-    #[error("the mark is already {mark}, and can go no further; write a comment instead")]
+    #[error("{}", tr!("marking-mark-at-limit", mark = mark))]
     MarkAtLimit { mark: Points },
-    #[error(
-        "the mark would stay at {mark}, because another decision sets it; change that adjustment in `adjustments.toml`, or the grade in Moodle"
-    )]
+    #[error("{}", tr!("marking-mark-is-set", mark = mark))]
     MarkIsSet { mark: Points },
 }

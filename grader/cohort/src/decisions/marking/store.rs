@@ -19,7 +19,7 @@ pub(crate) struct Store<'a> {
 impl<'a> Store<'a> {
     /// Returns the hand marks in these `files`, which may be newer than the last run on `class`.
     pub(crate) fn new(class: &'a Class, catalog: &Catalog, files: &'a MarkerFiles) -> Self {
-        let criteria = ManualCriterion::list(catalog);
+        let criteria = ManualCriterion::list(catalog, class.state.language);
         let history = files.deduction_history();
         let rules = Rules {
             deductions: Deductions::new(history, &criteria, class.state.language),

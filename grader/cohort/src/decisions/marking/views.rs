@@ -12,6 +12,7 @@ use crate::StudentId;
 use crate::class::marker_files::entry::{Entry, MarkerName, Remark};
 use moulinette_model::comment::Place;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::translate_stored;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 
@@ -60,7 +61,7 @@ pub struct Marks {
     pub comments: Vec<Comment>,
     /// The marks on other work that nobody has carried over or dismissed.
     pub earlier: Vec<Earlier>,
-    /// A message for each line of a marker's file that cannot be used.
+    /// A message for each line of a marker's file that cannot be used, in the current language.
     pub problems: Vec<String>,
 }
 
@@ -87,7 +88,7 @@ pub struct Given {
     /// The starting points minus the marker's deductions, or `None` if there is a `problem`.
     pub(super) points: Option<Points>,
     /// The reason why the points cannot be used, if there is one.
-    #[serde(serialize_with = "serialize_english")]
+    #[serde(serialize_with = "serialize_translated")]
     pub(super) problem: Option<Message>,
     /// Whether the remedy in `problem` refers to the marking page.
     #[serde(skip)]
@@ -201,10 +202,10 @@ pub struct Effect {
     pub after: Option<Points>,
 }
 
-/// Writes only the English text of `message`, since the marking page is in English.
-fn serialize_english<S: serde::Serializer>(
+/// Writes the text of `message` in the current language.
+fn serialize_translated<S: serde::Serializer>(
     message: &Option<Message>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    message.as_ref().map(|it| &it.text).serialize(serializer)
+    message.as_ref().map(translate_stored).serialize(serializer)
 }
