@@ -59,7 +59,8 @@ class OutOfTwenty(OutOfTwentyTest):
         expect(page.locator(".reported")).to_have_text(["−0.6 in the report", "+0.4 in the report"])
 
         self.give(page, 15)
-        self.press(page, "t", "1")
+        self.press(page, "t", "j", "1")
+        expect(page.locator(".comment header")).to_contain_text("−0.6 in the report")
         expect(page.locator(".worth")).to_contain_text(["3 of 4 points", "1.4 of 2 points"])
         expect(page.locator("#results")).to_contain_text("9.33 of 14 points")
         expect(page.locator("#mark-so-far .score")).to_have_text("13.5 / 20")
@@ -69,6 +70,17 @@ class OutOfTwenty(OutOfTwentyTest):
         report = (self.folder / "reports/ada.html").read_text()
         for figure in ["3 of 4 points", "1.4 of 2 points", "−0.6 points", "9.33"]:
             self.assertIn(figure, report)
+
+    def test_cap_and_cost_of_a_check_are_on_the_scale(self) -> None:
+        rubric = self.root / "course/rubrics/stock.toml"
+        self.addCleanup(rubric.write_text, rubric.read_text())
+        with rubric.open("a") as file:
+            file.write('\n[critical]\nchecks = ["spec/unknown_item_is_refused"]\ncap = 80\n')
+        self.rescore()
+
+        results = self.open(self.serve()).locator("#results")
+        expect(results).to_contain_text("marked out of 16 (13.33 points scaled to 10.67)")
+        expect(results).to_contain_text("0 of 4.67 points")
 
     def test_points_that_lateness_would_take_are_refused(self) -> None:
         page = self.open(self.serve())
@@ -107,7 +119,7 @@ class OutOfTwenty(OutOfTwentyTest):
         expect(page.locator("#progress-text")).to_have_text("1 of 3 marked")
 
         self.go_to(page, "Bob")
-        expect(page.locator(".worth").first).to_contain_text("excused")
+        expect(page.locator(".worth").first).to_contain_text("Excused")
         self.screenshot(page, "excused")
 
     def test_lapsed_adjustment_is_named_but_not_explained_to_an_assistant(self) -> None:

@@ -26,6 +26,20 @@ class TwoExercises(mark.PageTest):
         self.screenshot(page, "missing")
         self.assertEqual(float(self.rescore()["ada"]), 50)
 
+    def test_team_is_marked_and_adjusted_for_the_member_who_is_not_excused(self) -> None:
+        (self.folder / "adjustments.toml").write_text('[[excuse]]\nstudent = "bob"\nreason = "Ill"\n')
+        page = self.open(self.serve())
+        self.press(page, "n", "f", "f", "f")
+        expect(page.locator("#student")).to_contain_text("red")
+        expect(page.locator("#mark-so-far strong")).to_have_text("100")
+        expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
+
+        page.click("#give-back")
+        page.keyboard.type("-10\tCopied a function\n")
+        page.click("button:text-is('Take off')")
+        expect(page.locator("#mark-so-far strong")).to_have_text("95")
+        self.assertEqual(self.rescore(), {"ada": "", "bob": "", "cleo": "95.00"})
+
     def test_file_outside_the_exercises_is_shown_once(self):
         page = self.open_team(self.serve())
         expect(page.locator("#tabs button")).to_have_text(["depot/src/lib.rs", "stock/src/lib.rs", "ANSWERS.md"])

@@ -1,6 +1,6 @@
 // Shows the comments of all markers, at their lines or above the files.
 
-import { describeCost, findDeduction } from "./deduction-list.js";
+import { describeCost, describeReportedCost, findDeduction } from "./deduction-list.js";
 import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
 import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
 import { comments, keyOf, remove } from "./edits.js";
@@ -42,7 +42,9 @@ export function renderCard(comment, actions = []) {
   const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
   const when = comment.isPending ? tr("marking-not-saved-yet") : comment.time && formatTime(comment.time);
   const carrier = comment.author && tr("marking-carried-by", { marker: comment.marker });
-  const facts = [criterion?.title, where, carrier, when];
+  const deduction = findDeduction(comment.deduction);
+  const isCharged = deduction && !deduction.is_deleted && !costsNothing(comment);
+  const facts = [criterion?.title, isCharged && describeReportedCost(deduction), where, carrier, when];
 
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
     h("header", {},
@@ -92,7 +94,7 @@ function render() {
     const isEdited = editedComment() && key === keyOf(editedComment());
     if (isBare || isEdited) continue;
 
-    const data = JSON.stringify([comment, deduction, costsNothing(comment)]);
+    const data = JSON.stringify([comment, deduction, costsNothing(comment), deduction && describeReportedCost(deduction)]);
     const old = earlier.get(key);
     earlier.delete(key);
     if (old?.data === data) {

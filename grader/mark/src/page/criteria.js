@@ -1,7 +1,7 @@
 // The panel of manual criteria: points, deductions and disagreements.
 
 import { renderCost, renderMarkdown } from "./comments.js";
-import { deductionsOf, describeCost } from "./deduction-list.js";
+import { deductionsOf, describeReportedCost } from "./deduction-list.js";
 import { changeDeduction, createDeduction } from "./deductions.js";
 import { byId, formatTime, h, kbd, keepingFocus, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
@@ -96,6 +96,7 @@ function renderDeduction(deduction) {
   const uses = comments().filter((comment) => comment.deduction === deduction.id);
   const others = new Set(uses.filter((use) => !isMine(use)).map((use) => use.marker));
   const isVoid = uses.length > 0 && uses.every((use) => isOverruled(findCriterion(deduction.criterion), use.marker));
+  const reportedCost = describeReportedCost(deduction);
 
   const toggle = {
     "aria-pressed": `${uses.some(isMine)}`,
@@ -113,7 +114,7 @@ function renderDeduction(deduction) {
       renderCost(deduction, isVoid),
       h("div", {},
         renderMarkdown(deduction.text),
-        renderReportedCost(deduction),
+        reportedCost && h("small.faint.reported", {}, reportedCost),
         renderNote(deduction.note),
         others.size > 0 && h("small.faint", {}, tr("marking-applied-by", { names: [...others].join(", ") })),
         deduction.points === null && h("small.bad", {}, tr("marking-disputed-deduction")))),
@@ -173,18 +174,6 @@ function describeWorth({ name }) {
 
   const { earned, possible } = reported;
   return tr(earned === null ? "marking-worth" : "marking-worth-earned", { earned, count: possible });
-}
-
-/**
- * Returns the element with the cost of a deduction on the course's scale, if that cost differs.
- *
- * @param {{ id: string, points: number | null, is_bonus: boolean }} deduction
- * @returns {HTMLElement | null}
- */
-function renderReportedCost(deduction) {
-  const points = state.review.reported.deductions[deduction.id];
-  if (points === undefined || points === deduction.points) return null;
-  return h("small.faint.reported", {}, tr("marking-reported-cost", { cost: describeCost({ ...deduction, points }) }));
 }
 
 function renderCriterion(criterion) {

@@ -1,6 +1,6 @@
 // The deductions as they will be once everything is saved, and the digit that applies each.
 
-import { formatNumber } from "./locale.js";
+import { formatNumber, tr } from "./locale.js";
 import { outbox } from "./outbox.js";
 import { state } from "./state.js";
 import { load, store } from "./storage.js";
@@ -41,4 +41,16 @@ export function deductionsOf(criterion) {
 /** Returns the points of a deduction with their sign, such as "−3", or "+2" for a bonus. */
 export function describeCost({ points, is_bonus }) {
   return `${is_bonus ? "+" : "−"}${formatNumber(points ?? "?")}`;
+}
+
+/**
+ * Returns the cost of a deduction on the course's scale, or null if the rubric has the same figure.
+ *
+ * @param {{ id: string, points: number | null, is_bonus: boolean }} deduction
+ * @returns {string | null}
+ */
+export function describeReportedCost(deduction) {
+  const points = state.review.reported.deductions[deduction.id];
+  if (points === undefined || points === deduction.points) return null;
+  return tr("marking-reported-cost", { cost: describeCost({ ...deduction, points }) });
 }

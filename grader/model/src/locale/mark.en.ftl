@@ -116,7 +116,7 @@ marking-points = points
 marking-before-deductions = before deductions
 marking-full-marks = Full marks
 marking-various = various
-marking-worth-excused = The student is excused, so it needs no points.
+marking-worth-excused = Excused, so it needs no points.
 marking-worth-missing = Not handed in, so it needs no points.
 marking-worth =
     { $count ->
