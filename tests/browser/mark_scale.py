@@ -74,8 +74,7 @@ class OutOfTwenty(OutOfTwentyTest):
     def test_cap_and_cost_of_a_check_are_on_the_scale(self) -> None:
         rubric = self.root / "course/rubrics/stock.toml"
         self.addCleanup(rubric.write_text, rubric.read_text())
-        with rubric.open("a") as file:
-            file.write('\n[critical]\nchecks = ["spec/unknown_item_is_refused"]\ncap = 80\n')
+        rubric.write_text('critical = ["spec/unknown_item_is_refused"]\ncritical_cap = 80\n' + rubric.read_text())
         self.rescore()
 
         results = self.open(self.serve()).locator("#results")

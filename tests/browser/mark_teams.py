@@ -35,7 +35,8 @@ class TwoExercises(mark.PageTest):
         expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
 
         page.click("#give-back")
-        page.keyboard.type("-10\tCopied a function\n")
+        self.press(page, "-", "1", "0", "Tab")
+        page.keyboard.type("Copied a function\n")
         page.click("button:text-is('Take off')")
         expect(page.locator("#mark-so-far strong")).to_have_text("95")
         self.assertEqual(self.rescore(), {"ada": "", "bob": "", "cleo": "95.00"})
