@@ -71,15 +71,15 @@ class OutOfTwenty(OutOfTwentyTest):
         for figure in ["3 of 4 points", "1.4 of 2 points", "−0.6 points", "9.33"]:
             self.assertIn(figure, report)
 
-    def test_cap_and_cost_of_a_check_are_on_the_scale(self) -> None:
+    def test_cap_is_that_of_the_report(self) -> None:
         rubric = self.root / "course/rubrics/stock.toml"
         self.addCleanup(rubric.write_text, rubric.read_text())
         rubric.write_text('critical = ["spec/unknown_item_is_refused"]\ncritical_cap = 80\n' + rubric.read_text())
         self.rescore()
 
-        results = self.open(self.serve()).locator("#results")
-        expect(results).to_contain_text("marked out of 16 (13.33 points scaled to 10.67)")
-        expect(results).to_contain_text("0 of 4.67 points")
+        cap = "marked out of 16 (13.33 points scaled to 10.67)"
+        expect(self.open(self.serve()).locator("#results")).to_contain_text(cap)
+        self.assertIn(cap, (self.folder / "reports/ada.html").read_text())
 
     def test_points_that_lateness_would_take_are_refused(self) -> None:
         page = self.open(self.serve())

@@ -115,10 +115,8 @@ mod tests {
     fn the_page_has_no_wording_of_its_own() {
         let mut found = Vec::new();
         for line in lines_of(".html") {
-            let tags = line.split('<').filter_map(|rest| rest.split_once('>'));
-            let has_word = tags
-                .into_iter()
-                .any(|(_, text)| text.trim().chars().count() > 1);
+            let mut tags = line.split('<').filter_map(|rest| rest.split_once('>'));
+            let has_word = tags.any(|(_, text)| text.trim().chars().count() > 1);
             if has_word && !line.starts_with("<noscript>") {
                 found.push(line);
             }

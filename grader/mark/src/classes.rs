@@ -107,7 +107,12 @@ impl Classes {
             row["key"] = key_of(dir).into();
             rows.push(row);
         }
-        json!({ "title": folder::name_of(&self.dir), "marker": sender.name, "language": locale::current().code(), "classes": rows })
+        json!({
+            "title": folder::name_of(&self.dir),
+            "marker": sender.name,
+            "language": locale::current().code(),
+            "classes": rows,
+        })
     }
 
     fn open_session(&self, dir: &Path) -> Result<Arc<Session>, CallError> {

@@ -58,7 +58,10 @@ fn select_files(all: &ExerciseFiles, is_outside: bool) -> Value {
     let files = all.files.iter().filter(|it| is_wanted(&it.path));
     let left_out = all.left_out.iter().filter(|it| is_wanted(&it.path));
 
-    let describe = |file: &LeftOut| json!({ "label": label(&file.path), "reason": translate_phrase(&file.reason) });
+    let describe = |file: &LeftOut| {
+        let reason = translate_phrase(&file.reason);
+        json!({ "label": label(&file.path), "reason": reason })
+    };
     json!({
         "files": Vec::from_iter(files.map(file)),
         "left_out": Vec::from_iter(left_out.map(describe)),

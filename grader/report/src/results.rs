@@ -31,7 +31,9 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
             details {
                 summary.bad {
                     (prose(&error.message))
-                    @if error.line > 0 { span.faint { " " (tr!("marking-line", line = error.line)) } }
+                    @if error.line > 0 {
+                        span.faint { " " (tr!("marking-line", line = error.line)) }
+                    }
                 }
                 (link(&error.file, error.line))
                 pre { (view::compile_error(error).join("\n")) }

@@ -13,7 +13,7 @@ const LATE_FROM_MARK: &str = "round_to = 0.5\n[late]\ndue = 2027-01-01T23:00:00Z
 const ROSTER: &str =
     "id,submitted_at\nada,2027-01-01 12:00\nbo,2027-01-03 12:00\ncy,2027-01-13 12:00\n";
 
-/// Grades a class out of 20 with the further `rules`. The tests give 100 of the rubric's 120 points.
+/// Grades a class out of 20 with the further `rules`. The tests give 100 of 120 points.
 fn site(rules: &str) -> Site {
     let rules = format!(
         "scale = 20\npass_mark = '10/20'\n\

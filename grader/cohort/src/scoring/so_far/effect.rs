@@ -17,8 +17,8 @@ struct Comparison<'a> {
 }
 
 impl Marking {
-    /// Fails unless `adjustment` can change the mark of `student`, or that of a team mate. The class
-    /// `adjusted` has the adjustment, and the class `unchanged` lacks it.
+    /// Fails unless `adjustment` can change the mark of `student`, or that of a team mate. The
+    /// class `adjusted` has the adjustment, and the class `unchanged` lacks it.
     pub(super) fn require_effect(
         &self,
         student: &Student,
