@@ -1,5 +1,6 @@
 """Marks a class out of 20 in Chromium, and adjusts its marks. Run by `.ci/browser`."""
 
+import shutil
 from pathlib import Path
 
 from playwright.sync_api import Page, expect
@@ -120,6 +121,23 @@ class OutOfTwenty(OutOfTwentyTest):
         self.go_to(page, "Bob")
         expect(page.locator(".worth").first).to_contain_text("Excused")
         self.screenshot(page, "excused")
+
+    def test_held_mark_is_not_shown_as_final(self) -> None:
+        # A date without an hour on the due day may be late.
+        self.addCleanup((self.root / "roster.csv").write_text, ROSTER)
+        (self.root / "roster.csv").write_text(ROSTER.replace("2027-01-01 12:00", "2027-01-01", 1))
+        shutil.rmtree(self.folder)
+        example.grade(self.root, self.folder)
+
+        page = self.open(self.serve())
+        self.press(page, "f", "f")
+        expect(page.locator(".held")).to_contain_text("A doubt holds this mark")
+        expect(page.locator("#mark-so-far")).to_have_text("Mark so far15.5 / 20")
+
+        self.assertEqual(self.rescore()["ada"], "")
+        page.reload()
+        expect(page.locator("#results")).to_contain_text("9.33 of 14 points")
+        self.screenshot(page, "held")
 
     def test_lapsed_adjustment_is_named_but_not_explained_to_an_assistant(self) -> None:
         link = example.moulinette("mark", self.folder, "--invite", "lee")

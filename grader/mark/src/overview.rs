@@ -71,6 +71,7 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
 fn describe(concern: Concern) -> Option<&'static str> {
     match concern {
         Concern::Failed => Some("marking-decision-failed"),
+        Concern::Held => Some("marking-decision-held"),
         Concern::Conflict => Some("marking-decision-conflict"),
         Concern::Unmatched => Some("marking-decision-unmatched"),
         Concern::Unsubmitted => Some("marking-decision-draft"),

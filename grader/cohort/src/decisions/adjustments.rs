@@ -231,11 +231,11 @@ pub(crate) fn sort_out(
 
         // The adjustment does not apply. A number that it names may now stand for another upload.
         let description = msg!("remark-adjustment", change = describe(adjustment));
-        if adjustment.attempt.is_none() {
+        let remark = if adjustment.attempt.is_none() {
             let work = describe_work(state, student, &judged_versions, number);
-            attention.push(report_other_work(description, work, number));
+            report_other_work(description, work, number)
         } else if judged_versions.is_empty() {
-            attention.push(report_renumbered(description));
+            report_renumbered(description)
         } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
             // If the best attempt counts, a penalty can also make an earlier attempt the best.
             let is_penalty = matches!(adjustment.change, Change::Subtract(_));
@@ -248,11 +248,15 @@ pub(crate) fn sort_out(
             if !would_end || has_successor {
                 continue;
             }
-            attention.push(report_other_attempt(description, named, counted));
+            report_other_attempt(description, named, counted)
         } else {
             continue;
+        };
+
+        if !state.is_accepted(Some(student), &remark) {
+            lapsed.push(adjustment.clone());
         }
-        lapsed.push(adjustment.clone());
+        attention.push(remark);
     }
 
     if let Some(grade) = state.teachers_grades.get(&student.id) {

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::entry::Scorer;
+use super::review;
 use crate::class::marker_files::MarkerFiles;
 use crate::decisions::marking::Marking;
 use crate::{Class, CohortError, Status, Student};
@@ -45,6 +46,8 @@ pub struct ScoreSoFar {
     mark_at_most: Points,
     /// Whether the student gets no mark until markers give or settle some points.
     is_awaiting: bool,
+    /// Whether a doubt holds the mark until the instructor settles or accepts it.
+    is_held: bool,
     exercises: Vec<ExerciseSoFar>,
     /// Whether the course deducts late points from the overall mark, and so only after the
     /// adjustments of exercises.
@@ -140,12 +143,33 @@ impl Marking {
             mark,
             mark_at_most,
             is_awaiting: bounds.is_awaiting,
+            is_held: review::score(&scorer, student)?.row.status == Status::Held,
             exercises: list_exercises(&bounds.lower, &bounds.upper),
             deducts_from_mark: self.catalog.rules.late.deduct_from == DeductFrom::Mark,
             late_deduction: bounds.lower.late_deduction,
             adjustments: bounds.lower.adjustments,
             lapsed: bounds.lapsed.into_iter().map(Into::into).collect(),
         }))
+    }
+
+    /// Scores the attempt of a `student` whose mark is held, and who therefore has no stored
+    /// scorecard. Returns `None` for a student who has no such attempt.
+    pub(crate) fn score_held_attempt(
+        &self,
+        student: &Student,
+    ) -> Result<Option<Scorecard>, CohortError> {
+        let class = self.class();
+        let outcome = class.state.marks.get(&student.id);
+        let waiting = outcome.filter(|it| matches!(it.status, Status::Held | Status::Awaiting));
+        if waiting.is_none() || !self.materials.fit(class) {
+            return Ok(None);
+        }
+        let Some(number) = self.shown_attempt(student) else {
+            return Ok(None);
+        };
+
+        let scorer = Scorer::new(class, &self.catalog)?;
+        Ok(scorer.mark_given_attempt(student, number)?.card)
     }
 
     /// Returns the number of the attempt whose files the page shows: the attempt of the recorded

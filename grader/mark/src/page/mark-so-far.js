@@ -62,10 +62,11 @@ export function reloadMark() {
 
 function show(mark, error) {
   markSoFar = mark;
-  const isFinal = mark?.kind === "scored" && !mark.is_awaiting && mark.lapsed.length === 0;
+  const isFinal = mark?.kind === "scored" && !mark.is_awaiting && !mark.is_held && mark.lapsed.length === 0;
   byId("mark-so-far").replaceChildren(h("h3", {}, tr(isFinal ? "marking-mark" : "marking-mark-so-far")), describe(mark, error));
 
   const remarks = mark?.kind === "scored" ? [...describeLateness(mark), ...mark.adjustments.map(describeAdjustment), ...mark.lapsed.map(describeLapse)] : [];
+  if (mark?.is_held && mark.lapsed.length === 0) remarks.push(h("li.held", {}, withCode(tr("marking-held"))));
   if (error) remarks.push(h("li.bad", {}, tr("marking-unknown-reason", { reason: error.message })));
   byId("mark-remarks").replaceChildren(...remarks);
   emit("mark-so-far");

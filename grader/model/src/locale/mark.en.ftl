@@ -238,9 +238,10 @@ marking-late-mark =
     }
 marking-adjusted-exercise = { $exercise } is adjusted from { $before } to { $after }
 marking-adjusted-mark = The mark is adjusted from { $before } to { $after }
+marking-held = A doubt holds this mark. The student has none until the instructor settles or accepts the doubt, which the class's `index.html` explains.
 marking-lapsed-mark = mark
 marking-lapsed = The adjustment ({ $change }) was for earlier work.
-marking-lapsed-instructor = The student has no mark until you decide: in `adjustments.toml`, give it the new `attempt`, or delete it.
+marking-lapsed-instructor = The student has no mark until you decide: give it the new `attempt` in `adjustments.toml`, or accept the mark without it with `rescore --accept`.
 marking-lapsed-assistant = The student has no mark until the instructor decides.
 
 ## Adjustments
@@ -337,6 +338,7 @@ marking-about-decisions = The instructor finds the reason and the remedy for eac
 marking-decision-lms = The grade in the LMS differs or was cleared
 marking-decision-disputed = Markers disagree
 marking-decision-failed = Could not be graded
+marking-decision-held = A doubt holds the mark
 marking-decision-conflict = Held back by a conflict
 marking-decision-unmatched = Unknown author
 marking-decision-draft = Draft not submitted

@@ -250,9 +250,10 @@ marking-late-mark =
     }
 marking-adjusted-exercise = { $exercise } est ajusté de { $before } à { $after }
 marking-adjusted-mark = La note est ajustée de { $before } à { $after }
+marking-held = Un doute laisse cette note en suspens. L'étudiant n'en a pas tant que l'enseignant n'a pas levé le doute ou accepté la note ; le fichier `index.html` de la classe donne les détails.
 marking-lapsed-mark = note
 marking-lapsed = L'ajustement ({ $change }) portait sur un travail antérieur.
-marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas décidé : dans `adjustments.toml`, indiquez la nouvelle tentative (`attempt`), ou supprimez l'ajustement.
+marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas décidé : indiquez la nouvelle tentative (`attempt`) dans `adjustments.toml`, ou acceptez la note sans l'ajustement avec `rescore --accept`.
 marking-lapsed-assistant = L'étudiant n'a pas de note tant que l'enseignant n'a pas décidé.
 
 ## Adjustments
@@ -349,6 +350,7 @@ marking-about-decisions = L'enseignant trouve la raison et le remède de chaque 
 marking-decision-lms = La note sur la plateforme diffère ou a été effacée
 marking-decision-disputed = Les correcteurs sont en désaccord
 marking-decision-failed = Notation impossible
+marking-decision-held = La note est en suspens
 marking-decision-conflict = Retenu par un conflit
 marking-decision-unmatched = Auteur inconnu
 marking-decision-draft = Brouillon non remis

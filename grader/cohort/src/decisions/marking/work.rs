@@ -99,14 +99,17 @@ impl Marking {
         })
     }
 
-    /// Reads the stored scorecard of `student`, with the figures and the titles of their report.
+    /// Reads the scorecard of `student`, with the figures and the titles of their report.
     fn read_displayed_card(&self, student: &Student) -> Result<Option<Scorecard>, CohortError> {
-        let Some(json) = storage::read(&self.class.dir.join(student.scorecard_path()))? else {
-            return Ok(None);
-        };
-        let stored: Scorecard = serde_json::from_slice(&json).map_err(io::Error::from)?;
-        let displayed = stored.for_display(self.class.state.language);
-        Ok(Some(displayed.into_owned()))
+        let card: Option<Scorecard> =
+            match storage::read(&self.class.dir.join(student.scorecard_path()))? {
+                Some(json) => Some(serde_json::from_slice(&json).map_err(io::Error::from)?),
+                // A mistake in `adjustments.toml` must not stop the markers. The mark so far reports it.
+                None => self.score_held_attempt(student).unwrap_or_default(),
+            };
+
+        let language = self.class.state.language;
+        Ok(card.map(|card| card.for_display(language).into_owned()))
     }
 }
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{CODE, Site, comment, deduction, fixture, points};
-use crate::{AdjustmentEdit, CohortError};
+use crate::{AdjustmentEdit, CohortError, Update};
 use moulinette_report::results;
 
 const LATE_FROM_MARK: &str = "round_to = 0.5\n[late]\ndue = 2027-01-01T23:00:00Z\n\
@@ -190,6 +190,33 @@ fn lapsed_adjustment_is_shown_until_the_instructor_decides() {
     site.adjust("ada", Some("ex"), 1.5);
     assert_eq!(site.so_far("ada")["lapsed"], json!([]));
     assert_eq!(site.so_far("ada")["mark"], 18.5);
+}
+
+#[test]
+fn held_student_has_results_and_is_released_by_an_acceptance() {
+    let mut site = site("");
+    site.adjust("ada", Some("ex"), -1.5);
+    site.answer = "Second answer";
+    site.roster = Some("id,submitted_at\nada,2027-01-02 12:00\nbo,\ncy,\n");
+    site.run(&[("ada", CODE)], true).unwrap();
+    site.save("kim", "1", "ada", points(20));
+
+    assert_eq!(site.rescore()[0], "ada ");
+    assert_eq!(site.so_far("ada")["is_held"], true);
+    let card = site.open().work("ada").unwrap().card.unwrap();
+    assert_eq!(card.exercises[0].criteria[0].points.earned.number(), 16.67);
+
+    let mut update = Update::begin(&site.fixture.path("class"), || {}).unwrap();
+    let catalog = fixture::read_catalog(&site.course);
+    update.prepare(&site.course, &catalog).unwrap();
+    update
+        .accept(&"decision".parse().unwrap(), &catalog)
+        .unwrap();
+    update.finish(&catalog, "rescore", |_| Ok(())).unwrap();
+
+    assert_eq!(site.fixture.grades()[0], "ada 20.00");
+    assert_eq!(site.so_far("ada")["is_held"], false);
+    assert_eq!(site.so_far("ada")["lapsed"], json!([]));
 }
 
 #[test]
