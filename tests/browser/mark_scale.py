@@ -123,7 +123,7 @@ class OutOfTwenty(OutOfTwentyTest):
         self.screenshot(page, "excused")
 
     def test_held_mark_is_not_shown_as_final(self) -> None:
-        # A date without an hour on the due day may be late.
+        # A date without an hour is read as the end of the due day, which is one day late.
         self.addCleanup((self.root / "roster.csv").write_text, ROSTER)
         (self.root / "roster.csv").write_text(ROSTER.replace("2027-01-01 12:00", "2027-01-01", 1))
         shutil.rmtree(self.folder)
@@ -132,7 +132,7 @@ class OutOfTwenty(OutOfTwentyTest):
         page = self.open(self.serve())
         self.press(page, "f", "f")
         expect(page.locator(".held")).to_contain_text("A doubt holds this mark")
-        expect(page.locator("#mark-so-far")).to_have_text("Mark so far15.5 / 20")
+        expect(page.locator("#mark-so-far")).to_have_text("Mark so far13.5 / 20")
 
         self.assertEqual(self.rescore()["ada"], "")
         page.reload()
