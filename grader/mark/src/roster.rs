@@ -10,6 +10,7 @@ use serde::Serialize;
 use moulinette_cohort::CohortError;
 use moulinette_cohort::decisions::marking::RequestError;
 use moulinette_cohort::decisions::marking::{Progress, Stage};
+use moulinette_model::locale::tr;
 use moulinette_report::escape;
 
 /// The number of hexadecimal digits in a key.
@@ -33,6 +34,8 @@ pub(crate) struct Entry {
     pub(crate) name: Option<String>,
     #[serde(rename = "has_earlier")]
     pub(crate) has_marks_on_other_work: bool,
+    /// Whether the student, or every member of the team, is excused.
+    pub(crate) is_excused: bool,
     pub(crate) criteria: BTreeMap<String, Stage>,
 }
 
@@ -40,7 +43,11 @@ impl Keys {
     pub(crate) fn new(overview: &[Progress]) -> Self {
         let mut keys_by_id = HashMap::new();
         let mut members_by_key: HashMap<String, Vec<String>> = HashMap::new();
-        for progress in overview {
+
+        // The first member stands for a team, so a member who is excused comes last.
+        let mut students = Vec::from_iter(overview);
+        students.sort_by_key(|progress| progress.is_excused);
+        for progress in students {
             let id = progress.student.to_string();
             let key = key_of(progress);
 
@@ -103,19 +110,24 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
     }
 
     let mut entries = Vec::new();
-    for (key, members) in members_by_key {
+    for (key, mut members) in members_by_key {
         let first = &members[0];
         let names = Vec::from_iter(members.iter().map(|member| member.name.as_str())).join(", ");
-        let (kind, name) = match first.team.as_str() {
-            "" => ("Student", names),
-            team => ("Team", format!("{team}: {names}")),
+        let (alias, name) = match first.team.as_str() {
+            "" => ("marking-student-alias", names),
+            team => (
+                "marking-team-alias",
+                tr!("labelled", label = team, text = names),
+            ),
         };
 
+        members.retain(|member| !member.is_excused);
         entries.push(Entry {
-            alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
+            alias: tr!(alias, code = key[..ALIAS_DIGITS].to_uppercase()),
             key,
             name: (!hides_names).then(|| escape::line(&name)),
             has_marks_on_other_work: members.iter().any(|member| member.has_earlier),
+            is_excused: members.is_empty(),
             criteria: combine_stages(&members),
         });
     }

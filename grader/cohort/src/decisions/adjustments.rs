@@ -182,6 +182,25 @@ pub(crate) fn select(
     student: &Student,
     number: Option<usize>,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
+    let selection = sort_out(class, decisions, student, number)?;
+    Ok((selection.applied, selection.attention))
+}
+
+/// The adjustments of one student, as they stand for one attempt.
+pub(crate) struct Selection {
+    applied: Vec<Adjustment>,
+    /// The adjustments that were made for other work, and about which the instructor must decide.
+    pub(crate) lapsed: Vec<Adjustment>,
+    attention: Vec<Attention>,
+}
+
+/// Works like [`select`], and also returns the adjustments that have lapsed.
+pub(crate) fn sort_out(
+    class: &Class,
+    decisions: &Decisions,
+    student: &Student,
+    number: Option<usize>,
+) -> Result<Selection, CohortError> {
     let state = &class.state;
 
     // An absentee may have an upload that the instructor has not accepted.
@@ -199,6 +218,7 @@ pub(crate) fn select(
 
     let mut comparer = WorkComparer::new(class);
     let mut applied = Vec::new();
+    let mut lapsed = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
         // The adjustment applies if the given attempt has the same text files as one of these
         // versions.
@@ -211,11 +231,11 @@ pub(crate) fn select(
 
         // The adjustment does not apply. A number that it names may now stand for another upload.
         let description = msg!("remark-adjustment", change = describe(adjustment));
-        if adjustment.attempt.is_none() {
+        let remark = if adjustment.attempt.is_none() {
             let work = describe_work(state, student, &judged_versions, number);
-            attention.push(report_other_work(description, work, number));
+            report_other_work(description, work, number)
         } else if judged_versions.is_empty() {
-            attention.push(report_renumbered(description));
+            report_renumbered(description)
         } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
             // If the best attempt counts, a penalty can also make an earlier attempt the best.
             let is_penalty = matches!(adjustment.change, Change::Subtract(_));
@@ -225,16 +245,28 @@ pub(crate) fn select(
             let has_successor = adjustments_of(student, decisions)
                 .iter()
                 .any(|other| other.attempt == number && describe(other) == describe(adjustment));
-            if would_end && !has_successor {
-                attention.push(report_other_attempt(description, named, counted));
+            if !would_end || has_successor {
+                continue;
             }
+            report_other_attempt(description, named, counted)
+        } else {
+            continue;
+        };
+
+        if !state.is_accepted(Some(student), &remark) {
+            lapsed.push(adjustment.clone());
         }
+        attention.push(remark);
     }
 
     if let Some(grade) = state.teachers_grades.get(&student.id) {
         attention.push(grade.apply(class, decisions, student, &mut applied)?);
     }
-    Ok((applied, attention))
+    Ok(Selection {
+        applied,
+        lapsed,
+        attention,
+    })
 }
 
 /// Returns whether an adjustment sets the student's whole mark, and applies to their attempt with

@@ -1,15 +1,17 @@
 // The panel of manual criteria: points, deductions and disagreements.
 
 import { renderCost, renderMarkdown } from "./comments.js";
-import { deductionsOf } from "./deduction-list.js";
+import { deductionsOf, describeReportedCost } from "./deduction-list.js";
 import { changeDeduction, createDeduction } from "./deductions.js";
 import { byId, formatTime, h, kbd, keepingFocus, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
 import { comments, pointsEdit, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { formatNumber, tr, withCode } from "./locale.js";
 import { save } from "./outbox.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
 import { activeCriterion, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
+import { findStudent } from "./students.js";
 import { offerUndo, remember } from "./undo.js";
 
 const isMissing = (criterion) => marksOf(criterion).stage === "missing";
@@ -43,7 +45,7 @@ function giveFullMarks(criterion) {
   savePoints(criterion, criterion.maximum);
 
   const record = start === null ? remember : offerUndo;
-  record(`Gave full marks for ${titleOf(criterion)}`, [pointsEdit(criterion, start)]);
+  record(tr("marking-gave-full-marks", { title: titleOf(criterion) }), [pointsEdit(criterion, start)]);
   activate(criterion);
   activateNext((next) => !isMissing(next));
 }
@@ -57,11 +59,11 @@ export function fillInFullMarks() {
   const ofOther = marksOf(criterion).given.find((given) => !isMine(given));
 
   if (startOf(criterion) !== null || hasDeducted(criterion)) {
-    toast(`${titleOf(criterion)} keeps the points that you gave.`);
+    toast(tr("marking-keeps-own-points", { title: titleOf(criterion) }));
   } else if (ofOther) {
-    toast(`${titleOf(criterion)} keeps the points from ${ofOther.marker}.`);
+    toast(tr("marking-keeps-others-points", { title: titleOf(criterion), marker: ofOther.marker }));
   } else if (isMissing(criterion)) {
-    toast(`${criterion.exercise} was not handed in, so it needs no points.`);
+    toast(tr("marking-missing-exercise", { exercise: criterion.exercise }));
   } else {
     giveFullMarks(criterion);
     return;
@@ -77,23 +79,24 @@ export function applyDeduction(deduction) {
 
 function renderPoints(criterion) {
   const isDeducted = hasDeducted(criterion);
-  const field = renderPointsField(criterion, isDeducted ? criterion.maximum : "–");
+  const field = renderPointsField(criterion, isDeducted ? formatNumber(criterion.maximum) : "–");
 
   const full = { "onclick": () => giveFullMarks(criterion), "data-focus": `full ${criterion.name}` };
   return h("div.points", {},
-    h("label", {}, field, isDeducted ? "before deductions" : "points", kbd("p")),
-    !isDeducted && !isMissing(criterion) && h("button", full, "Full marks ", startOf(criterion) === null && kbd("f")));
+    h("label", {}, field, tr(isDeducted ? "marking-before-deductions" : "marking-points"), kbd("p")),
+    !isDeducted && !isMissing(criterion) && h("button", full, tr("marking-full-marks"), " ", startOf(criterion) === null && kbd("f")));
 }
 
 /** Returns the element that shows a note of the rubric, if there is a note. */
 function renderNote(note) {
-  return note && h("div.marker-note", { title: "A note for markers. Students do not see it." }, renderMarkdown(note));
+  return note && h("div.marker-note", { title: tr("marking-marker-note") }, renderMarkdown(note));
 }
 
 function renderDeduction(deduction) {
   const uses = comments().filter((comment) => comment.deduction === deduction.id);
   const others = new Set(uses.filter((use) => !isMine(use)).map((use) => use.marker));
   const isVoid = uses.length > 0 && uses.every((use) => isOverruled(findCriterion(deduction.criterion), use.marker));
+  const reportedCost = describeReportedCost(deduction);
 
   const toggle = {
     "aria-pressed": `${uses.some(isMine)}`,
@@ -101,7 +104,7 @@ function renderDeduction(deduction) {
     "onclick": () => applyDeduction(deduction),
   };
   const change = {
-    "aria-label": `Edit: ${deduction.text}`,
+    "aria-label": tr("marking-labelled", { label: tr("marking-edit"), text: deduction.text }),
     "data-focus": `change ${deduction.id}`,
     "onclick": () => changeDeduction(deduction),
   };
@@ -111,20 +114,21 @@ function renderDeduction(deduction) {
       renderCost(deduction, isVoid),
       h("div", {},
         renderMarkdown(deduction.text),
+        reportedCost && h("small.faint.reported", {}, reportedCost),
         renderNote(deduction.note),
-        others.size > 0 && h("small.faint", {}, `Applied by ${[...others].join(", ")}`),
-        deduction.points === null && h("small.bad", {}, "This was changed in two places at once. Edit it to settle its points."))),
-    h("button.quiet.change", change, "Edit"));
+        others.size > 0 && h("small.faint", {}, tr("marking-applied-by", { names: [...others].join(", ") })),
+        deduction.points === null && h("small.bad", {}, tr("marking-disputed-deduction")))),
+    h("button.quiet.change", change, tr("marking-edit")));
 }
 
 function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
-  const call = (name) => (name === state.class.marker ? "you" : name);
+  const call = (name) => (name === state.class.marker ? tr("marking-by-you") : name);
   const isVoid = overruled_by.length > 0;
-  const overruling = isVoid && `overruled by ${overruled_by.map(call).join(", ")}`;
+  const overruling = isVoid && tr("marking-overruled", { names: overruled_by.map(call).join(", ") });
   const remark = overruling || formatTime(time);
   return h("li", {},
-    h("span", {}, isMine({ marker }) ? "You" : marker, h("small.faint", {}, ` ${remark}`)),
-    h(isVoid ? "strong.overruled" : "strong", {}, `${points ?? "?"}`),
+    h("span", {}, isMine({ marker }) ? tr("marking-you") : marker, h("small.faint", {}, ` ${remark}`)),
+    h(isVoid ? "strong.overruled" : "strong", {}, formatNumber(points ?? "?")),
     problem && h("small", {}, problem));
 }
 
@@ -141,26 +145,35 @@ function renderGiven(criterion, { stage, given }) {
   const hasRival = given.some((entry) => canBeOverruled(entry) && entry.points !== mine?.points);
   const overrule = () => save({ kind: "overrule", criterion: criterion.name });
   return h("div.given.disputed", {},
-    h("p", {}, "The points differ, so the student waits."),
+    h("p", {}, tr("marking-disputed")),
     h("ul", {}, rows),
     mine && h("footer", {},
-      hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, "Keep mine"),
-      h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, "Withdraw mine")));
+      hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, tr("marking-keep-mine")),
+      h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, tr("marking-withdraw-mine"))));
 }
 
 function describeScore({ stage, points }) {
   // The members of a team may have different points, if different attempts count for them.
-  if (stage === "marked") return `${points ?? "various"}`;
+  if (stage === "marked") return formatNumber(points ?? tr("marking-various"));
   return stage === "disputed" ? "?" : "–";
 }
 
 /**
- * Explains why reports show a different maximum for the criterion: reports rescale a rubric whose
- * points do not add up to 100.
+ * Returns the line below the title of a criterion. It gives the points on the course's scale, if
+ * these differ from the points of the rubric, in which markers count.
+ *
+ * @param {{ name: string }} criterion
+ * @returns {string}
  */
-function renderScale({ exercise, id, maximum }) {
-  const scaled = state.work.exercises.find((it) => it.id === exercise)?.scaled_maxima[id] ?? maximum;
-  return scaled !== maximum && h("small.faint", {}, `In the report, scaled to ${scaled} of 100.`);
+function describeWorth({ name }) {
+  const criterion = findCriterion(name);
+  const reported = state.review.reported.criteria[name];
+  if (findStudent(state.work.student)?.is_excused) return tr("marking-worth-excused");
+  if (isMissing({ name })) return tr("marking-worth-missing");
+  if (!reported || reported.possible === criterion?.maximum) return "";
+
+  const { earned, possible } = reported;
+  return tr(earned === null ? "marking-worth" : "marking-worth-earned", { earned, count: possible });
 }
 
 function renderCriterion(criterion) {
@@ -172,15 +185,15 @@ function renderCriterion(criterion) {
   return h("section.criterion", { ...attributes, onclick: (event) => event.target.closest("button") || activate(criterion) },
     h("header", {},
       h("h3", {}, titleOf(criterion)),
-      h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
-    isMissing(criterion) ? h("small.faint", {}, "Not handed in, so it needs no points.") : renderScale(criterion),
+      h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${formatNumber(criterion.maximum)}`)),
+    h("small.faint.worth", {}, describeWorth(criterion)),
     renderNote(criterion.note),
     renderGiven(criterion, marks),
     h("ul.deductions", {}, deductionsOf(criterion).map(renderDeduction)),
     renderPoints(criterion),
     h("footer", {},
-      action("New deduction", () => startDeduction(criterion), "d"),
-      action("Comment", () => startCriterionComment(criterion))));
+      action(tr("marking-new-deduction"), () => startDeduction(criterion), "d"),
+      action(tr("marking-comment"), () => startCriterionComment(criterion))));
 }
 
 /**
@@ -197,7 +210,7 @@ export function startDeduction(criterion = activeCriterion()) {
 function render() {
   const sections = takenCriteria().map(renderCriterion);
   const problems = state.review.marks.problems.map((problem) => h("p.problem", {}, problem));
-  const none = h("p.faint", {}, "The rubrics have no criterion with ", h("code", {}, "manual = true"), ". You can still comment.");
+  const none = h("p.faint", {}, withCode(tr("marking-no-criteria")));
 
   byId("criteria").replaceChildren(...problems, ...(sections.length > 0 ? sections : [none]));
   if (sections.length > 0) activate(activeCriterion());
@@ -223,6 +236,7 @@ function updateScores() {
     const marks = marksOf({ name: section.dataset.name });
     section.dataset.stage = marks.stage;
     section.querySelector(".score strong").textContent = describeScore(marks);
+    section.querySelector(".worth").textContent = describeWorth({ name: section.dataset.name });
   }
 }
 
