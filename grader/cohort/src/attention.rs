@@ -67,6 +67,8 @@ pub enum Concern {
     Signature,
     /// The student fails, but would pass without a cap.
     Capped,
+    /// Lateness has brought the mark to 0.
+    Overdue,
     /// An upload contains no exercise.
     Empty,
     /// An exercise is still the starter.
@@ -153,6 +155,25 @@ pub(crate) fn join(parts: &[Message], separator: Separator) -> Message {
 mod tests {
     use super::*;
     use moulinette_model::locale::{self, Language, translate_stored};
+
+    #[test]
+    fn every_kind_has_a_french_name() {
+        use clap::ValueEnum;
+
+        let mut kinds = Concern::value_variants().to_vec();
+        kinds.extend([
+            Concern::Pending,
+            Concern::Held,
+            Concern::Awaiting,
+            Concern::Provisional,
+        ]);
+        kinds.retain(|kind| {
+            let name = msg!("class-concern", kind = kind.to_string());
+            locale::with(Language::French, || translate_stored(&name)) == name.text
+        });
+        // These are the same word in French.
+        assert_eq!(kinds, [Concern::Signature, Concern::Absent]);
+    }
 
     #[test]
     fn every_part_of_a_long_list_is_translated() {

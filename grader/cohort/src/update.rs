@@ -2,7 +2,8 @@
 //!
 //! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which stops
 //! if that would undo an applied change. [`Update::finish`] then announces the marks that move,
-//! records the state in the history and in `class.json`, and only then writes the outputs.
+//! takes away the outputs that become stale, records the state in the history and in `class.json`,
+//! and only then writes the outputs.
 
 use std::fs::File;
 use std::path::Path;
@@ -22,6 +23,7 @@ mod prepare;
 mod restore;
 mod rubrics;
 mod slips;
+mod stale;
 mod suggestions;
 mod synced;
 mod teachers_grades;
@@ -37,6 +39,8 @@ pub struct Update {
     pub class: Class,
     /// Whether the instructor allows all that needs `--confirm`, such as undoing applied changes.
     pub confirmed: bool,
+    /// The names of the files for an LMS that the caller writes after [`Self::finish`].
+    pub planned_exports: Vec<&'static str>,
     /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
     /// grades that they already hold.
     export_review: Option<export::Review>,
@@ -81,6 +85,7 @@ impl Update {
         Self {
             class,
             confirmed: false,
+            planned_exports: Vec::new(),
             export_review: None,
             saved_state: saved,
             restored: None,

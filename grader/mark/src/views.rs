@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use moulinette_cohort::decisions::marking::{
-    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, ManualCriterion, Marks, Work,
+    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marking, Marks, Work,
 };
+use moulinette_model::locale::translate_phrase;
 use moulinette_report::{escape, markup, results};
 use moulinette_score::scorecard::Scorecard;
 
@@ -42,14 +43,10 @@ fn exercise(files: &ExerciseFiles, card: Option<&Scorecard>) -> Value {
         .zip(score)
         .map(|(card, score)| results::render(card, score).into_string());
 
-    let criteria = score.iter().flat_map(|score| &score.criteria);
-    let scaled_maxima = BTreeMap::from_iter(criteria.map(|it| (&it.id, it.points.possible)));
-
     json!({
         "id": files.exercise,
         "title": score.map_or(files.exercise.as_str(), |score| score.title.as_str()),
         "results": results,
-        "scaled_maxima": scaled_maxima,
         "contents": select_files(files, false),
     })
 }
@@ -61,7 +58,10 @@ fn select_files(all: &ExerciseFiles, is_outside: bool) -> Value {
     let files = all.files.iter().filter(|it| is_wanted(&it.path));
     let left_out = all.left_out.iter().filter(|it| is_wanted(&it.path));
 
-    let describe = |file: &LeftOut| json!({ "label": label(&file.path), "reason": file.reason });
+    let describe = |file: &LeftOut| {
+        let reason = translate_phrase(&file.reason);
+        json!({ "label": label(&file.path), "reason": reason })
+    };
     json!({
         "files": Vec::from_iter(files.map(file)),
         "left_out": Vec::from_iter(left_out.map(describe)),
@@ -105,7 +105,7 @@ pub(crate) fn review(
     version: u64,
     members: &[Marks],
     deductions: &[Deduction],
-    criteria: &[ManualCriterion],
+    marking: &Marking,
 ) -> Value {
     let mut marks = combine(members);
 
@@ -124,7 +124,12 @@ pub(crate) fn review(
         texts.push(&deduction.text);
         texts.extend(deduction.note.as_deref());
     }
-    texts.extend(criteria.iter().filter_map(|it| it.note.as_deref()));
+    texts.extend(
+        marking
+            .criteria()
+            .iter()
+            .filter_map(|it| it.note.as_deref()),
+    );
 
     let mut html = BTreeMap::new();
     for text in texts {
@@ -136,6 +141,7 @@ pub(crate) fn review(
         "version": version,
         "marks": marks,
         "deductions": deductions,
+        "reported": marking.convert_for_report(&marks, deductions),
         "html": html,
     })
 }

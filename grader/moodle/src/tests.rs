@@ -1,6 +1,7 @@
 //! Runs `sync` against the stand-in, on real class directories. Only the grading is stubbed out.
 
 mod attempts;
+mod doubts;
 mod fixture;
 mod folder;
 mod histories;

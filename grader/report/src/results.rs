@@ -5,10 +5,12 @@ use maud::{Markup, html};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::{escape, view};
+use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// Renders the automatic results of an exercise for the marking page: its outcome, lost points,
-/// compiler errors, failed checks and findings.
+/// compiler errors, failed checks and findings. `card` must have been converted
+/// [for display](Scorecard::for_display).
 ///
 /// The HTML has no inline style, which the marking page forbids. A link to a line of code is a
 /// button with the attributes `data-file` and `data-line`.
@@ -20,7 +22,7 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
     };
     html! {
         header {
-            h3 { "Automatic results" }
+            h3 { (tr!("marking-results")) }
             @if card.exercises.len() > 1 { span.faint { (exercise.id) } }
         }
         p.(class) { (prose(&view::summary(exercise))) }
@@ -29,7 +31,9 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
             details {
                 summary.bad {
                     (prose(&error.message))
-                    @if error.line > 0 { span.faint { " line " (error.line) } }
+                    @if error.line > 0 {
+                        span.faint { " " (tr!("marking-line", line = error.line)) }
+                    }
                 }
                 (link(&error.file, error.line))
                 pre { (view::compile_error(error).join("\n")) }

@@ -21,6 +21,7 @@ use moulinette_engine::grade::Grader;
 
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
+use moulinette_model::points::Points;
 use moulinette_model::verdict_rules::VerdictRules;
 use moulinette_report::diff::Marks;
 
@@ -142,6 +143,9 @@ pub struct Outcome {
     pub status: Status,
     /// The overall mark and the marks of the exercises. Empty if the student has no mark.
     pub marks: Marks,
+    /// The overall mark that the student would have, if a doubt did not hold it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) held_mark: Option<Points>,
     /// The number of the attempt that counts, from 1.
     pub attempt: Option<usize>,
     /// The number of attempts that the student had.

@@ -311,7 +311,13 @@ impl Model {
             None if self.has_roster => attempts.iter().max_by_key(|work| work.id),
             None => attempts.last(),
         };
-        counted.map(|work| (self.score(student, *work), work.id))
+        let work = *counted?;
+
+        // An adjustment that was made for other work holds the mark.
+        let adjustment = self.state.decisions.adjustments.get_key_value(student);
+        let is_held =
+            adjustment.is_some_and(|(&id, &it)| !self.adjusted[&(id, it)].contains(&work.id));
+        (!is_held).then(|| (self.score(student, work), work.id))
     }
 
     fn score(&self, student: &str, work: Work) -> u32 {

@@ -33,7 +33,7 @@ fn on_day(day: u32) -> String {
 impl Fixture {
     /// Returns the announcement.
     #[track_caller]
-    fn succeed(&self, command: &Command) -> String {
+    pub(super) fn succeed(&self, command: &Command) -> String {
         let (result, announced) = self.run(command, &BTreeMap::new(), None);
         result.map(|()| announced).unwrap()
     }
@@ -67,7 +67,8 @@ fn a_newer_worksheet_does_not_make_a_stored_upload_late() {
     assert_eq!(fixture.summary(), ["7 100.00 1"]);
 
     fixture.succeed(&cohort(&[("7", GOOD)], &worksheet("Sunday, 3")));
-    assert_eq!(fixture.summary(), ["7 100.00 1 time"]);
+    assert_eq!(fixture.summary(), ["7  1 held unread late"]);
+    assert!(fixture.read("class/index.html").contains("held (100.00)"));
 }
 
 #[test]
@@ -92,14 +93,13 @@ fn an_id_does_not_pass_to_another_person() {
 }
 
 #[test]
-fn folders_that_differ_only_in_case_are_reported() {
+fn folders_that_differ_only_in_case_are_held() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("ada", GOOD)], ""));
     fixture.succeed(&cohort(&[("Ada", POOR)], ""));
-    assert!(
-        fixture.summary()[0].starts_with("Ada-2 40.00 1 unmatched"),
-        "{:?}",
-        fixture.summary()
+    assert_eq!(
+        fixture.summary(),
+        ["Ada-2  1 held unmatched time", "ada  1 held unmatched time"]
     );
 }
 
@@ -139,7 +139,8 @@ fn a_roster_dates_only_the_uploads_that_it_describes() {
 
     // Without a new roster, a resubmission is at least as late as the attempt before it.
     fixture.succeed(&cohort(&[("ada", POOR)], ""));
-    assert_eq!(fixture.summary()[0], "ada 28.00 2 time");
+    assert_eq!(fixture.summary()[0], "ada  2 held undated");
+    assert!(fixture.read("class/index.html").contains("held (28.00)"));
 }
 
 #[test]
@@ -240,15 +241,15 @@ fn the_later_upload_of_a_team_counts_for_all_members() {
 }
 
 #[test]
-fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
+fn a_manual_mark_that_meets_a_newer_upload_holds_the_mark() {
     let fixture = Fixture::new();
     let manual = "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'\n";
     fixture.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
     fixture.write("class/adjustments.toml", manual);
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
-    assert_eq!(fixture.summary(), ["ada 90.00 2 decision"]);
+    assert_eq!(fixture.summary(), ["ada  2 held decision"]);
 
-    for (attempt, expected) in [(1, "ada 90.00 2 decision"), (2, "ada 55.00 2")] {
+    for (attempt, expected) in [(1, "ada  2 held decision"), (2, "ada 55.00 2")] {
         fixture.write(
             "class/adjustments.toml",
             &format!("{manual}attempt = {attempt}"),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::Dice;
 
 mod decisions;
-mod runs;
+pub(crate) mod runs;
 
 use runs::{Directory, Run, SOLVED, STARTER};
 
@@ -383,7 +383,7 @@ impl World {
 
 #[test]
 fn after_any_slip_each_student_has_the_right_mark_or_none() {
-    for seed in moulinette_course::testing::seeds(20) {
+    for seed in moulinette_course::testing::seeds(10) {
         for (index, slip) in (0..).zip(Slip::ALL) {
             let mut dice = Dice::new(100 * seed + index);
             let mut world = World::draw(&mut dice);

@@ -1,11 +1,12 @@
 //! The second half of an update: scores the class, and previews or records the new marks.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::{io, mem};
 
 use jiff::Timestamp;
 
 use super::announce;
+use super::stale::Scope;
 use super::{Update, encode};
 use crate::class::ResultsError;
 use crate::class::history;
@@ -18,6 +19,7 @@ use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentI
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
 use moulinette_report::escape;
+use moulinette_report::figures::Figures;
 
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
@@ -26,12 +28,16 @@ impl Update {
     /// [`Self::finish`] would change, and the number of students whose work would be left without a
     /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        let (marks, doubts) = self.compute_marks(catalog)?;
+        let (marks, doubts, figures) = self.compute_marks(catalog)?;
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
+        text += &format!("\n{figures}");
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
+        }
+        if self.lacks_outputs() {
+            text += "\nNote: a run was stopped before it wrote all outputs, such as grades.csv.";
         }
         if !self.undone.is_empty() {
             let undone = announce::list(&self.undone, &self.class.state);
@@ -104,14 +110,16 @@ impl Update {
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
-        let (marks, _) = self.compute_marks(catalog)?;
-        self.record_marks(marks, command, announce)
+        let (marks, ..) = self.compute_marks(catalog)?;
+        self.record_marks(marks, Scope::Class, command, announce)
     }
 
-    /// Like [`Self::record`], but takes `marks` as the outcomes of all students.
+    /// Like [`Self::record`], but takes `marks` as the outcomes of all students. `scope` has the
+    /// outputs that the caller writes afterwards.
     pub(super) fn record_marks(
         &mut self,
         marks: Outcomes,
+        scope: Scope<'_>,
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
@@ -138,16 +146,19 @@ impl Update {
         }
 
         // The marks now reflect all changed settings, so none is left to announce.
-        self.class.state.marks = marks;
+        let earlier_marks = mem::replace(&mut self.class.state.marks, marks);
         self.class.state.unannounced_changes = None;
 
         // Set each student's upload and submission time to those of the attempt that was marked.
         self.class.state.select_attempts();
 
-        if self.has_unsaved_changes() {
-            self.record_state(command, description)?;
+        if !self.has_unsaved_changes() {
+            return Ok(());
         }
-        Ok(())
+        if has_earlier_marks {
+            self.withdraw_stale_outputs(&earlier_marks, scope)?;
+        }
+        Ok(self.record_state(command, description)?)
     }
 
     /// Returns the number of the state that this update records.
@@ -182,17 +193,22 @@ impl Update {
     }
 
     /// Scores every student, and returns their outcomes by ID. Also returns the *doubts*: an
-    /// indented line for each remark that holds a mark or waits for a decision.
+    /// indented line for each remark that holds a mark or waits for a decision, and the figures of
+    /// the class.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
-    fn compute_marks(&self, catalog: &Catalog) -> Result<(Outcomes, Vec<String>), CohortError> {
+    fn compute_marks(
+        &self,
+        catalog: &Catalog,
+    ) -> Result<(Outcomes, Vec<String>, Figures), CohortError> {
         let class = &self.class;
         let scorer = Scorer::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
         let mut doubts = Vec::new();
         let mut withdrawn = Vec::new();
+        let mut figures = Figures::default();
 
         // The first closure scores students in parallel, and the second gets the results in order.
         stream(
@@ -205,6 +221,8 @@ impl Update {
             },
             |scored| -> Result<(), CohortError> {
                 let (outcome, row) = scored?;
+                figures.add(row.standing());
+
                 let id = &row.student.id;
                 for item in &row.attention {
                     let holds_mark = row.status == Status::Held && item.concern.is_doubt();
@@ -234,7 +252,7 @@ impl Update {
         )?;
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok((marks, doubts));
+            return Ok((marks, doubts, figures));
         }
         Err(ResultsError::MarksWouldBeLost {
             dir: class.dir.clone(),

@@ -1,7 +1,8 @@
-// The dialog in which the instructor gives points back, after a preview of the new mark.
+// The dialog in which the instructor raises or lowers a mark, after a preview of the new mark.
 
 import { callNow } from "./api.js";
 import { byId, h, readPoints } from "./dom.js";
+import { tr, withCode } from "./locale.js";
 import { formatMark, markSoFar, reloadMark } from "./mark-so-far.js";
 import { send } from "./outbox.js";
 import { activeCriterion, nameOf, on, state } from "./state.js";
@@ -20,10 +21,10 @@ function open() {
   const { student, upload, exercises } = state.work;
   subject = { student, upload, mark: markSoFar };
 
-  byId("adjustment-title").textContent = `Give points back to ${nameOf(findStudent(student))}`;
-  byId("adjustment-scale").textContent = `Points to add, of ${markSoFar.scale}`;
+  byId("adjustment-title").textContent = tr("marking-adjust", { name: nameOf(findStudent(student)) });
+  byId("adjustment-scale").textContent = tr("marking-points-to-add", { scale: markSoFar.scale });
   form.reset();
-  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)));
+  fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)), new Option(tr("marking-overall-mark"), ""));
   fields.exercise.value = activeCriterion()?.exercise ?? exercises[0].id;
 
   forgetPreview();
@@ -35,20 +36,31 @@ function showEffect(...paragraphs) {
   byId("adjustment-effect").replaceChildren(...paragraphs);
 }
 
+/**
+ * Says at which step of the computation the points count.
+ *
+ * @returns {string}
+ */
+function describeStep() {
+  if (!fields.exercise.value) return tr("marking-counts-last");
+  if (!subject.mark.deducts_from_mark) return tr("marking-counts-after-lateness");
+  return tr("marking-counts-before-lateness");
+}
+
 function forgetPreview() {
   subject = { ...subject };
   isPreviewed = false;
-  showEffect(h("p.faint", {}, "The points are added after caps, penalties and lateness. You see the effect first."));
-  byId("submit-adjustment").textContent = "Preview";
+  showEffect(h("p.faint", {}, describeStep()), h("p.faint", {}, tr("marking-about-adjustment")));
+  byId("submit-adjustment").textContent = tr("marking-preview");
 }
 
 /** Returns the request that the fields describe, or null if they are invalid. */
 function readRequest() {
-  const points = readPoints(fields.points, subject.mark.scale);
+  const points = readPoints(fields.points, subject.mark.scale, -subject.mark.scale);
   if (points === null) return null;
 
   const { student, upload } = subject;
-  return { student, edit: { upload, exercise: fields.exercise.value, points, reason: fields.reason.value } };
+  return { student, edit: { upload, exercise: fields.exercise.value || null, points, reason: fields.reason.value } };
 }
 
 /** Shows the mark before and after `request`. Shows nothing if the dialog has changed meanwhile. */
@@ -58,24 +70,24 @@ async function preview(request) {
   let after;
   try {
     after = await callNow({ call: "preview_adjustment", ...request });
-    if (after.kind !== "scored") throw new Error("the student has no mark now");
+    if (after.kind !== "scored") throw new Error(tr("marking-no-mark-to-adjust"));
   } catch (error) {
-    if (subject === asked) showEffect(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
+    if (subject === asked) showEffect(h("p.bad", {}, withCode(tr("marking-nothing-changed", { reason: error.message }))));
     return;
   }
   if (subject !== asked) return;
 
   const before = subject.mark;
   const { exercise } = request.edit;
-  const markOf = ({ exercises }) => exercises.find(({ id }) => id === exercise).mark;
-  const row = (label, old, changed) => h("p", {}, `${label}: ${old} → `, h("strong", {}, `${changed}`));
+  const markOf = ({ exercises }) => formatMark(exercises.find(({ id }) => id === exercise));
+  const row = (label, old, changed) => h("p", {}, tr("marking-labelled", { label, text: old }), " → ", h("strong", {}, `${changed}`));
   showEffect(
-    before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
-    row("Mark", formatMark(before), formatMark(after)),
-    h("p.faint", {}, "This goes into adjustments.toml, where you can change or remove it."));
+    exercise && before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
+    row(tr("marking-mark"), formatMark(before), formatMark(after)),
+    h("p.faint", {}, tr("marking-adjustment-file")));
 
   isPreviewed = true;
-  byId("submit-adjustment").textContent = "Give back";
+  byId("submit-adjustment").textContent = tr(request.edit.points < 0 ? "marking-take-off" : "marking-give-back");
 }
 
 function save(request) {

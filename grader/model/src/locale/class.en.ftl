@@ -25,6 +25,7 @@ remark-absent = no upload
 remark-not-accepted = no accepted upload
 remark-panicked = moulinette failed on this upload; please report this as a bug
 remark-place-of-attempt = { $place } of attempt { $number }
+remark-late-zero = lateness has brought the mark to 0; give an extension if the delay was justified
 remark-capped = fails only because of the cap in { $place }; read the failed critical checks, and add an adjustment if the work should pass
 
 ## Doubts
@@ -74,6 +75,7 @@ remark-no-due-date = extensions have no effect, because course.toml sets no due 
 remark-removed = { $id } was removed, but is in the latest download or roster; `--reinstate { $id }` undoes that
 remark-former-member = { $id } is missing from the latest roster, but still counts as a member of team { $text }
 remark-kept = `{ $file }` had contents of yours, which are now in `{ $copy }`
+remark-stale-export = `{ $file }` was out of date, and is now in `{ $copy }`; give `{ $option }` to write it again
 remark-restored-adjustments = adjustments.toml was restored; your file is now `{ $copy }`
 remark-unrestored-rubric = the next run reads `{ $file }`, which was not restored; the restored text is in `{ $copy }`
 remark-unrestored-marks = the next run applies the files in marks/ again

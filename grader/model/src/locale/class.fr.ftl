@@ -25,6 +25,7 @@ remark-absent = aucun dépôt
 remark-not-accepted = aucun dépôt accepté
 remark-panicked = moulinette a échoué sur ce dépôt ; merci de signaler ce bogue
 remark-place-of-attempt = { $place } de la tentative { $number }
+remark-late-zero = le retard a ramené la note à 0 ; accordez un délai si ce retard est justifié
 remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vérifications critiques en échec, et ajoutez un ajustement si le travail doit être validé
 
 ## Doubts
@@ -74,6 +75,7 @@ remark-no-due-date = les prolongations sont sans effet, car course.toml ne fixe 
 remark-removed = { $id } a été retiré, mais figure dans le dernier téléchargement ou la dernière liste ; `--reinstate { $id }` annule ce retrait
 remark-former-member = { $id } est absent de la dernière liste, mais compte encore dans l'équipe { $text }
 remark-kept = `{ $file }` contenait vos modifications, qui sont maintenant dans `{ $copy }`
+remark-stale-export = `{ $file }` n'était plus à jour, et se trouve maintenant dans `{ $copy }` ; indiquez `{ $option }` pour le réécrire
 remark-restored-adjustments = adjustments.toml a été restauré ; votre fichier est maintenant `{ $copy }`
 remark-unrestored-rubric = la prochaine exécution lira `{ $file }`, qui n'a pas été restauré ; le texte restauré est dans `{ $copy }`
 remark-unrestored-marks = la prochaine exécution appliquera de nouveau les fichiers de marks/

@@ -84,6 +84,9 @@ hand-awaited = À corriger à la main : { $exercise } { $title } ({ $points })
 hand-comment = { $place } : { $text }
 hand-cost = { $title } : −{ $points }
 hand-bonus = { $title } : +{ $points }
+hand-assessment = Appréciation d'ensemble du correcteur, hors commentaires
+hand-floor = Un critère ne descend pas en dessous de 0
+hand-ceiling = Un critère ne dépasse pas son maximum
 hand-notice = Ces notes ne comptent que la partie automatique, ramenée au maximum. La note finale inclut la correction manuelle.
 late-deduction = Rendu avec { $days } de retard : la note globale passe de { $before } à { $after }
 adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
@@ -182,9 +185,13 @@ lateness = rendu avec { $days } de retard : { $points } en moins, il reste { $ke
 lateness-without-penalty = rendu avec { $days } de retard ({ $kind }, tout jour entamé compte ; échéance { $due })
 breakdown-awaited = pas encore corrigé
 breakdown-by-hand = corrigé à la main
+breakdown-comments = Lire les commentaires
 breakdown-lower-bound = au moins ces points, car une vérification est indécise
 breakdown-rescaled = Ramené au maximum en attendant la correction manuelle
 breakdown-largest-penalty = le maximum pour cette pénalité
+breakdown-floor = Une note ne descend pas en dessous de 0
+breakdown-bonus-limit = Limité à { $scale }, bonus compris
+breakdown-rounding = Arrondi
 breakdown-late = rendu avec { $days } de retard
 breakdown-kept = il reste { $kept } % de la note
 breakdown-late-overall = la note globale perd { $points }, et passe de { $before } à { $after }
@@ -494,6 +501,7 @@ stage-functions = Fonctions : { $names }
 stage-tests = Tests : { $names }
 stage-unfinished-functions = Fonctions à écrire : { $names }
 weights-notice = Coefficients autres que 1 dans la moyenne : { $weights }
+bonus-limit = La moyenne des exercices est de { $mean }, et la note globale est limitée à { $scale }
 rounding-nearest = La note globale est arrondie au multiple de { $step } le plus proche
 rounding-up = La note globale est arrondie au multiple de { $step } supérieur
 rounding-down = La note globale est arrondie au multiple de { $step } inférieur
@@ -572,7 +580,9 @@ class-passed = Validés
 class-not-passed = Non validés
 class-undecided = Indécis
 class-awaiting = À corriger à la main
+class-excused = Dispensés
 class-no-mark = Sans note
+class-unmatched = Dépôts non attribués
 class-histogram = Étudiants par note. Les tirets marquent le seuil, { $mark }.
 class-awaiting-note = En attendant la correction manuelle, un étudiant compte avec sa partie automatique, ramenée au maximum, ici comme dans chaque exercice.
 class-student = Étudiant
@@ -580,9 +590,13 @@ class-days-late = Jours de retard
 class-submitted-mean = Moyenne des rendus
 class-cell-awaiting = à corriger à la main
 class-cell-held = en suspens ({ $mark })
+class-cell-excused = dispense
+class-row-adjusted = ajusté
+class-row-unmatched = dépôt non attribué
 class-cell-no-mark = aucune
 class-table-help = Choisissez un en-tête pour trier, ou une case pour ouvrir le rapport.
 class-key = Légende : { $entries }.
+class-key-capped = plafonné par une vérification critique
 class-filter = Filtrer
 class-percent = { $value } %
 class-kind = Type
@@ -661,6 +675,7 @@ class-concern =
         [uncompiled] compilation
         [refused] refusé
         [capped] plafonné
+        [overdue] hors délai
         [empty] vide
         [decision] décision
         [attempts] tentatives

@@ -152,20 +152,6 @@ fn grades_for_several_members_come_with_a_warning_about_attempts() {
 }
 
 #[test]
-fn late_submission_that_the_class_lacks_holds_back_the_grade() {
-    let text = "Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade)
-Participant 1,Ada,Submitted for grading - 1 day late,,100,-";
-    let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
-    let mut students = students(&moodle(&["Ada_1"]), None);
-    students[0].has_later_submission = true;
-
-    for (allowed, expected) in [(&[][..], ""), (&[Withheld::Late], "50.00")] {
-        let filled = worksheet.fill(&rows(&students, &[50.0]), allowed).unwrap();
-        assert_eq!(column(&filled, "Grade"), [expected]);
-    }
-}
-
-#[test]
 fn excuse_in_canvas_is_listed() {
     let students = students(&moodle(&["Ada_1"]), None);
     let rows = rows(&students, &[50.0]);

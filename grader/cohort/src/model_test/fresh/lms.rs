@@ -175,6 +175,13 @@ impl Lms {
         self.set_stage(group, Stage::Submitted);
     }
 
+    /// Returns whether the last work of the student's group lacks an exercise that earlier work had.
+    pub fn has_dropped_exercise(&self, student: usize) -> bool {
+        let works = &self.groups[self.group_of[student]].works;
+        let lacks_beta = works.last().is_some_and(|work| work.beta.is_none());
+        lacks_beta && works.iter().any(|work| work.beta.is_some())
+    }
+
     pub fn set_stage(&mut self, group: usize, stage: Stage) {
         self.groups[group].stage = stage;
     }

@@ -23,6 +23,10 @@ pub(super) fn apply(class: &Class, entry: &mut Entry<'_>) {
         return;
     }
     if !row.status.has_mark() {
+        // A student who awaits hand marks gets a report, unless the work itself is in doubt.
+        if doubts.iter().any(|it| it.concern != Concern::Decision) {
+            entry.card = None;
+        }
         return;
     }
 

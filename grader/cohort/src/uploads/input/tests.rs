@@ -382,7 +382,7 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
         classroom(&files, None),
         [
             "Ada|Ada Example||*ada|20|",
-            "cy|cy Example||*cy|12|time",
+            "cy|cy Example||*cy|12|undated",
             "dee|dee Example||lost|13|",
             "eve|eve Example||-||",
             "x-ada|x-ada Example||*x-ada|11|",

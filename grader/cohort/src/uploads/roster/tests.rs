@@ -30,6 +30,15 @@ fn worksheet(heading: &str, lines: &[[&str; 3]]) -> String {
 }
 
 /// The work is due on 5 March 2027 at 18:00 in Paris.
+fn rules() -> CourseRules {
+    let mut rules = CourseRules {
+        time_zone: TimeZone::fixed(jiff::tz::offset(1)),
+        ..CourseRules::default()
+    };
+    rules.late.due = time("05T17:00");
+    rules
+}
+
 fn read(
     roster: Option<&str>,
     worksheet: Option<&str>,
@@ -45,18 +54,13 @@ fn read(
     let roster = write("roster.csv", roster);
     let worksheet = write("worksheet.csv", worksheet);
 
-    let mut rules = CourseRules {
-        time_zone: TimeZone::fixed(jiff::tz::offset(1)),
-        ..CourseRules::default()
-    };
-    rules.late.due = time("05T17:00");
     let files = RosterFiles {
         roster: roster.as_deref(),
         worksheet: worksheet.as_deref(),
         time_zone,
     };
     files
-        .read(earlier, &rules, &["ex00".parse().unwrap()])
+        .read(earlier, &rules(), &["ex00".parse().unwrap()])
         .unwrap()
         .unwrap()
 }
@@ -205,7 +209,9 @@ fn a_time_zone_that_contradicts_the_statuses_is_reported() {
         let text = worksheet(ENGLISH, &lines);
         let roster = read(Some(&text), None, None, None);
         assert!(roster.warnings[0].text.contains("`--time-zone`"), "{zone}");
-        let is_flagged = |line: &Line| concerns(&line.student) == [Concern::Time];
+        let rules = rules();
+        let due = rules.late.due.unwrap();
+        let is_flagged = |line: &Line| line.compare_delays(due, &rules).is_some();
         assert_eq!(
             Vec::from_iter(roster.lines.iter().map(is_flagged)),
             flagged,
@@ -387,4 +393,39 @@ fn roster_is_outdated_by_another_zone_or_an_earlier_due_date() {
         roster.changed_time_setting(&rules, earlier),
         Some("due date".into())
     );
+}
+
+#[test]
+fn a_near_miss_of_a_heading_is_refused() {
+    let parse = |heading: &str, cell: &str| {
+        let text = format!("id,{heading}\nada,{cell}");
+        Roster::parse(text.as_bytes(), &TimeZone::UTC)
+    };
+    for (heading, cell, meant) in [
+        ("extension", "2", "extension_days"),
+        ("Days of extension", "2", "extension_days"),
+        ("extesnion", "2", "extension_days"),
+        ("Prolongation (jours)", "2", "prolongation"),
+        ("Délai", "2", "prolongation"),
+        ("Submitted", "", "submitted_at"),
+        ("handed in", "2027-01-02 12:00", "submitted_at"),
+        ("Due date", "", "due"),
+        ("tema", "red", "team"),
+        ("e-mail", "", "email"),
+    ] {
+        let error = parse(heading, cell).unwrap_err();
+        assert!(
+            matches!(error, RosterError::NearMiss { known, .. } if known == meant),
+            "{heading}: {error}"
+        );
+    }
+
+    for (heading, cell) in [
+        ("term", "autumn"),
+        ("date of birth", "2007-01-02"),
+        ("comment", ""),
+        ("extension_days,extension reason", "2,ill"),
+    ] {
+        assert_eq!(parse(heading, cell).unwrap().warnings.len(), 1, "{heading}");
+    }
 }
