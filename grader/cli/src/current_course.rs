@@ -11,7 +11,6 @@ use std::{env, fs};
 use super::{CliError, Common, Program, output, session};
 use moulinette_course::Course;
 use moulinette_course::files::embedded::Embedded;
-use moulinette_course::files::exported_rubrics;
 use moulinette_model::command_line;
 
 /// The permission bit of folders such as `/tmp`, in which any user could plant a course.
@@ -105,8 +104,8 @@ pub(super) fn warn_if_unused(recorded: Option<&Path>, common: &Common) {
     output::warn(&warning, common);
 }
 
-/// Returns a folder directly below the current one that holds a course or exported rubrics, if they
-/// differ from the built-in course that `common` selects. The folder is only compared, never loaded.
+/// Returns a folder directly below the current one that holds a course, if that course differs from
+/// the built-in course that `common` selects. The folder is only compared, never loaded.
 pub(crate) fn find_edited_course_below(common: &Common) -> Option<PathBuf> {
     if is_chosen(common) {
         return None;
@@ -117,22 +116,16 @@ pub(crate) fn find_edited_course_below(common: &Common) -> Option<PathBuf> {
     found.file_name().map(PathBuf::from)
 }
 
-/// Returns the first folder in `parent` whose course or exported rubrics differ from `embedded`.
-/// `rubrics` is the folder of `--rubrics`, which overrules other rubrics and its own course.
+/// Returns the first folder in `parent` whose course differs from `embedded`. `rubrics` is the
+/// folder of `--rubrics`; the course that it belongs to is not forgotten.
 fn find_edited_course_in(
     parent: &Path,
     embedded: Embedded,
     rubrics: Option<&Path>,
 ) -> Option<PathBuf> {
-    let built_in = Course::embedded(embedded);
     let is_edited = |folder: &PathBuf| {
-        if Course::is_in(folder) {
-            let is_in_use = rubrics.is_some_and(|it| is_same_folder(it, &folder.join("rubrics")));
-            return !is_in_use && embedded.first_difference(folder).is_some();
-        }
-        rubrics.is_none()
-            && exported_rubrics::is_in(folder)
-            && !exported_rubrics::list_edits(folder, &built_in).is_empty()
+        let is_in_use = rubrics.is_some_and(|it| is_same_folder(it, &folder.join("rubrics")));
+        Course::is_in(folder) && !is_in_use && embedded.first_difference(folder).is_some()
     };
     list_folders(parent).into_iter().find(is_edited)
 }
@@ -183,6 +176,7 @@ fn find(common: &Common) -> Option<PathBuf> {
 #[cfg(test)]
 mod tests {
     use moulinette_course::files::embedded::Blob;
+    use moulinette_course::files::exported_rubrics;
 
     use super::*;
 
@@ -228,19 +222,17 @@ mod tests {
     }
 
     #[test]
-    fn exported_rubrics_below_are_found_once_a_setting_differs() {
-        let parent = tempfile::tempdir().unwrap();
-        let exported = parent.path().join("my-rubrics");
-        let find = |rubrics| find_edited_course_in(parent.path(), built_in(), rubrics);
-        write(&parent.path().join("other/course.toml"), "title = 'Other'");
-        write(&exported.join(exported_rubrics::COURSE_SCHEMA), "{}");
-        write(&exported.join("course.toml"), "# A comment.\npass_mark=50");
-        assert_eq!(find(None), None);
+    fn exported_rubrics_are_edited_once_a_setting_differs() {
+        let exported = tempfile::tempdir().unwrap();
+        let file = exported.path().join("course.toml");
+        let course = Course::embedded(built_in());
+        let list_edits = || exported_rubrics::list_edits(exported.path(), &course);
 
+        write(&file, "# A comment.\npass_mark=50");
+        assert!(list_edits().is_empty());
         for edit in ["pass_mark = 60", "not TOML [["] {
-            write(&exported.join("course.toml"), edit);
-            assert_eq!(find(None), Some(exported.clone()), "{edit}");
-            assert_eq!(find(Some(&exported)), None, "{edit}");
+            write(&file, edit);
+            assert_eq!(list_edits(), [file.as_path()], "{edit}");
         }
     }
 }

@@ -75,9 +75,9 @@ pub(super) fn refuse_forgotten_course(common: &Common) -> Result<(), CliError> {
         return Ok(());
     };
     Err(CliError::Usage(format!(
-        "the built-in course would apply, but `{}` holds an edited course or its rubrics\n\
-         If they are yours, name them with `--course` or `--rubrics`. To use the built-in course, \
-         add `--confirm`.",
+        "the built-in course would apply, but `{}` holds an edited course\n\
+         If that course is yours, name it with `--course`. To use the built-in course, add \
+         `--confirm`.",
         folder.display()
     )))
 }
