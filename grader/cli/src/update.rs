@@ -262,7 +262,8 @@ pub(super) fn attention(attention: &AttentionList<'_>) -> String {
     if attention.is_empty() {
         "\nNothing needs attention.".to_owned()
     } else {
-        format!("\nNeeds attention:{}", list(attention))
+        let hint = "`rescore` with `--accept KIND` dismisses remarks that you have checked.";
+        format!("\nNeeds attention:{}\n{hint}", list(attention))
     }
 }
 

@@ -113,7 +113,7 @@ fn late_upload_after_a_final_report_counts_only_once_accepted() {
     for (decide, grade) in decisions {
         let fixture = with_upload_after_final_report(11);
         assert!(has_final_report(&fixture));
-        assert_eq!(fixture.column("mark")[0], "10.00");
+        assert_eq!(fixture.column("status")[0], "held");
         assert_eq!(fixture.settled_marks()[0], None);
 
         decide(&fixture);
