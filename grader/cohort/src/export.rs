@@ -14,6 +14,7 @@ mod history;
 mod moodle;
 mod online;
 mod recipients;
+mod refusal;
 
 #[cfg(test)]
 pub(super) mod tests;

@@ -4,6 +4,7 @@ use std::fs;
 
 use crate::support::{Sample, Site};
 
+mod doubts;
 mod hand_marks;
 mod inputs;
 mod judges;

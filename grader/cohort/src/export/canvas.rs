@@ -3,7 +3,8 @@
 use std::io;
 use std::path::Path;
 
-use super::recipients::{self, Recipients, Refusal, Table};
+use super::recipients::{self, Recipients, Table};
+use super::refusal::Refusal;
 use super::{Filled, Withheld};
 use crate::disk::sheet::{self, Sheet, SheetError, is_one_of};
 use crate::uploads::roster::{RosterError, canvas_assignment};

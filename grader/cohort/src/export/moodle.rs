@@ -6,7 +6,8 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 
-use super::recipients::{self, Recipients, Refusal, Table};
+use super::recipients::{self, Recipients, Table};
+use super::refusal::Refusal;
 use super::{Filled, Withheld};
 use crate::disk::sheet::{self, Sheet, SheetError};
 use crate::uploads::matching::spellings;

@@ -11,7 +11,8 @@ use jiff::Timestamp;
 
 use super::disputes::Cause;
 use super::history::{History, LmsGrade};
-use super::recipients::{self, Refusal};
+use super::recipients;
+use super::refusal::{Refusal, describe_lack_of_mark};
 use super::{Dispute, SERVICES, Withheld};
 use crate::class::synced::Participant;
 use crate::uploads::worksheet_wording::Stage;
@@ -167,7 +168,7 @@ impl SentGrades {
     ) -> Decision {
         // The adjustment that would settle a dispute may be the adjustment that waits.
         if row.status == Status::Held {
-            return Decision::Refuse(recipients::describe_lack_of_mark(row).to_string());
+            return Decision::Refuse(describe_lack_of_mark(row).to_string());
         }
         if let Some(reason) = self.explain_dispute(participant, row, shown, allowed) {
             return Decision::Refuse(reason);

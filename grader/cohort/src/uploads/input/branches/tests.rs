@@ -1,3 +1,5 @@
+//! Compares the branches of real repositories.
+
 use std::cell::Cell;
 
 use tempfile::TempDir;
