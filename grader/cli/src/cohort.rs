@@ -255,7 +255,7 @@ fn set_up_class(
     // and the marks given by hand.
     args.class_options
         .prepare(update, course, catalog, common)?;
-    update.refuse_slips(catalog)?;
+    update.refuse_slips(catalog, &list_roster_folders(args))?;
     update::remember_course(update, course, catalog, common)?;
     if update.is_preview() {
         args.engine.refuse_slurm_for_preview()?;
@@ -411,6 +411,18 @@ fn choose_seed(
         return Ok(seed);
     }
     crate::seed::given_or_random(None, common)
+}
+
+/// Returns the folders in which an instructor keeps a roster: the current folder, the download and
+/// the folder of the download.
+fn list_roster_folders(args: &CohortArgs) -> Vec<&Path> {
+    let mut folders = vec![Path::new(".")];
+    folders.extend(
+        args.input
+            .iter()
+            .flat_map(|input| input.ancestors().take(2)),
+    );
+    folders
 }
 
 /// Returns the files from which this run reads the roster.

@@ -231,6 +231,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;
+    pending.refuse_slips(&catalog, &[])?;
     update::remember_course(&mut pending, &course, &catalog, common)?;
 
     args.grading.host().remember(&mut pending.class.state);
@@ -254,8 +255,8 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         update::finish(&mut pending, &catalog, "rescore", &exports, common)?
     } else {
         let ungraded_count = update::preview(&mut pending, &catalog, &exports)?;
-        if let Some(path) = edited_roster.filter(|_| args.apply) {
-            return Err(update::ask_to_confirm_roster(&path));
+        if let Some(path) = edited_roster.as_ref().filter(|_| args.apply) {
+            return Err(update::ask_to_confirm_roster(path));
         }
 
         let unwritten = if needs_grading || change.is_some() {
@@ -263,8 +264,12 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         } else {
             "Nothing"
         };
+        let options = match edited_roster {
+            Some(_) => "--apply --confirm",
+            None => "--apply",
+        };
         output::print(&format!(
-            "{unwritten} was written. Add `--apply` to use these marks."
+            "{unwritten} was written. Add `{options}` to use these marks."
         ))?;
         ungraded_count
     };

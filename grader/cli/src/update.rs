@@ -147,7 +147,7 @@ pub(super) fn follow_worksheet(
 }
 
 /// Returns the path of the class's roster if that file was edited. `update` then becomes a preview,
-/// unless it is confirmed.
+/// unless it is confirmed or the edit only adds students.
 pub(super) fn follow_edited_roster(
     update: &mut Update,
     exports: &ExportArgs,
@@ -155,10 +155,10 @@ pub(super) fn follow_edited_roster(
 ) -> Result<Option<PathBuf>, CliError> {
     let class = &update.class;
     let edited = class.find_edited_roster(exports.worksheet(), &catalog.rules)?;
-    if edited.is_some() {
+    if edited.as_ref().is_some_and(|it| !it.only_adds_students) {
         update.preview_unless_confirmed();
     }
-    Ok(edited)
+    Ok(edited.map(|it| it.path))
 }
 
 /// Returns the error that ends the preview of the edited roster at `path`.

@@ -28,7 +28,7 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 pub(crate) mod acceptance;
 mod applied_course;
 pub mod choice;
-mod edited_roster;
+pub mod edited_roster;
 mod enrolment;
 mod error;
 mod exercises;

@@ -13,6 +13,8 @@ use fs_err::{self as fs, File};
 
 use super::is_host_fault;
 use moulinette_model::clutter;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 
 /// The maximum number of components in the path of an archive entry.
 const MAX_PATH_DEPTH: usize = 32;
@@ -60,21 +62,56 @@ impl Default for Budget {
 #[derive(Debug, thiserror::Error)]
 pub enum ArchiveError {
     /// The content is in no supported format.
-    #[error(
-        "its contents are not a .zip, .tar.gz or .tar archive, whatever its name says; submit one of these, or a folder"
-    )]
+    #[error("{}", self.describe())]
     Unsupported,
     /// The archive is truncated, corrupt or encrypted.
-    #[error("it is damaged or encrypted ({0}); create it again, without a password")]
+    #[error("{}", self.describe())]
     Damaged(String),
     /// The archive exceeds a size limit of the [`Budget`].
-    #[error(
-        "it is too large or has too many files; submit the source code only, without `target/`"
-    )]
+    #[error("{}", self.describe())]
     TooLarge,
     /// The archive could not be read, or the destination could not be written.
     #[error(transparent)]
     Host(#[from] io::Error),
+}
+
+impl ArchiveError {
+    /// Says what is wrong with the archive, and what to do.
+    pub fn describe(&self) -> Message {
+        match self {
+            Self::Unsupported => msg!("archive-unsupported"),
+            Self::Damaged(reason) => msg!("archive-damaged", reason = reason.as_str()),
+            Self::TooLarge => msg!("archive-too-large"),
+            Self::Host(error) => Message::from(error.to_string()),
+        }
+    }
+}
+
+/// The entries of an archive that are extracted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Selection {
+    /// All entries but build output, `.git` and `__MACOSX`.
+    Work,
+    /// The entries of `.git` folders, and no others.
+    History,
+}
+
+/// Returns whether the file at `path` is a supported archive that has no extension, or whose
+/// extension is not the end of its name, as in `work.zip (1)`.
+pub fn is_misnamed_archive(path: &Path) -> bool {
+    let extension = path.extension().unwrap_or_default().to_string_lossy();
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let is_suspect = !extension.starts_with(char::is_alphabetic)
+        || extension.contains(' ')
+        || strip_archive_extension(&stem).is_some();
+
+    let has_known_format = |file| {
+        let mut reader = BufReader::new(file);
+        reader
+            .fill_buf()
+            .is_ok_and(|start| Format::detect(start).is_some())
+    };
+    is_suspect && File::open(path).is_ok_and(has_known_format)
 }
 
 /// Returns `name` without its archive extension, or `None` if it has none.
@@ -103,13 +140,23 @@ pub fn extract(
     destination: &Path,
     budget: &mut Budget,
 ) -> Result<usize, ArchiveError> {
+    extract_selection(archive, destination, Selection::Work, budget)
+}
+
+/// Like [`extract`], for any `selection` of entries.
+pub fn extract_selection(
+    archive: &Path,
+    destination: &Path,
+    selection: Selection,
+    budget: &mut Budget,
+) -> Result<usize, ArchiveError> {
     // Use a plain `std` file, whose errors keep their OS error codes. These codes tell a fault of
     // the host from a damaged archive.
     let (file, _) = File::open(archive)?.into_parts();
     deduct_from_limit(&mut budget.read_bytes, file.metadata()?.len())?;
 
     let mut reader = BufReader::new(file);
-    let mut extractor = Extractor::new(destination, budget);
+    let mut extractor = Extractor::new(destination, selection, budget);
     match Format::detect(reader.fill_buf()?) {
         Some(Format::TarGz) => extractor.extract_tar(MultiGzDecoder::new(reader))?,
         Some(Format::Zip) => extractor.extract_zip(reader)?,
@@ -121,15 +168,16 @@ pub fn extract(
 }
 
 /// Extracts some files of an open zip archive into `destination`, with the same rules as
-/// [`extract`], and returns the number of rejected files. `entries` has the index of each file in
+/// [`extract_selection`], and returns the number of rejected files. `entries` has the index of each file in
 /// the archive, and the path to extract the file to.
 pub fn extract_entries(
     archive: &mut zip::ZipArchive<impl Read + Seek>,
     entries: impl Iterator<Item = (usize, PathBuf)>,
     destination: &Path,
+    selection: Selection,
     budget: &mut Budget,
 ) -> Result<usize, ArchiveError> {
-    let mut extractor = Extractor::new(destination, budget);
+    let mut extractor = Extractor::new(destination, selection, budget);
     for (index, name) in entries {
         deduct_from_limit(&mut extractor.budget.entries, 1)?;
         let mut entry = archive.by_index(index).map_err(damaged)?;
@@ -162,15 +210,17 @@ impl Format {
 /// Writes the files of one archive, and counts them against the upload's size limits.
 struct Extractor<'a> {
     destination: &'a Path,
+    selection: Selection,
     budget: &'a mut Budget,
     /// The number of archive entries that were not written because of their type or their path.
     rejected: usize,
 }
 
 impl<'a> Extractor<'a> {
-    fn new(destination: &'a Path, budget: &'a mut Budget) -> Self {
+    fn new(destination: &'a Path, selection: Selection, budget: &'a mut Budget) -> Self {
         Self {
             destination,
+            selection,
             budget,
             rejected: 0,
         }
@@ -244,7 +294,7 @@ impl<'a> Extractor<'a> {
     /// Writes the `content` of the archive entry `name` below the destination. `is_file` says
     /// whether the entry is a regular file.
     ///
-    /// An entry that a tool generated, such as a file in `target/`, is skipped. Any other entry
+    /// An entry outside the selection, such as a file in `target/`, is skipped. Any other entry
     /// counts as rejected unless it is a regular file with a usable path.
     fn write(
         &mut self,
@@ -252,7 +302,11 @@ impl<'a> Extractor<'a> {
         is_file: bool,
         content: &mut impl Read,
     ) -> Result<(), ArchiveError> {
-        if is_generated(self.destination, name) {
+        let is_selected = match self.selection {
+            Selection::Work => !is_generated(self.destination, name),
+            Selection::History => name.iter().any(|part| part == ".git"),
+        };
+        if !is_selected {
             return Ok(());
         }
 

@@ -153,12 +153,13 @@ fn is_valid_template(template: &str) -> bool {
         ..Context::default()
     };
 
-    // A value may have to be a name or a number, so try each mixture of both.
+    // A value may have to be a name or a number, so try each mixture of both. The name is also a
+    // kind of remark.
     let count = template.matches("{}").count();
     (0..1 << count).any(|mixture: usize| {
         let value = |index: usize| -> &dyn Display {
             if mixture >> index & 1 == 0 {
-                &"name"
+                &"unread"
             } else {
                 &1
             }

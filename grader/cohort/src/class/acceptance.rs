@@ -39,6 +39,12 @@ impl ClassState {
         let last_synced_upload = student.and_then(|student| student.last_synced_upload);
         parts.extend(last_synced_upload.map(|index| index.to_string()));
 
+        // An absentee who gets more time may still hand in work.
+        if let Some(student) = student.filter(|_| remark.concern == Concern::Absent) {
+            parts.push(student.extension_days.to_string());
+            parts.extend(student.due.map(|due| due.to_string()));
+        }
+
         Acceptance {
             student: student.map(|student| student.id.clone()),
             concern: remark.concern,

@@ -2,12 +2,22 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::uploads::roster::Line;
 use crate::uploads::roster_files::digest_file;
 use crate::{Class, CohortError, FolderLink, Roster, RosterFiles};
 use moulinette_model::rules::CourseRules;
 
+/// The file of a class's roster, which was edited after it was read.
+#[derive(Debug, Clone)]
+pub struct EditedRoster {
+    /// The path of the file.
+    pub path: PathBuf,
+    /// Whether the edit only adds students, none of whom joins a team of the class.
+    pub only_adds_students: bool,
+}
+
 impl Class {
-    /// Returns the path of the class's roster, if that file now says something else than when it was
+    /// Returns the class's roster, if that file now says something else than when it was
     /// read. `worksheet` is the Moodle worksheet of this run, which is read in any case.
     ///
     /// # Errors
@@ -17,7 +27,7 @@ impl Class {
         &self,
         worksheet: Option<&Path>,
         rules: &CourseRules,
-    ) -> Result<Option<PathBuf>, CohortError> {
+    ) -> Result<Option<EditedRoster>, CohortError> {
         let path = FolderLink::Roster.find(&self.dir)?;
         let (Some(path), Some(stored)) = (path, self.state.latest_roster()) else {
             return Ok(None);
@@ -33,8 +43,23 @@ impl Class {
 
         // A gradebook that is downloaded again has other grades, but the same students.
         let present = self.read_roster(&path, rules)?;
-        let has_other_lines = present.is_some_and(|present| present.lines != stored.lines);
-        Ok(has_other_lines.then_some(path))
+        let Some(present) = present.filter(|present| present.lines != stored.lines) else {
+            return Ok(None);
+        };
+
+        let (kept, added): (Vec<&Line>, Vec<&Line>) = present
+            .lines
+            .iter()
+            .partition(|line| stored.lines.contains(line));
+        let joins_team = |line: &&Line| {
+            let team = &line.student.team;
+            !team.is_empty() && kept.iter().any(|old| old.student.team == *team)
+        };
+        let only_adds_students = kept.len() == stored.lines.len() && !added.iter().any(joins_team);
+        Ok(Some(EditedRoster {
+            path,
+            only_adds_students,
+        }))
     }
 
     /// Replaces the roster with the file at `path`, as `--roster` without a download does.

@@ -263,7 +263,9 @@ impl ClassState {
             if known.lacks_work_of(&upload) {
                 arrival.with_added_exercise.insert(index);
             }
+            let first_time = known.found.files_time;
             known.read_again(upload);
+            known.found.files_time = first_time;
         }
     }
 

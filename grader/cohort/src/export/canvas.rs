@@ -47,6 +47,10 @@ pub struct Gradebook {
     table: Table,
     maximum: f64,
     decimal_separator: &'static str,
+    /// The heading of the assignment that is filled in.
+    heading: String,
+    /// The headings of all columns in the exported file.
+    all_headings: Vec<String>,
 }
 
 impl Gradebook {
@@ -58,6 +62,9 @@ impl Gradebook {
         let section_column = last_identity_column(&sheet).ok_or(GradebookError::MissingColumn)?;
         let grade_column =
             section_column + find_assignment(&sheet.header[section_column..], assignment)?;
+
+        let heading = sheet.header[grade_column].clone();
+        let all_headings = sheet.header.clone();
 
         let points = points_possible(&sheet, grade_column);
         let maximum = match sheet::number(points) {
@@ -76,7 +83,25 @@ impl Gradebook {
             table: Table::new(sheet, section_column + 1, maximum)?,
             maximum,
             decimal_separator,
+            heading,
+            all_headings,
         })
+    }
+
+    /// Returns the headings of the column that is filled in and of another column, if only that other
+    /// column has the title `assignment`, apart from case and punctuation.
+    pub(crate) fn find_better_column(&self, assignment: &str) -> Option<(&str, &str)> {
+        let simplify = |text: &str| {
+            text.to_lowercase()
+                .replace(|it: char| !it.is_alphanumeric(), "")
+        };
+        let fits = |heading: &&String| {
+            let title = canvas_assignment(heading).map(|(title, _)| simplify(title));
+            title == Some(simplify(assignment))
+        };
+
+        let other = self.all_headings.iter().find(fits)?;
+        (!fits(&&self.heading)).then_some((&self.heading, other))
     }
 
     /// Loads the history of earlier exports to `file` in `dir`. An export replaces only grades that

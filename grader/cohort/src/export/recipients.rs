@@ -10,7 +10,9 @@ use jiff::tz::TimeZone;
 
 use super::disputes::{self, Cause};
 use super::history::{History, LmsGrade, Standing};
-use super::refusal::{Refusal, describe_foreign_grade, describe_lack_of_mark};
+use super::refusal::{
+    Refusal, describe_foreign_grade, describe_lack_of_mark, describe_leftover_grade,
+};
 use super::{Dispute, Filled, Withheld};
 use crate::disk::sheet::{self, Sheet};
 use crate::disk::{ledger, time};
@@ -190,6 +192,17 @@ impl Table {
             let may_replace =
                 may_overwrite && !lms_grade.is_locked && recipients.row_by_line[line].is_ok();
             recipients.disputes[line] = dispute.filter(|it| !may_replace || it.is_settled(owner));
+
+            // An excuse or an extension may come after an absentee's 0, and no export clears a grade.
+            let is_due_no_grade = matches!(owner.status, Status::Excused | Status::Absent)
+                && recipients.row_by_line[line].is_err();
+            if is_due_no_grade
+                && self.history.standing(lms_grade) == Standing::Replaceable
+                && let Some(grade) = lms_grade.number()
+            {
+                let student = owner.student.id.clone();
+                recipients.row_by_line[line] = Err(Refusal::LeftoverGrade { student, grade });
+            }
         }
         if may_overwrite {
             return;
@@ -399,6 +412,9 @@ impl Recipients<'_> {
                 }
                 (Err(Refusal::OutdatedSheet { student }), _) => {
                     Some((student, msg!("remark-outdated-sheet")))
+                }
+                (Err(Refusal::LeftoverGrade { student, grade }), _) => {
+                    Some((student, describe_leftover_grade(*grade)))
                 }
                 (Err(Refusal::GroupReopened { student }), _) => {
                     Some((student, msg!("remark-group-reopened")))

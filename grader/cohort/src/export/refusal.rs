@@ -41,6 +41,8 @@ pub(super) enum Refusal {
     Withdrawn,
     #[error("{}", msg!("remark-outdated-sheet"))]
     OutdatedSheet { student: StudentId },
+    #[error("{}", describe_leftover_grade(*grade))]
+    LeftoverGrade { student: StudentId, grade: f64 },
     #[error("the attempt was reopened and is still empty; a grade could use it up")]
     Reopened,
     #[error("{}", msg!("remark-group-reopened"))]
@@ -64,6 +66,11 @@ pub(super) fn describe_foreign_grade(old: f64, new: f64, advice: &Message) -> Me
         new = format!("{new:.2}"),
         advice = advice.clone()
     )
+}
+
+/// Says that the LMS still has our `grade` for a student who should have none.
+pub(super) fn describe_leftover_grade(grade: f64) -> Message {
+    msg!("remark-leftover-grade", grade = format!("{grade:.2}"))
 }
 
 /// Says why a mark is left out of an export for the reason `kind`, and what the instructor can do

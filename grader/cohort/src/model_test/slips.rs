@@ -21,6 +21,11 @@ enum Slip {
     LastWeeksRoster,
     LastWeeksRosterLater,
     NextWeeksRoster,
+    LostUpload,
+    LaterArchive,
+    ForgottenRoster,
+    PointsForMark,
+    WorkInCopy,
     MisspeltHeading,
     MisnamedAdjustments,
     UnreadArchive,
@@ -39,13 +44,18 @@ enum Slip {
 }
 
 impl Slip {
-    const ALL: [Self; 21] = [
+    const ALL: [Self; 26] = [
         Self::ForgottenAssignment,
         Self::LastWeeksAssignment,
         Self::LastWeeksDownload,
         Self::LastWeeksRoster,
         Self::LastWeeksRosterLater,
         Self::NextWeeksRoster,
+        Self::LostUpload,
+        Self::LaterArchive,
+        Self::ForgottenRoster,
+        Self::PointsForMark,
+        Self::WorkInCopy,
         Self::MisspeltHeading,
         Self::MisnamedAdjustments,
         Self::UnreadArchive,
@@ -246,6 +256,34 @@ impl World {
                 twice(first.clone(), with_roster(&first, self.roster(-8)))
             }
             Slip::NextWeeksRoster => twice(first.clone(), with_roster(&first, self.roster(7))),
+            Slip::LostUpload => once(self.run_with(&[])),
+            Slip::LaterArchive => once(self.run_with(&[
+                ("beta/src/lib.rs", SOLVED),
+                ("beta/src/part.rs", STARTER),
+                ("final.rar", "Example bytes"),
+            ])),
+            Slip::ForgottenRoster => once(edit(&first, &|it| {
+                let text = it.roster.take().unwrap();
+                it.download.insert("list.csv".to_owned(), text);
+            })),
+            Slip::PointsForMark => {
+                self.works[0].files = [SOLVED; 2];
+                self.works[0].day = 16 + self.works[0].extension;
+                let [clean, slipped] = ["mark", "points"].map(|key| {
+                    let text =
+                        format!("[[adjustment]]\nstudent = 'ada'\n{key} = 80\nreason = 'Oral'");
+                    edit(&first, &|it| {
+                        it.file = Some(("adjustments.toml", text.clone()))
+                    })
+                });
+                twice(clean, slipped)
+            }
+            Slip::WorkInCopy => once(self.run_with(&[
+                ("beta/src/lib.rs", STARTER),
+                ("beta/src/part.rs", STARTER),
+                ("beta - Copy/src/lib.rs", lib),
+                ("beta - Copy/src/part.rs", part),
+            ])),
             Slip::MisspeltHeading => {
                 let (right, wrong) = dice.pick(&[
                     ("extension_days", "extension"),
@@ -262,6 +300,7 @@ impl World {
                 let name = dice.pick(&[
                     "ajustements.toml",
                     "adjustments.toml.txt",
+                    "sanctions.toml",
                     "../adjustments.toml",
                 ]);
                 let [clean, slipped] = ["adjustments.toml", name]
@@ -372,6 +411,7 @@ impl World {
                 | Slip::LastWeeksAssignment
                 | Slip::LastWeeksDownload
                 | Slip::DeepFolder
+                | Slip::WorkInCopy
         );
         if slip == Slip::RenamedStudent || (needs_folders && self.layout == Layout::Canvas) {
             self.layout = Layout::Moodle;

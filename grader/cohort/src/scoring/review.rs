@@ -24,7 +24,7 @@ mod time;
 mod unread;
 
 pub(crate) use absence::has_unmatched_upload;
-pub(crate) use time::{count_late_students, find_release};
+pub(crate) use time::{costs_points, count_late_students, find_release};
 pub(crate) use unread::{list_dropped_work, list_own_exercises};
 
 /// The list of things that need attention, most urgent first. Each item has the students that it
@@ -105,8 +105,12 @@ pub(crate) fn collect(
     // Report a teammate who is missing from the latest roster.
     items.extend(review_team(state, student));
 
+    // A remark that has turned out to be a doubt is listed only as such.
+    let doubts = Vec::from_iter(items.iter().filter(|it| it.concern.is_doubt()).cloned());
+    items.retain(|it| it.concern.is_doubt() || doubts.iter().all(|doubt| doubt.text != it.text));
+
     for item in &mut items {
-        if item.concern.is_doubt_on_time() && !time::costs_points(scorer.catalog) {
+        if item.concern.is_doubt_on_time() && !costs_points(scorer.catalog) {
             item.concern = Concern::Time;
         }
     }

@@ -46,11 +46,16 @@ pub enum UpdateError {
     #[error("{}", join_lines(.0))]
     Unconfirmed(Vec<Unconfirmed>),
     #[error(
-        "the settings contradict the uploads:{}\nNothing was graded. If the settings are right, add \
+        "the settings contradict the uploads:{}\nNo mark was changed. If the settings are right, add \
          `--confirm`.",
         String::from_iter(.0.iter().map(|slip| format!("\n  {slip}")))
     )]
     Slips(Vec<Slip>),
+    #[error(
+        "the marks would go into the column `{chosen}`, but the class's assignment seems to be \
+         `{other}`; correct `--canvas-column`, or add `--confirm`"
+    )]
+    OtherColumn { chosen: String, other: String },
 }
 
 /// A change that is applied only with `--confirm`.

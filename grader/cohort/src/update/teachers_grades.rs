@@ -23,8 +23,11 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if remarks are to be accepted, and the class cannot be scored.
+    /// Fails if remarks are to be accepted, and the class cannot be scored. Without `--confirm`, also
+    /// fails if the marks would go into the column of another assignment.
     pub fn review_export(&mut self, review: Review, catalog: &Catalog) -> Result<(), CohortError> {
+        self.refuse_other_column(&review)?;
+
         // The grades that `sync` has sent would look like a teacher's.
         if !self.class.state.is_synced() {
             self.take_in_late_flags(&review);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
 
 use crate::Attention;
@@ -37,6 +38,9 @@ pub struct Found {
     pub(crate) authors: Vec<Author>,
     /// The submission time, if the download gives one.
     pub(crate) submitted_at: Option<Timestamp>,
+    /// The time of the latest file according to Moodle's zip, which names no zone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) files_time: Option<DateTime>,
     /// Whether the LMS flags the upload as late.
     pub(crate) late: bool,
     /// A digest of all code in the upload, including exercises that are not graded, from when the

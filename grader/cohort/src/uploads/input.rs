@@ -221,6 +221,9 @@ impl Input {
         }
         let (path, _scratch) = self.tree.stage(&found.parts)?;
         found.fingerprint = fingerprint::compute(&path);
+        if found.platform == Platform::Moodle {
+            found.files_time = self.tree.find_latest_time(&found.parts);
+        }
 
         let file_order = self.file_order(found);
         let versions =

@@ -91,6 +91,8 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         if let Some(remark) = remarks::check_moodle_status(&lines[index], student, uploads) {
             student.attention.push(remark);
         }
+        let remark = remarks::check_time(&lines[index], student);
+        student.attention.extend(remark);
     }
 
     students.extend(unlisted.into_students());

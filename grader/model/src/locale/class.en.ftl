@@ -31,7 +31,8 @@ remark-capped = fails only because of the cap in { $place }; read the failed cri
 ## Doubts
 
 remark-held = no mark until you settle the remark “{ $name }”, or accept the mark with `{ $command }`; for one student, write `{ $kind }:ID`
-remark-nothing-to-accept = there is no such remark of the kind `{ $kind }`, so `--accept` had no effect
+remark-accept-decision = a decision that was set aside then has no effect
+remark-nothing-to-accept = `--accept` had no effect, because it found no remark of the kind `{ $kind }` that can be accepted; a student whose work cannot be graded needs a `mark` in adjustments.toml
 remark-unread = { $problem }. The work may be in there: grade a new or a repaired upload
 remark-past-limit = { $id }: `{ $path }` was not read: { $reason }
 remark-branch = { $id } has newer work on the branch { $branch }; check out that branch, and grade the clone again
@@ -87,6 +88,7 @@ remark-early-files = the submission was saved after the due date, but its files 
 remark-penalty-by-other-date = Moodle's late penalty would go by the date on which the latest attempt was opened or saved, and not by the work that counts
 remark-penalty-on-time = the work is on time for the course, but Moodle would deduct its late penalty
 remark-wrong-penalty = { $problem }; grant an extension until { $date }, or enter the grade in Moodle's gradebook
+remark-later-files = Moodle's zip dates the files { $date }, which would cost more points; download the worksheet again, and give it as `--roster`
 remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`; give that column in a roster, or Moodle's worksheet as `--roster`
 remark-no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
 remark-same-time = the attempt that counts has the time of an earlier one; give a roster with its own time
@@ -192,6 +194,7 @@ remark-misplaced-marks = marks/{ $path } is not read; a marker's folder belongs 
 
 ## Adjustments
 
+remark-excess-points = `points = { $points }` in adjustments.toml would lift the mark above the maximum; write `mark = { $points }` if that is the new mark
 remark-choice = the `[[choice]]`
 remark-adjustment = the manual adjustment ({ $change })
 remark-keep-adjustment = add `attempt = { $number }` to the adjustment in adjustments.toml to keep the adjustment, or else delete the adjustment
@@ -225,6 +228,7 @@ remark-send-or-excuse = to send a grade all the same, add `--export-anyway overw
 remark-excuse-or-keep = excuse the student here too, or { $keep }
 remark-foreign-grade = the LMS has the grade { $old }, which is not the last export, so { $new } is not sent; add `--export-anyway overwrite` to replace it; { $advice }
 remark-later-submission = Moodle shows a later submission than the graded one, at { $time }; grade a new download with this worksheet. If the files are the same, give the worksheet as `--roster` without a download to use its time
+remark-leftover-grade = the student has no mark now, but the LMS still has the { $grade } of an earlier export; clear that grade there
 remark-outdated-sheet = an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`
 remark-group-reopened = the attempt of another member of the group was reopened, and a grade could use it up; export again once the group has handed in
 
@@ -232,6 +236,7 @@ remark-group-reopened = the attempt of another member of the group was reopened,
 
 remark-draft = uploaded to Moodle, but not submitted; ask the student, or submit the draft for the student
 remark-reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
+remark-time-without-upload = the roster has a submission time, but no upload matches; add the upload, or remove the time
 remark-lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
 remark-unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
 remark-later-draft = the latest attempt is a draft, and the mark is for the last submitted upload; ask the student, or submit the draft for the student

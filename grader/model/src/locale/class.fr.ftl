@@ -31,7 +31,8 @@ remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vé
 ## Doubts
 
 remark-held = pas de note tant que la remarque « { $name } » n'est pas réglée ; sinon, acceptez la note avec `{ $command }` ; pour un seul étudiant, écrivez `{ $kind }:ID`
-remark-nothing-to-accept = il n'y a pas de telle remarque de type `{ $kind }` ; `--accept` n'a donc eu aucun effet
+remark-accept-decision = une décision écartée reste alors sans effet
+remark-nothing-to-accept = `--accept` n'a eu aucun effet, faute de remarque de type `{ $kind }` qui puisse être acceptée ; un étudiant dont le travail ne peut pas être corrigé a besoin d'une `mark` dans adjustments.toml
 remark-unread = { $problem }. Le travail s'y trouve peut-être : corrigez un nouveau dépôt, ou un dépôt réparé
 remark-past-limit = { $id } : `{ $path }` n'a pas été lu : { $reason }
 remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; passez sur cette branche, et corrigez à nouveau le clone
@@ -87,6 +88,7 @@ remark-early-files = le travail a été enregistré après l'échéance, mais se
 remark-penalty-by-other-date = la pénalité de retard de Moodle dépendrait de la date d'ouverture ou d'enregistrement de la dernière tentative, et non du travail qui compte
 remark-penalty-on-time = le travail est à l'heure pour le cours, mais Moodle déduirait sa pénalité de retard
 remark-wrong-penalty = { $problem } ; accordez une prolongation jusqu'au { $date }, ou saisissez la note dans le carnet de notes de Moodle
+remark-later-files = l'archive de Moodle date les fichiers du { $date }, ce qui coûterait plus de points ; téléchargez de nouveau la feuille d'évaluation, et donnez-la à `--roster`
 remark-late-in-lms = en retard selon la plateforme, mais rien n'est déduit sans `submitted_at` ; donnez cette colonne dans une liste, ou la feuille d'évaluation de Moodle à `--roster`
 remark-no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
 remark-same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date
@@ -192,6 +194,7 @@ remark-misplaced-marks = marks/{ $path } n'est pas lu ; le dossier d'un correcte
 
 ## Adjustments
 
+remark-excess-points = `points = { $points }` dans adjustments.toml porterait la note au-delà du maximum ; écrivez `mark = { $points }` s'il s'agit de la nouvelle note
 remark-choice = le `[[choice]]`
 remark-adjustment = l'ajustement manuel ({ $change })
 remark-keep-adjustment = ajoutez-lui `attempt = { $number }` dans adjustments.toml pour le conserver, ou bien supprimez-le
@@ -225,6 +228,7 @@ remark-send-or-excuse = pour envoyer une note malgré tout, ajoutez `--export-an
 remark-excuse-or-keep = dispensez aussi l'étudiant ici, ou { $keep }
 remark-foreign-grade = la plateforme a la note { $old }, qui n'est pas celle du dernier export ; { $new } n'est donc pas envoyé ; ajoutez `--export-anyway overwrite` pour la remplacer ; { $advice }
 remark-later-submission = Moodle affiche un dépôt plus récent que celui qui est corrigé, à la date { $time } ; corrigez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster`, sans téléchargement, pour utiliser sa date
+remark-leftover-grade = l'étudiant n'a plus de note, mais la plateforme garde le { $grade } d'un export antérieur ; effacez-y cette note
 remark-outdated-sheet = une exécution précédente a reçu une feuille d'évaluation plus récente ; téléchargez-la de nouveau, ou ajoutez `--export-anyway overwrite`
 remark-group-reopened = la tentative d'un autre membre du groupe a été rouverte, et une note pourrait la consommer ; exportez de nouveau quand le groupe aura rendu son travail
 
@@ -232,6 +236,7 @@ remark-group-reopened = la tentative d'un autre membre du groupe a été rouvert
 
 remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place
 remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
+remark-time-without-upload = la liste donne une date de remise, mais aucun dépôt ne correspond ; ajoutez le dépôt, ou retirez la date
 remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
 remark-unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
 remark-later-draft = la dernière tentative est un brouillon, et la note porte sur le dernier dépôt remis ; contactez l'étudiant, ou remettez le brouillon à sa place

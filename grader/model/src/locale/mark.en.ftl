@@ -241,7 +241,7 @@ marking-adjusted-mark = The mark is adjusted from { $before } to { $after }
 marking-held = A doubt holds this mark. The student has none until the instructor settles or accepts the doubt, which the class's `index.html` explains.
 marking-lapsed-mark = mark
 marking-lapsed = The adjustment ({ $change }) was for earlier work.
-marking-lapsed-instructor = The student has no mark until you decide: give it the new `attempt` in `adjustments.toml`, or accept the mark without it with `rescore --accept`.
+marking-lapsed-instructor = The student has no mark until you decide: give it the new `attempt` in `adjustments.toml`, or accept the mark without it with the option `--accept` of `rescore`.
 marking-lapsed-assistant = The student has no mark until the instructor decides.
 
 ## Adjustments

@@ -253,7 +253,7 @@ marking-adjusted-mark = La note est ajustée de { $before } à { $after }
 marking-held = Un doute laisse cette note en suspens. L'étudiant n'en a pas tant que l'enseignant n'a pas levé le doute ou accepté la note ; le fichier `index.html` de la classe donne les détails.
 marking-lapsed-mark = note
 marking-lapsed = L'ajustement ({ $change }) portait sur un travail antérieur.
-marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas décidé : indiquez la nouvelle tentative (`attempt`) dans `adjustments.toml`, ou acceptez la note sans l'ajustement avec `rescore --accept`.
+marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas décidé : indiquez la nouvelle tentative (`attempt`) dans `adjustments.toml`, ou acceptez la note sans l'ajustement avec l'option `--accept` de `rescore`.
 marking-lapsed-assistant = L'étudiant n'a pas de note tant que l'enseignant n'a pas décidé.
 
 ## Adjustments

@@ -178,6 +178,9 @@ impl Search {
             } else if let Some(stem) = archive::strip_archive_extension(&name) {
                 self.label_by_name(&mut child, stem, holds_modules);
                 self.archives.push_back(child);
+            } else if archive::is_misnamed_archive(&child.path) {
+                self.label_by_name(&mut child, &name, holds_modules);
+                self.archives.push_back(child);
             }
         }
         Ok(children)
@@ -227,7 +230,7 @@ impl Search {
                 self.notes.push(msg!(
                     "note-bad-archive",
                     archive = name.to_string(),
-                    reason = error.to_string()
+                    reason = error.describe()
                 ));
                 return Ok(());
             }

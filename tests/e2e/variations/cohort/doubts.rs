@@ -1,7 +1,11 @@
 //! Doubts hold marks, and slips stop a run. The model tests of `cohort` have the single rules.
 
 use std::fs;
+use std::io::Write;
 
+use zip::write::SimpleFileOptions;
+
+use super::inputs::zip;
 use crate::support::{Site, assert_contains};
 
 const COHORT: &str = "cohort in -o class --course course --seed 0";
@@ -83,10 +87,14 @@ fn an_edited_roster_is_previewed_until_it_is_confirmed_or_renamed() {
     site.write("roster.csv", site.read("roster.csv").replace('\n', "\r\n"));
     site.run("cohort -o class").expect(0);
 
+    site.write("roster.csv", site.read("roster.csv") + "bob,,\r\n");
+    site.run("cohort -o class").expect(0);
+    assert_eq!(site.grades("class", "mark"), ["100.00", ""]);
+
     write_roster(&site, 0);
     fs::rename(site.path("roster.csv"), site.path("week-2.csv")).unwrap();
     site.run("rescore class --apply").expect(0);
-    assert_eq!(site.grades("class", "mark"), ["100.00"]);
+    assert_eq!(site.grades("class", "mark"), ["100.00", ""]);
 }
 
 #[test]
@@ -105,4 +113,85 @@ fn a_new_class_stops_at_a_forgotten_course_or_assignment() {
 
     site.run("cohort in -o class --confirm").expect(0);
     assert_eq!(site.grades("class", "status"), ["graded"]);
+}
+
+#[test]
+fn an_archive_without_an_extension_is_graded() {
+    let site = site();
+    let solution = site.read("in/ada/example/src/lib.rs");
+    let archive = zip(&[("example/src/lib.rs", solution.as_bytes())]);
+    site.write("in/bob/work", &archive);
+    site.write("in/cy/work.zip (1)", &archive);
+
+    site.run(COHORT).expect(0);
+    assert_eq!(site.grades("class", "mark"), ["100.00"; 3]);
+}
+
+#[test]
+fn late_files_in_moodles_zip_hold_unless_the_zip_was_packed_again() {
+    let site = site();
+    let solution = site.read("in/ada/example/src/lib.rs");
+    site.write(
+        "stale.csv",
+        "Identifier,Full name,Status,Last modified (submission)\n\
+         Participant 1,Example 1,Submitted for grading,2024-01-27 12:00\n\
+         Participant 2,Example 2,Submitted for grading,2024-01-27 12:00\n",
+    );
+
+    for (days, option, expected) in [
+        ([27, 30], "", ["graded", "held"]),
+        ([27, 30], "--roster stale.csv", ["graded", "held"]),
+        ([27, 28], "--roster stale.csv", ["graded", "graded"]),
+        ([30, 30], "--roster stale.csv", ["graded", "graded"]),
+    ] {
+        let mut writer = zip::ZipWriter::new(fs::File::create(site.path("moodle.zip")).unwrap());
+        for (number, day) in (1..).zip(days) {
+            let time = zip::DateTime::from_date_and_time(2024, 1, day, 12, 0, 0).unwrap();
+            let name = format!("Example {number}_{number}_assignsubmission_file/src/lib.rs");
+            let options = SimpleFileOptions::default().last_modified_time(time);
+            writer.start_file(name, options).unwrap();
+            writer.write_all(solution.as_bytes()).unwrap();
+        }
+        writer.finish().unwrap();
+
+        let command =
+            format!("cohort moodle.zip -o class --course course --seed 0 --confirm {option}");
+        site.run(command.trim_end()).expect(0);
+        assert_eq!(
+            site.grades("class", "status"),
+            expected,
+            "{days:?} {option}"
+        );
+        fs::remove_dir_all(site.path("class")).unwrap();
+    }
+}
+
+#[test]
+fn canvas_gets_no_marks_in_another_column_and_keeps_no_zero_unnoticed() {
+    let site = site();
+    let rules = site.read("course/rubrics/course.toml");
+    let assignment = "[[assignment]]\nname = 'lab-1'\nexercises = ['example']\n";
+    site.write("course/rubrics/course.toml", rules + assignment);
+    site.write("roster.csv", "id,lms_id\nada,1\nbob,2\n");
+    let write_gradebook = |grade: &str| {
+        let text = format!(
+            "Student,ID,Section,Lab 1 (5),Lab 2 (6)\nPoints Possible,,,20,20\n\
+             ada,1,A,,\nbob,2,A,{grade},\n"
+        );
+        site.write("canvas.csv", text);
+    };
+    write_gradebook("");
+    site.run(&format!("{COHORT} --assignment lab-1 --roster roster.csv"))
+        .expect(0);
+
+    let export = "rescore class --apply --canvas-gradebook canvas.csv --canvas-column";
+    let refused = site.run(&format!("{export} 6")).expect(2);
+    assert_contains(&refused.stderr, "seems to be `Lab 1 (5)`");
+    site.run(&format!("{export} 5")).expect(0);
+
+    write_gradebook("0.00");
+    let excuse = "[[excuse]]\nstudent = 'bob'\nreason = 'Ill'\n";
+    site.write("class/adjustments.toml", excuse);
+    let printed = site.run(&format!("{export} 5")).stdout;
+    assert_contains(&printed, "still has the 0.00 of an earlier export");
 }

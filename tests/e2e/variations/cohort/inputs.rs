@@ -11,7 +11,7 @@ use super::{Site, broken, source};
 const LIB: &str = "ex26/src/lib.rs";
 const GRADE: &str = "cohort in -o out -e ex26 --seed 0";
 
-fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(super) fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
     let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
     for (name, bytes) in files {
@@ -64,7 +64,7 @@ fn damage_in_a_moodle_download_affects_one_student() {
         site.grades("out", "id name status mark"),
         [
             "11|Zoé Exemple|graded|100.00",
-            "12|Bob Exemple|empty|0.00",
+            "12|Bob Exemple|held|",
             "13|Eve Exemple|failed|",
             "14|Léa Exemple|graded|100.00",
             "15|Max Exemple|graded|100.00",
@@ -362,9 +362,9 @@ fn work_that_no_folder_names_needs_attention() {
     assert_eq!(
         site.grades("out", "id attention"),
         [
-            "archive|uncompiled ignored",
-            "folder|uncompiled ignored",
-            "loose|uncompiled ignored",
+            "archive|held unread uncompiled",
+            "folder|held unread uncompiled",
+            "loose|held unread uncompiled",
             "none|uncompiled"
         ]
     );

@@ -247,7 +247,7 @@ fn a_class_lists_changed_work_that_does_not_compile_and_follows_the_setting() {
     );
     assert_contains(&output, "uncompiled: bob, eve");
     assert_contains(&output, "provisional: eve");
-    assert!(!output.contains("zoe"), "{output}");
+    assert_contains(&output, "starter: zoe");
 
     set_penalty(&example, 10);
     let output = example.run("rescore class --apply").stdout;

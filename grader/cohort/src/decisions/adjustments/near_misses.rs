@@ -8,6 +8,8 @@ use crate::spelling::is_misspelling;
 
 /// The name of the file without its extension.
 const STEM: &str = "adjustments";
+/// The headers of the file's tables.
+const TABLES: [&str; 3] = ["[[adjustment]]", "[[choice]]", "[[excuse]]"];
 
 /// Returns a file that is probably meant as the `adjustments.toml` of the class in `dir`.
 pub(super) fn find(dir: &Path) -> io::Result<Option<PathBuf>> {
@@ -16,7 +18,9 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<PathBuf>> {
     let mut paths = Vec::new();
     for entry in fs_err::read_dir(dir)? {
         let entry = entry?;
-        if is_near_miss(&entry.file_name().to_string_lossy(), has_file) {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let is_other_toml = name.ends_with(".toml") && !name.starts_with(STEM);
+        if is_near_miss(&name, has_file) || (is_other_toml && has_decisions(&entry.path())) {
             paths.push(entry.path());
         }
     }
@@ -27,6 +31,13 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<PathBuf>> {
         paths.push(beside);
     }
     Ok(paths.into_iter().min())
+}
+
+/// Returns whether the file at `path` has one of the tables of `adjustments.toml`.
+fn has_decisions(path: &Path) -> bool {
+    let text = fs_err::read_to_string(path).unwrap_or_default();
+    let mut lines = text.lines().map(str::trim_start);
+    lines.any(|line| TABLES.iter().any(|table| line.starts_with(table)))
 }
 
 /// Returns whether a file with this `name` is misnamed. `has_file` says whether the class also has

@@ -17,6 +17,15 @@ fn world() -> World {
     world
 }
 
+/// Returns a run of `world` in which Ada has no upload and no time.
+fn without_ada(world: &World) -> Run {
+    let mut run = world.run(1);
+    run.roster = run
+        .roster
+        .map(|it| it.replace("101,2024-01-13 12:00", "101,"));
+    run
+}
+
 fn graded(run: &Run) -> Directory {
     let mut class = Directory::new();
     class.cohort(run).unwrap();
@@ -83,7 +92,7 @@ fn a_starter_is_listed_and_keeps_its_mark_until_the_remark_is_dismissed() {
 }
 
 #[test]
-fn an_archive_beside_all_exercises_holds_nobody() {
+fn an_attachment_beside_all_exercises_holds_nobody() {
     let mut world = world();
     world.works[0].files = [SOLVED, STARTER];
     let mut run = world.run(0);
@@ -183,7 +192,7 @@ fn export_to_moodle(class: &Directory, status: &str) -> String {
 
 #[test]
 fn an_absentee_goes_to_the_lms_as_zero_after_the_late_period() {
-    let class = graded(&world().run(1));
+    let class = graded(&without_ada(&world()));
     assert_eq!(line(&class, "ada"), "absent,,absent");
     assert_eq!(export_to_moodle(&class, "No submission"), "0.00");
     assert_eq!(export_to_moodle(&class, "Submitted for grading"), "");
@@ -203,13 +212,13 @@ fn an_absentee_goes_to_the_lms_as_zero_after_the_late_period() {
 fn an_extension_or_an_unmatched_upload_delays_the_zero_until_it_is_accepted() {
     let mut extended = world();
     extended.works[0].extension = 60_000;
-    let mut unmatched = world().run(1);
+    let mut unmatched = without_ada(&world());
     unmatched
         .download
         .insert("homework/beta/src/lib.rs".to_owned(), SOLVED.to_owned());
 
     for (run, remarks) in [
-        (extended.run(1), "absent:ada"),
+        (without_ada(&extended), "absent:ada"),
         (unmatched.clone(), "absent"),
         (unmatched, "unmatched"),
     ] {
@@ -219,4 +228,40 @@ fn an_extension_or_an_unmatched_upload_delays_the_zero_until_it_is_accepted() {
         class.accept(remarks);
         assert_eq!(export_to_moodle(&class, "No submission"), "0.00");
     }
+}
+
+#[test]
+fn an_absentee_gets_no_zero_while_something_suggests_an_upload() {
+    let with_time = graded(&world().run(1));
+    assert_eq!(line(&with_time, "ada"), "absent,,conflict absent");
+    assert_eq!(export_to_moodle(&with_time, "No submission"), "");
+
+    let mut run = without_ada(&world());
+    let path = "lab-ada/beta/src/lib.rs".to_owned();
+    run.download.insert(path, SOLVED.to_owned());
+    let with_guess = graded(&run);
+    with_guess.accept("unmatched");
+    assert_eq!(export_to_moodle(&with_guess, "No submission"), "");
+}
+
+#[test]
+fn an_extension_takes_back_the_acceptance_of_an_absence() {
+    let mut world = world();
+    let mut class = graded(&without_ada(&world));
+    class.accept("absent");
+
+    world.works[0].extension = 60_000;
+    class.cohort(&without_ada(&world)).unwrap();
+    assert_eq!(export_to_moodle(&class, "No submission"), "");
+}
+
+#[test]
+fn a_class_stops_although_one_student_works_ahead() {
+    let mut run = world().run(0);
+    run.assignment = None;
+    let path = "ada/alpha/src/lib.rs".to_owned();
+    run.download.insert(path, SOLVED.to_owned());
+
+    let error = Directory::new().cohort(&run).unwrap_err().to_string();
+    assert!(error.contains("the exercises of `week-2`"), "{error}");
 }

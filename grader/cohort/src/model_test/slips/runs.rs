@@ -115,7 +115,7 @@ impl Directory {
         update.class.state.add_and_match(download, roster);
 
         update.prepare(&self.course, &catalog)?;
-        update.refuse_slips(&catalog)?;
+        update.refuse_slips(&catalog, &[&self.fixture.path(&folder)])?;
         update.save()?;
         grade(&update.class)?;
         update.finish(&catalog, "cohort", |_| Ok(())).map(drop)

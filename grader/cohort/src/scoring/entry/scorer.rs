@@ -23,6 +23,7 @@ use moulinette_score::scorecard::Scorecard;
 
 mod acceptance;
 mod caps;
+mod excess;
 mod manual;
 mod so_far;
 
@@ -95,6 +96,8 @@ impl<'a> Scorer<'a> {
 
         let cap_remark = self.review_caps(&entry, &rules)?;
         entry.row.attention.extend(cap_remark);
+        let excess_remark = self.review_excess(&entry);
+        entry.row.attention.extend(excess_remark);
 
         // Advice on adjustments needs the scale even for a student who has no mark.
         if entry.card.is_none() {

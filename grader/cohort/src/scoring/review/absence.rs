@@ -21,7 +21,8 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
 
     // Any other remark may be the reason why the student seems absent.
     let has_other_remark = row.attention.iter().any(|it| it.concern != Concern::Absent);
-    if has_other_remark || scorer.has_unmatched_upload {
+    let may_own_upload = row.accepted.contains(&Concern::Unmatched);
+    if has_other_remark || may_own_upload || scorer.has_unmatched_upload {
         return None;
     }
 

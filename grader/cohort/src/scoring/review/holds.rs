@@ -65,11 +65,15 @@ pub(super) fn list_doubts(row: &Row<'_>) -> Vec<Attention> {
 /// Returns the remark that says how to release the marks that doubts of this `kind` hold.
 fn explain(class: &Class, kind: Concern) -> Attention {
     let command = advise!("rescore {} --accept {} --apply", class.dir.display(), kind);
-    let text = msg!(
+    let mut text = msg!(
         "remark-held",
         name = msg!("class-concern", kind = kind.to_string()),
         kind = kind.to_string(),
         command = command.to_string()
     );
+    if kind == Concern::Decision {
+        let warning = msg!("remark-accept-decision");
+        text = msg!("joined", first = text, second = warning);
+    }
     Attention::new(Concern::Held, text)
 }

@@ -4,8 +4,9 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{attempt, has_due_date};
 use crate::scoring::entry::Scorer;
+use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{Attempt, Attention, ClassState, Concern, Platform, Row, Student};
+use crate::{Attempt, Attention, ClassState, Concern, Platform, Row, Student, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
@@ -14,8 +15,11 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_score::late;
 
+/// The most by which the zone of a Moodle server is assumed to differ from the course's zone.
+const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(14);
+
 /// Returns whether work on the exercises of `catalog` can lose points by being late.
-pub(super) fn costs_points(catalog: &Catalog) -> bool {
+pub(crate) fn costs_points(catalog: &Catalog) -> bool {
     has_due_date(catalog) && late::costs_points(&catalog.rules.late)
 }
 
@@ -23,6 +27,9 @@ pub(super) fn costs_points(catalog: &Catalog) -> bool {
 pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<Attention> {
     let student = row.student;
     let attempt = student.attempt(number);
+    if let Some(text) = find_later_files(scorer, student, attempt) {
+        return vec![Attention::new(Concern::Undated, text)];
+    }
     let Some(time) = attempt.submitted_at else {
         return Vec::from_iter(review_missing_time(scorer, attempt));
     };
@@ -47,6 +54,44 @@ pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<A
         remarks.push(Attention::new(Concern::Early, text));
     }
     remarks
+}
+
+/// Returns a message if Moodle's zip dates the files of `attempt` so late that they would lose more
+/// points than by the submission time. A time that the instructor has written is not doubted.
+fn find_later_files(scorer: &Scorer<'_>, student: &Student, attempt: &Attempt) -> Option<Message> {
+    let state = &scorer.class.state;
+    let rules = &scorer.catalog.rules;
+    let time_of = |upload: &Upload| rules.time_zone.to_timestamp(upload.found.files_time?).ok();
+    let upload = state.upload_of(attempt);
+    let files_time = time_of(upload)?;
+
+    let exercises = || scorer.catalog.packages.keys();
+    let due = exercises()
+        .filter_map(|id| student.due_date(rules, id))
+        .max()?;
+    let kept = |time| late::fraction_kept(&rules.late, late::count_days(rules, due, time));
+
+    let is_later = match attempt.submitted_at {
+        Some(time) => {
+            let earliest = files_time.checked_sub(MAX_ZONE_DIFFERENCE).ok()?;
+            let is_by_worksheet = scorer
+                .line_of(student)
+                .is_some_and(Line::is_dated_by_worksheet);
+            is_by_worksheet && earliest > time && kept(earliest) != kept(time)
+        }
+        None => kept(files_time) != kept(due),
+    };
+    if !is_later {
+        return None;
+    }
+
+    // In a zip that was packed again, all files have the time of that act.
+    let course_due = exercises().filter_map(|id| rules.due(id)).max()?;
+    let mut times = state.uploads.iter().filter_map(time_of);
+    let is_original = times.any(|time| time <= course_due);
+
+    let date = dates::show(files_time, &rules.time_zone);
+    is_original.then(|| msg!("remark-later-files", date = date))
 }
 
 /// Returns a remark on an `attempt` without a time, which counts as on time. The remark is a doubt

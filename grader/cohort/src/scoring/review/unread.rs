@@ -23,6 +23,10 @@ use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_wor
 /// The most files that one remark names.
 const MAX_NAMED: usize = 5;
 
+/// The beginnings of the names that students give to archives without code.
+const ATTACHMENTS: &str = "annex asset backup capture data doc donnees extra figure image log misc \
+    note old photo picture rapport report screenshot slide video";
+
 /// For each exercise of an upload that is no gap, the paths of the student's own Rust files.
 type OwnFiles = BTreeMap<ExerciseId, BTreeSet<String>>;
 
@@ -103,7 +107,10 @@ fn review_upload(
     for exercise in imperfect {
         let is_gap = !own_files.contains_key(&exercise.id);
         has_gap |= is_gap;
-        remarks.extend(review_misplaced_file(exercise, is_gap));
+        remarks.extend(review_misplaced_files(
+            exercise,
+            own_files.get(&exercise.id),
+        ));
         remarks.extend(review_branch(upload, &exercise.id));
 
         let outcome = submission.exercises.get(&exercise.id);
@@ -117,9 +124,28 @@ fn review_upload(
     }
 
     for note in card.notes.iter().filter(|it| is_about_ungraded_work(it)) {
-        remarks.push(describe_ungraded(note.clone(), has_gap));
+        let may_be_work = has_gap || may_be_later_version(note);
+        remarks.push(describe_ungraded(note.clone(), may_be_work));
+    }
+
+    // Without a gap, the upload's own note on a folder that was passed over is enough.
+    for note in &upload.found.notes {
+        if has_gap && note.text.id.as_deref() == Some("remark-other-sources") {
+            remarks.push(Attention::new(Concern::Unread, note.text.clone()));
+        }
     }
     Ok(remarks)
+}
+
+/// Returns whether `note` is on an archive that cannot be opened, and whose name does not suggest
+/// other contents than code.
+fn may_be_later_version(note: &Message) -> bool {
+    let is_closed = note.id.as_deref() == Some("note-bad-archive");
+    let archive = note.args.get("archive").filter(|_| is_closed);
+    archive.is_some_and(|archive| {
+        let name = archive.text.to_lowercase();
+        !ATTACHMENTS.split(' ').any(|word| name.starts_with(word))
+    })
 }
 
 /// Returns the remark on something that was not graded, for the reason in `problem`. The remark is
@@ -131,14 +157,29 @@ fn describe_ungraded(problem: Message, may_be_work: bool) -> Attention {
     Attention::new(Concern::Unread, msg!("remark-unread", problem = problem))
 }
 
-/// Returns a remark if `exercise` has a source file in a place where it was not graded.
-fn review_misplaced_file(exercise: &ExerciseScore, is_gap: bool) -> Option<Attention> {
-    let mut findings = exercise.findings.iter();
-    let finding = findings.find(|it| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&&*it.rule))?;
+/// Returns a remark for each source file of `exercise` that is in a place where it was not graded.
+/// `own_files` are the student's files that were graded, unless the exercise is a gap.
+fn review_misplaced_files(
+    exercise: &ExerciseScore,
+    own_files: Option<&BTreeSet<String>>,
+) -> Vec<Attention> {
+    let mut remarks = Vec::new();
+    for finding in &exercise.findings {
+        if ![MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()) {
+            continue;
+        }
 
-    let label = exercise.id.as_str();
-    let problem = msg!("labelled", label = label, text = finding.message.clone());
-    Some(describe_ungraded(problem, is_gap))
+        // A copy of one of the student's own files is probably a backup.
+        let may_be_work = match (own_files, finding.message.args.get("entry")) {
+            (Some(paths), Some(graded)) => !paths.contains(&graded.text),
+            (Some(_), None) => false,
+            (None, _) => true,
+        };
+        let label = exercise.id.as_str();
+        let problem = msg!("labelled", label = label, text = finding.message.clone());
+        remarks.push(describe_ungraded(problem, may_be_work));
+    }
+    remarks
 }
 
 /// Returns a remark if a limit kept a file of `exercise` from being read, and the exercise may need

@@ -110,6 +110,7 @@ pub(super) fn from_versions(upload: &Found, all: Versions) -> Vec<Loaded> {
 
         // An earlier version is dated by its own files, and not by those that replaced them.
         let is_latest = index + 1 == count;
+        attempt.files_time = upload.files_time.filter(|_| is_latest);
         if !is_latest && upload.platform == Platform::Canvas {
             let own_parts = parts_with_folders(&upload.parts, &version.folders);
             attempt.late = own_parts.iter().any(|part| part.late);

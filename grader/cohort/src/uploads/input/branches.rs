@@ -4,7 +4,7 @@
 //! runs on a repository of our own, which borrows only the objects and the references.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -19,6 +19,7 @@ use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_submission::archive::{self, Budget, Selection};
 
 /// The number of folders that may lie above a repository in an upload.
 const MAX_DEPTH: usize = 2;
@@ -58,16 +59,60 @@ pub(super) fn find_newer(
     exercises: &BTreeMap<ExerciseId, Exercise>,
     folders: &BTreeMap<ExerciseId, String>,
 ) -> io::Result<NewerBranches> {
+    match find_repository(upload) {
+        Some(repository) => compare_branches(&repository, exercises, folders),
+        None => find_newer_in_archives(upload, exercises, folders),
+    }
+}
+
+/// Like [`find_newer`], for the repositories in the archives at the top of `upload`.
+fn find_newer_in_archives(
+    upload: &Path,
+    exercises: &BTreeMap<ExerciseId, Exercise>,
+    folders: &BTreeMap<ExerciseId, String>,
+) -> io::Result<NewerBranches> {
     let mut newer = NewerBranches::new();
-    let Some(repository) = find_repository(upload) else {
-        return Ok(newer);
-    };
+    let mut budget = Budget::default();
+    for entry in WalkDir::new(upload)
+        .min_depth(1)
+        .max_depth(1)
+        .sort_by_file_name()
+    {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy();
+        if !entry.file_type().is_file() || archive::strip_archive_extension(&name).is_none() {
+            continue;
+        }
+
+        // The paths in `folders` treat an archive as a folder of the same name.
+        let scratch = Workdir::create(&env::temp_dir())?;
+        let destination = scratch.path().join(entry.file_name());
+        std::fs::DirBuilder::new()
+            .mode(0o700)
+            .create(&destination)?;
+        let extracted =
+            archive::extract_selection(entry.path(), &destination, Selection::History, &mut budget);
+
+        if let Some(repository) = find_repository(scratch.path()) {
+            extracted.map_err(io::Error::other)?;
+            newer.extend(compare_branches(&repository, exercises, folders)?);
+        }
+    }
+    Ok(newer)
+}
+
+fn compare_branches(
+    repository: &Repository,
+    exercises: &BTreeMap<ExerciseId, Exercise>,
+    folders: &BTreeMap<ExerciseId, String>,
+) -> io::Result<NewerBranches> {
+    let mut newer = NewerBranches::new();
     let head = fs::read(repository.git_dir.join("HEAD"))?;
     if !head.starts_with(b"ref:") {
         return Ok(newer);
     }
 
-    let history = History::borrow(&repository, &head)?;
+    let history = History::borrow(repository, &head)?;
     for (commit, name) in history.list_unmerged_branches()? {
         for (id, exercise) in exercises {
             let pattern = match folders.get(id) {
@@ -168,7 +213,8 @@ impl History {
             deadline: Instant::now() + TIME_LIMIT,
             has_checkout: false,
         };
-        if !repository.is_bare {
+        // `git clone --no-checkout` writes no index.
+        if !repository.is_bare && git_dir.join("index").exists() {
             let commit = history.git(&["rev-list", "--ignore-missing", "-1", "HEAD", "--"])?;
             history.has_checkout = !commit.is_empty();
         }

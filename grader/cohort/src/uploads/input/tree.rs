@@ -11,12 +11,13 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use fs_err::{self as fs, File};
+use jiff::civil::DateTime;
 use zip::ZipArchive;
 
 use super::Part;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
-use moulinette_submission::archive::{self, ArchiveError, Budget};
+use moulinette_submission::archive::{self, ArchiveError, Budget, Selection};
 
 /// The limits for extracting a tar archive. They are for the whole class, because a tar archive
 /// cannot be extracted one upload at a time.
@@ -89,7 +90,9 @@ impl Tree {
         // Any other archive is extracted at once, within a size limit for the whole class.
         let (root, scratch) = create_private_folder()?;
         let mut budget = CLASS_BUDGET;
-        archive::extract(path, &root, &mut budget)?;
+        for selection in [Selection::Work, Selection::History] {
+            archive::extract_selection(path, &root, selection, &mut budget)?;
+        }
         Ok(Self {
             root,
             zip: None,
@@ -175,14 +178,33 @@ impl Tree {
             for (path, entry) in zip.below(&self.root.join(&part.entry)) {
                 let path_in_upload = Path::new(&part.file).join(path);
                 if let Some(top_name) = path_in_upload.iter().next()
-                    && let Some(time) = zip.sortable_time(entry)
+                    && let Some(time) = zip.time(entry)
                 {
+                    let time = time.duration_since(DateTime::MIN).unsigned_abs().as_secs();
                     let latest = times.entry(top_name.to_string_lossy().into()).or_default();
                     *latest = time.max(*latest);
                 }
             }
         }
         times
+    }
+
+    /// Returns the time in the zip of the latest file among `parts`. Moodle writes the page with a
+    /// student's online text at the time of the download, so such pages are left out.
+    pub(super) fn find_latest_time(&self, parts: &[Part]) -> Option<DateTime> {
+        let zip = self.zip.as_ref()?;
+
+        let mut latest = None;
+        for part in parts {
+            let root = self.root.join(&part.entry);
+            for (path, entry) in zip.below(&root) {
+                let is_page = root.join(path).extension().is_some_and(|it| it == "html");
+                if !entry.is_dir && !is_page {
+                    latest = latest.max(zip.time(entry));
+                }
+            }
+        }
+        latest
     }
 
     /// Returns a folder on disk that holds the `parts` of one upload, which are files and folders
@@ -248,11 +270,11 @@ impl Zip {
         following.map_while(move |(path, entry)| Some((path.strip_prefix(root).ok()?, *entry)))
     }
 
-    /// Returns the modification time of `entry` as a number that is larger for later times.
-    fn sortable_time(&self, entry: ZipEntry) -> Option<u64> {
+    /// Returns the modification time of `entry`.
+    fn time(&self, entry: ZipEntry) -> Option<DateTime> {
         let mut archive = self.archive.borrow_mut();
         let time = archive.by_index_raw(entry.index).ok()?.last_modified()?;
-        Some((u64::from(time.datepart()) << 16) | u64::from(time.timepart()))
+        time.try_into().ok()
     }
 
     /// Extracts the file or folder `source` as `name` in `destination`. If `name` is empty, the
@@ -264,10 +286,19 @@ impl Zip {
         destination: &Path,
         budget: &mut Budget,
     ) -> Result<(), ArchiveError> {
-        let files = self
-            .below(source)
-            .map(|(path, entry)| (entry.index, Path::new(name).join(path)));
-        archive::extract_entries(&mut self.archive.borrow_mut(), files, destination, budget)?;
+        let extract = |selection, budget: &mut Budget| {
+            let entries = self.below(source);
+            let files = entries.map(|(path, entry)| (entry.index, Path::new(name).join(path)));
+            let archive = &mut self.archive.borrow_mut();
+            archive::extract_entries(archive, files, destination, selection, budget)
+        };
+        extract(Selection::Work, budget)?;
+
+        // A history that is too large must not fail the upload. Git then reports it as damaged.
+        if let Err(ArchiveError::Host(error)) = extract(Selection::History, &mut Budget::default())
+        {
+            return Err(error.into());
+        }
         Ok(())
     }
 }

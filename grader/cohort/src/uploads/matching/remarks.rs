@@ -105,17 +105,12 @@ pub(super) fn check_moodle_status(
         None => false,
     };
 
-    // A student does not count as absent if an unmatched upload may be theirs, or if the instructor
-    // has filled in their `upload` cell.
-    let has_doubtful_upload = student.has_concern(Concern::Unmatched);
-    let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
-
     let remark = match stage {
         Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => {
             Attention::new(Concern::Unsubmitted, msg!("remark-draft"))
         }
         Stage::Reopened => Attention::new(Concern::Attempts, msg!("remark-reopened")),
-        Stage::Submitted if is_absent => {
+        Stage::Submitted if seems_absent(line, student) => {
             Attention::new(Concern::Conflict, msg!("remark-lost-upload"))
         }
         Stage::Missing if is_from_moodle => {
@@ -124,6 +119,21 @@ pub(super) fn check_moodle_status(
         _ => return None,
     };
     Some(remark)
+}
+
+/// Returns a remark if `line`, the student's line in the roster, has a submission time although the
+/// student seems absent.
+pub(super) fn check_time(line: &Line, student: &Student) -> Option<Attention> {
+    let has_time = line.student.submitted_at.is_some() && line.moodle.is_none();
+    let text = msg!("remark-time-without-upload");
+    (has_time && seems_absent(line, student)).then(|| Attention::new(Concern::Conflict, text))
+}
+
+/// Returns whether `student` has no upload, no unmatched upload may be theirs, and the instructor
+/// has not filled in the `upload` cell of their `line`.
+fn seems_absent(line: &Line, student: &Student) -> bool {
+    let has_doubtful_upload = student.has_concern(Concern::Unmatched);
+    student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty()
 }
 
 /// Adds a remark to each of `students` who shares their number in the LMS with another student.

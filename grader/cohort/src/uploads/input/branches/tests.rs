@@ -110,11 +110,12 @@ fn a_clone_has_the_branches_of_its_origin() {
     let upload = Upload::new();
     upload.commit_on_branch("alpha/src/lib.rs");
     upload.git("clone . clone");
+    upload.git("clone --no-checkout . empty");
     upload.git("clone --bare . wrapped/bare.git");
     upload.git("symbolic-ref HEAD refs/heads/master");
     upload.git("clone . unborn");
 
-    for inner in ["clone", "wrapped", "unborn"] {
+    for inner in ["clone", "empty", "wrapped", "unborn"] {
         assert_eq!(upload.list_newer(inner), ["alpha"], "{inner}");
     }
 }
@@ -126,4 +127,19 @@ fn the_settings_of_the_repository_are_not_read() {
     fs::write(upload.folder.path().join(".git/config"), "[no setting").unwrap();
 
     assert_eq!(upload.list_newer(""), ["alpha"]);
+}
+
+#[test]
+fn a_repository_in_an_archive_is_compared() {
+    let upload = Upload::new();
+    upload.commit_on_branch("alpha/src/lib.rs");
+    upload.git("clone . clone");
+    fs::create_dir(upload.folder.path().join("packed")).unwrap();
+    let status = Command::new("tar")
+        .args(["-czf", "packed/work.tar.gz", "clone"])
+        .current_dir(upload.folder.path())
+        .status();
+    assert!(status.unwrap().success());
+
+    assert_eq!(upload.list_newer("packed"), ["alpha"]);
 }
