@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use jiff::{SignedDuration, Timestamp, ToSpan};
 use walkdir::WalkDir;
 
 use super::Update;
@@ -20,6 +21,8 @@ use moulinette_model::text::list_first;
 const MIN_UPLOADS: usize = 5;
 /// The most exercises that one message names.
 const MAX_NAMED: usize = 5;
+/// The time before and after a due date in which students usually hand in work.
+const SUBMISSION_PERIOD: SignedDuration = SignedDuration::from_hours(21 * 24);
 /// The size up to which a file is tried as a forgotten roster.
 const MAX_ROSTER_BYTES: u64 = 4 << 20;
 
@@ -37,6 +40,8 @@ pub enum Slip {
         "the uploads have the exercises of `{name}`, but more would count; check `--assignment`"
     )]
     OtherAssignment { name: String },
+    #[error("the work was handed in one year before it is due; check the year of the due date")]
+    WrongYear,
     #[error("everybody is late; check `--assignment`, the due date and the roster")]
     AllLate,
     #[error(
@@ -65,6 +70,7 @@ impl Update {
         if !has_marks {
             slips.extend(self.find_unused_exercises(catalog)?);
             slips.extend(self.find_early_class(catalog));
+            slips.extend(self.find_wrong_year(catalog));
             slips.extend(self.find_unused_roster(catalog, folders));
         }
 
@@ -202,12 +208,39 @@ impl Update {
         Some(Slip::UnusedRoster { path })
     }
 
+    /// Returns a slip if the submission times gather around the day one year before the due date,
+    /// and some work would be late by that day.
+    fn find_wrong_year(&self, catalog: &Catalog) -> Option<Slip> {
+        let rules = &catalog.rules;
+        let due = catalog
+            .packages
+            .keys()
+            .filter_map(|id| rules.due(id))
+            .max()?;
+        let zoned = due.to_zoned(rules.time_zone.clone());
+        let year_before = zoned.checked_sub(1.year()).ok()?.timestamp();
+
+        let times = self.list_submission_times();
+        let is_near = |time: &Timestamp| time.duration_since(year_before).abs() < SUBMISSION_PERIOD;
+        let has_late_work = times.iter().any(|&time| time > year_before);
+        let is_suspect =
+            has_late_work && times.iter().all(is_near) && review::costs_points(catalog);
+        is_suspect.then_some(Slip::WrongYear)
+    }
+
+    /// Returns the time of each student's last attempt, if it is known.
+    fn list_submission_times(&self) -> Vec<Timestamp> {
+        let students = self.class.state.students.iter();
+        students
+            .filter_map(|it| it.attempts.last()?.submitted_at)
+            .collect()
+    }
+
     /// Returns a slip if most submission times are earlier than the release of the assignment.
     fn find_early_class(&self, catalog: &Catalog) -> Option<Slip> {
         let release = review::find_release(catalog)?;
 
-        let students = self.class.state.students.iter();
-        let times = Vec::from_iter(students.filter_map(|it| it.attempts.last()?.submitted_at));
+        let times = self.list_submission_times();
         let early_count = times.iter().filter(|&&time| time < release).count();
 
         let release = dates::show(release, &catalog.rules.time_zone);

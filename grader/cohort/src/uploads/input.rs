@@ -230,12 +230,9 @@ impl Input {
             load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
 
         let latest = versions.versions.last().expect("there is a version");
-        match branches::find_newer(&path, exercises, &latest.submission.folders) {
-            Ok(newer) => found.newer_branches = newer,
-            Err(error) => {
-                let text = msg!("remark-unread-branches", reason = error.to_string());
-                found.notes.push(Attention::new(Concern::Ignored, text));
-            }
+        if let Err(error) = review_repository(&path, exercises, &latest.submission, found) {
+            let text = msg!("remark-unread-branches", reason = error.to_string());
+            found.notes.push(Attention::new(Concern::Ignored, text));
         }
         Ok(versions)
     }
@@ -258,6 +255,22 @@ impl Input {
         }
         file_ids
     }
+}
+
+/// Records in `found` the work that a git repository in `upload` has, and that `submission` lacks.
+fn review_repository(
+    upload: &Path,
+    exercises: &BTreeMap<ExerciseId, Exercise>,
+    submission: &Submission,
+    found: &mut Found,
+) -> io::Result<()> {
+    found.newer_branches = branches::find_newer(upload, exercises, &submission.folders)?;
+
+    if let Some(path) = branches::find_empty_submodule(upload)? {
+        let text = msg!("remark-submodule", path = path);
+        found.notes.push(Attention::new(Concern::Ignored, text));
+    }
+    Ok(())
 }
 
 fn is_disk_full(error: &io::Error) -> bool {

@@ -97,6 +97,7 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
 
     students.extend(unlisted.into_students());
     remarks::report_shared_numbers(&mut students);
+    remarks::report_mixed_lines(&mut students);
 
     // Pass on to each student the remarks that were made when their uploads were read.
     for student in &mut students {

@@ -35,7 +35,8 @@ remark-accept-decision = a decision that was set aside then has no effect
 remark-nothing-to-accept = `--accept` had no effect, because it found no remark of the kind `{ $kind }` that can be accepted; a student whose work cannot be graded needs a `mark` in adjustments.toml
 remark-unread = { $problem }. The work may be in there: grade a new or a repaired upload
 remark-past-limit = { $id }: `{ $path }` was not read: { $reason }
-remark-branch = { $id } has newer work on the branch { $branch }; check out that branch, and grade the clone again
+remark-submodule = `{ $path }` is a git repository of its own, so the clone lacks its files; run `git submodule update --init`, or ask the student for the files
+remark-branch = { $id } has newer work on the branch { $branch }; pull or check out that branch, and grade the clone again
 remark-unread-branches = the branches of the git repository were not compared ({ $reason }); check that the right one is checked out
 remark-dropped-work = { $problem }; ask for a complete upload, or choose the attempt that counts with a `[[choice]]` in adjustments.toml
 note-dropped-exercise = the upload has no work on { $id }, although an earlier upload had
@@ -194,6 +195,8 @@ remark-misplaced-marks = marks/{ $path } is not read; a marker's folder belongs 
 
 ## Adjustments
 
+remark-repeated-adjustment = adjustments.toml has the adjustment “{ $text }” twice, so it would count twice; delete one
+remark-adjustment-of-other-assignment = the adjustment “{ $text }” seems to be for `{ $name }`; delete it if adjustments.toml was copied from that class
 remark-excess-points = `points = { $points }` in adjustments.toml would lift the mark above the maximum; write `mark = { $points }` if that is the new mark
 remark-choice = the `[[choice]]`
 remark-adjustment = the manual adjustment ({ $change })
@@ -237,6 +240,7 @@ remark-group-reopened = the attempt of another member of the group was reopened,
 remark-draft = uploaded to Moodle, but not submitted; ask the student, or submit the draft for the student
 remark-reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
 remark-time-without-upload = the roster has a submission time, but no upload matches; add the upload, or remove the time
+remark-mixed-lines = the roster gives { $other } an email address that seems to be { $id }'s; check that no column was sorted alone
 remark-lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
 remark-unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
 remark-later-draft = the latest attempt is a draft, and the mark is for the last submitted upload; ask the student, or submit the draft for the student

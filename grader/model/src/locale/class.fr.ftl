@@ -35,7 +35,8 @@ remark-accept-decision = une décision écartée reste alors sans effet
 remark-nothing-to-accept = `--accept` n'a eu aucun effet, faute de remarque de type `{ $kind }` qui puisse être acceptée ; un étudiant dont le travail ne peut pas être corrigé a besoin d'une `mark` dans adjustments.toml
 remark-unread = { $problem }. Le travail s'y trouve peut-être : corrigez un nouveau dépôt, ou un dépôt réparé
 remark-past-limit = { $id } : `{ $path }` n'a pas été lu : { $reason }
-remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; passez sur cette branche, et corrigez à nouveau le clone
+remark-submodule = `{ $path }` est un dépôt git à part, dont le clone n'a pas les fichiers ; lancez `git submodule update --init`, ou demandez les fichiers à l'étudiant
+remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; fusionnez cette branche ou passez sur elle, et corrigez à nouveau le clone
 remark-unread-branches = les branches du dépôt git n'ont pas été comparées ({ $reason }) ; vérifiez que le clone est sur la bonne branche
 remark-dropped-work = { $problem } ; demandez un dépôt complet, ou choisissez la tentative qui compte avec un `[[choice]]` dans adjustments.toml
 note-dropped-exercise = le dépôt ne contient aucun travail sur { $id }, alors qu'un dépôt précédent en contenait
@@ -194,6 +195,8 @@ remark-misplaced-marks = marks/{ $path } n'est pas lu ; le dossier d'un correcte
 
 ## Adjustments
 
+remark-repeated-adjustment = l'ajustement « { $text } » figure deux fois dans adjustments.toml, et compterait double ; supprimez-en un
+remark-adjustment-of-other-assignment = l'ajustement « { $text } » semble concerner `{ $name }` ; supprimez-le si adjustments.toml est une copie du fichier de cette classe
 remark-excess-points = `points = { $points }` dans adjustments.toml porterait la note au-delà du maximum ; écrivez `mark = { $points }` s'il s'agit de la nouvelle note
 remark-choice = le `[[choice]]`
 remark-adjustment = l'ajustement manuel ({ $change })
@@ -237,6 +240,7 @@ remark-group-reopened = la tentative d'un autre membre du groupe a été rouvert
 remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place
 remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
 remark-time-without-upload = la liste donne une date de remise, mais aucun dépôt ne correspond ; ajoutez le dépôt, ou retirez la date
+remark-mixed-lines = la liste donne à { $other } une adresse qui semble être celle de { $id } ; vérifiez qu'aucune colonne n'a été triée seule
 remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
 remark-unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
 remark-later-draft = la dernière tentative est un brouillon, et la note porte sur le dernier dépôt remis ; contactez l'étudiant, ou remettez le brouillon à sa place

@@ -265,3 +265,42 @@ fn a_class_stops_although_one_student_works_ahead() {
     let error = Directory::new().cohort(&run).unwrap_err().to_string();
     assert!(error.contains("the exercises of `week-2`"), "{error}");
 }
+
+#[test]
+fn an_adjustment_that_is_repeated_or_is_for_another_assignment_holds() {
+    let adjust =
+        |reason| format!("[[adjustment]]\nstudent = 'ada'\npoints = -5\nreason = '{reason}'\n");
+    for (text, expected) in [
+        (adjust("Oral").repeat(2), "held,,held decision"),
+        (adjust("Week 1: no oral"), "held,,held decision"),
+        (adjust("Oral") + &adjust("Style"), "graded,90.00,"),
+        (adjust("week-2 repeats week-1"), "graded,95.00,"),
+        (adjust("See week-12"), "graded,95.00,"),
+    ] {
+        let mut run = world().run(0);
+        run.file = Some(("adjustments.toml", text.clone()));
+        assert_eq!(line(&graded(&run), "ada"), expected, "{text}");
+    }
+}
+
+#[test]
+fn a_roster_with_one_sorted_column_holds_the_students_who_were_mixed_up() {
+    let mut run = world().run(0);
+    run.roster =
+        Some("id,email\nada,bob@example.org\nbob,ada@example.org\ncy,cy@example.org\n".to_owned());
+    let statuses = graded(&run).column("status");
+
+    let shown = ["ada", "bob", "cy"].map(|id| statuses[id].as_str());
+    assert_eq!(shown, ["held", "held", "graded"]);
+}
+
+#[test]
+fn a_due_date_in_the_next_year_stops_the_run() {
+    let mut world = world();
+    world.works[0].day = 16;
+    let mut run = world.run(0);
+    run.roster = run.roster.map(|it| it.replace("2024-", "2023-"));
+
+    let error = Directory::new().cohort(&run).unwrap_err().to_string();
+    assert!(error.contains("check the year"), "{error}");
+}

@@ -23,8 +23,8 @@ use moulinette_score::scorecard::Scorecard;
 
 mod acceptance;
 mod caps;
-mod excess;
 mod manual;
+mod slips;
 mod so_far;
 
 /// Scores the students of a class. Nothing is compiled or written.
@@ -96,8 +96,8 @@ impl<'a> Scorer<'a> {
 
         let cap_remark = self.review_caps(&entry, &rules)?;
         entry.row.attention.extend(cap_remark);
-        let excess_remark = self.review_excess(&entry);
-        entry.row.attention.extend(excess_remark);
+        let adjustment_remarks = self.review_adjustments(&entry);
+        entry.row.attention.extend(adjustment_remarks);
 
         // Advice on adjustments needs the scale even for a student who has no mark.
         if entry.card.is_none() {

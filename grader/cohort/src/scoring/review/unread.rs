@@ -130,7 +130,8 @@ fn review_upload(
 
     // Without a gap, the upload's own note on a folder that was passed over is enough.
     for note in &upload.found.notes {
-        if has_gap && note.text.id.as_deref() == Some("remark-other-sources") {
+        let id = note.text.id.as_deref();
+        if has_gap && matches!(id, Some("remark-other-sources" | "remark-submodule")) {
             remarks.push(Attention::new(Concern::Unread, note.text.clone()));
         }
     }

@@ -27,6 +27,8 @@ const MAX_DEPTH: usize = 2;
 const MAX_BRANCHES: &str = "--count=20";
 /// The time that all calls of git on one repository may take.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
+/// The mode with which git lists a submodule.
+const SUBMODULE_MODE: &str = "160000";
 /// The entries of a git folder that hold its history.
 const HISTORY: [&str; 4] = ["objects", "refs", "packed-refs", "shallow"];
 
@@ -63,6 +65,35 @@ pub(super) fn find_newer(
         Some(repository) => compare_branches(&repository, exercises, folders),
         None => find_newer_in_archives(upload, exercises, folders),
     }
+}
+
+/// Returns the path of a submodule that is not checked out in the repository in `upload`. A student
+/// who commits a folder with a repository of its own makes such a submodule, and pushes no file.
+///
+/// # Errors
+///
+/// Fails like [`find_newer`].
+pub(super) fn find_empty_submodule(upload: &Path) -> io::Result<Option<String>> {
+    let Some(repository) = find_repository(upload) else {
+        return Ok(None);
+    };
+    let head = fs::read(repository.git_dir.join("HEAD"))?;
+    let history = History::borrow(&repository, &head)?;
+    if !history.has_checkout {
+        return Ok(None);
+    }
+
+    let work_tree = upload.join(&repository.folder);
+    let folders = history.git(&["ls-tree", "-r", "-d", "-z", "HEAD"])?;
+    for line in folders.split('\0') {
+        if let Some((description, path)) = line.split_once('\t')
+            && description.starts_with(SUBMODULE_MODE)
+            && !work_tree.join(path).join(".git").exists()
+        {
+            return Ok(Some(path.to_owned()));
+        }
+    }
+    Ok(None)
 }
 
 /// Like [`find_newer`], for the repositories in the archives at the top of `upload`.
@@ -225,7 +256,8 @@ impl History {
     fn list_unmerged_branches(&self) -> io::Result<Vec<(String, String)>> {
         let mut arguments = vec![
             "for-each-ref",
-            "--format=%(objectname) %(refname:short)",
+            // The name of a symbolic reference such as `origin/HEAD` says less than its target.
+            "--format=%(if)%(symref)%(then)%(else)%(objectname) %(refname:short)%(end)",
             "--sort=-committerdate",
             MAX_BRANCHES,
         ];

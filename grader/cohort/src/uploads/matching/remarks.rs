@@ -157,6 +157,41 @@ pub(super) fn report_shared_numbers(students: &mut [Student]) {
     }
 }
 
+/// Adds a remark to both students if the ID of one is the start of the other's email address, and
+/// not of their own. That happens when only one column of a roster is sorted.
+pub(super) fn report_mixed_lines(students: &mut [Student]) {
+    let mailbox = |student: &Student| Some(student.email.split_once('@')?.0.to_lowercase());
+    let id = |student: &Student| student.id.as_str().to_lowercase();
+
+    let mut strangers = BTreeMap::new();
+    for (index, student) in students.iter().enumerate() {
+        if student.on_roster
+            && let Some(name) = mailbox(student)
+            && name != id(student)
+        {
+            strangers.insert(name, index);
+        }
+    }
+
+    for index in 0..students.len() {
+        let student = &students[index];
+        let has_own_address = mailbox(student) == Some(id(student));
+        if student.on_roster
+            && !has_own_address
+            && let Some(&other) = strangers.get(&id(student))
+        {
+            let text = msg!(
+                "remark-mixed-lines",
+                id = student.id.as_str(),
+                other = students[other].id.as_str()
+            );
+            let remark = Attention::new(Concern::Identity, text);
+            students[index].attention.push(remark.clone());
+            students[other].attention.push(remark);
+        }
+    }
+}
+
 /// Adds the notes on the student's uploads to the student's attention. Then sorts the attention and
 /// removes duplicates. A doubt about an upload ends with the next download that has new work.
 pub(super) fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {

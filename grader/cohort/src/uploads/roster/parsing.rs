@@ -27,7 +27,7 @@ pub enum LineError {
     #[error("no identity; fill in a column headed `id`, `lms_id`, `email` or `name`")]
     NoIdentity,
     #[error(
-        "`{0}` is listed twice; give each student an `id` that differs in more than case and punctuation"
+        "`{0}` is listed twice; merge the lines of one student, and give each student an `id` that differs in more than case and punctuation"
     )]
     RepeatedId(StudentId),
     #[error("invalid time `{text}` in the column `{heading}`; write it like `2027-01-31 23:59`")]

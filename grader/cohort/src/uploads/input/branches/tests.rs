@@ -143,3 +143,15 @@ fn a_repository_in_an_archive_is_compared() {
 
     assert_eq!(upload.list_newer("packed"), ["alpha"]);
 }
+
+#[test]
+fn a_committed_repository_is_found_in_a_clone() {
+    let upload = Upload::new();
+    upload.git("clone . beta");
+    upload.commit("README.md", "Example");
+    upload.git("clone . clone");
+
+    let find = |inner| find_empty_submodule(&upload.folder.path().join(inner)).unwrap();
+    assert_eq!(find(""), None);
+    assert_eq!(find("clone").as_deref(), Some("beta"));
+}
