@@ -37,7 +37,7 @@ pub enum Slip {
     #[error("no upload has work on {exercises}; check `--assignment` and the download")]
     NoWork { exercises: String },
     #[error(
-        "the uploads have the exercises of `{name}`, but more would count; check `--assignment`"
+        "the uploads have the exercises of `{name}`, but more would count; give `--assignment {name}`"
     )]
     OtherAssignment { name: String },
     #[error("the work was handed in one year before it is due; check the year of the due date")]
@@ -138,9 +138,6 @@ impl Update {
         if state.has_named_exercises || (has_assignment && upload_count < MIN_UPLOADS) {
             return Ok(None);
         }
-        if !has_assignment && !unused.is_empty() {
-            return Ok(Some(Slip::UnusedExercises { exercises }));
-        }
 
         // A few students work ahead. An assignment that was named needs better evidence.
         let usual = select(&|count| {
@@ -152,10 +149,13 @@ impl Update {
         });
         let mut assignments = catalog.rules.assignments.iter();
         let fitting = assignments.find(|it| BTreeSet::from_iter(it.exercises.clone()) == usual);
-        let other = fitting.filter(|_| usual.len() < counts.len());
-        Ok(other.map(|it| Slip::OtherAssignment {
-            name: it.name.clone(),
-        }))
+        if let Some(other) = fitting.filter(|_| usual.len() < counts.len()) {
+            let name = other.name.clone();
+            return Ok(Some(Slip::OtherAssignment { name }));
+        }
+
+        let is_suspect = !has_assignment && !unused.is_empty();
+        Ok(is_suspect.then_some(Slip::UnusedExercises { exercises }))
     }
 
     /// Returns a slip if everybody is late, and several students were not late before.

@@ -88,10 +88,10 @@ fn a_forgotten_assignment_is_named() {
     assign(&example, "'lists'");
     example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
 
-    let output = example.run("cohort in -o class").expect(0).stdout;
-    assert!(output.contains("`--assignment hw --confirm`"), "{output}");
+    let output = example.run("cohort in -o class").expect(2).stderr;
+    assert!(output.contains("`--assignment hw`"), "{output}");
 
-    let advised = "cohort in -o class --assignment hw --confirm";
+    let advised = "cohort in -o class --assignment hw";
     let output = example.run(advised).expect(0).stdout;
     assert!(output.contains("Nothing needs attention"), "{output}");
     assert_eq!(grades(&example), ["ada|graded|100.00|1"]);
