@@ -16,7 +16,7 @@ use moulinette_model::command_line;
 /// The permission bit of folders such as `/tmp`, in which any user could plant a course.
 const STICKY: u32 = 0o1000;
 
-/// What a command does with the course around the current folder.
+/// The treatment of the course around the current folder.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Usage {
     /// Prints the course's texts.

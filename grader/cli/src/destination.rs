@@ -12,7 +12,7 @@ use super::output::FileId;
 use moulinette_model::advise;
 use moulinette_score::scorecard::{Audience, Scorecard};
 
-/// Who may read a file that is written.
+/// The readers of a file that is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Readers {
     /// Whoever the umask admits.

@@ -124,7 +124,7 @@ impl Attention {
     }
 }
 
-/// What stands between the parts of a list.
+/// The separator between the parts of a list.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Separator {
     Comma,

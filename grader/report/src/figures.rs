@@ -5,7 +5,7 @@ use std::fmt;
 use crate::view;
 use moulinette_model::points::Points;
 
-/// What one line of `grades.csv` contributes to the [`Figures`].
+/// The contribution of one line of `grades.csv` to the [`Figures`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Standing {
     /// The student has a mark.
