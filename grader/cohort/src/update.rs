@@ -18,6 +18,7 @@ mod acceptance;
 mod announce;
 mod decisions;
 mod error;
+mod export_slips;
 mod finish;
 mod prepare;
 mod restore;

@@ -1,5 +1,6 @@
 //! The reasons for which an update is refused. The class is then left as it was.
 
+use crate::StudentId;
 use std::path::PathBuf;
 
 use super::slips::Slip;
@@ -56,6 +57,11 @@ pub enum UpdateError {
          `{other}`; correct `--canvas-column`, or add `--confirm`"
     )]
     OtherColumn { chosen: String, other: String },
+    #[error(
+        "the mark of `{student}` was edited in grades.csv, which no export reads; give that mark in \
+         adjustments.toml, or add `--confirm` to export the class's own marks"
+    )]
+    TypedMark { student: StudentId },
 }
 
 /// A change that is applied only with `--confirm`.

@@ -8,7 +8,6 @@ use walkdir::WalkDir;
 
 use super::Update;
 use super::error::UpdateError;
-use crate::export::Review;
 use crate::scoring::review;
 use crate::uploads::matching;
 use crate::{CohortError, Concern, Roster};
@@ -86,22 +85,6 @@ impl Update {
             .any(|it| matches!(it, Slip::BeforeRelease { .. }));
         if is_early && self.confirmed {
             self.accept_kinds(&[Concern::Early], catalog)?;
-        }
-        Ok(())
-    }
-
-    /// Fails without `--confirm` if Canvas's gradebook in `review` has a column that is named after
-    /// the class's assignment, and another column is to be filled in.
-    pub(super) fn refuse_other_column(&self, review: &Review) -> Result<(), UpdateError> {
-        if let Some(gradebook) = &review.gradebook
-            && let Some(assignment) = &self.class.state.assignment
-            && let Some((chosen, other)) = gradebook.find_better_column(assignment)
-            && !self.confirmed
-        {
-            return Err(UpdateError::OtherColumn {
-                chosen: chosen.to_owned(),
-                other: other.to_owned(),
-            });
         }
         Ok(())
     }

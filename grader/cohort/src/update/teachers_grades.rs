@@ -24,9 +24,9 @@ impl Update {
     /// # Errors
     ///
     /// Fails if remarks are to be accepted, and the class cannot be scored. Without `--confirm`, also
-    /// fails if the marks would go into the column of another assignment.
+    /// fails if the export would fill in another column, or pass over an edit of `grades.csv`.
     pub fn review_export(&mut self, review: Review, catalog: &Catalog) -> Result<(), CohortError> {
-        self.refuse_other_column(&review)?;
+        self.refuse_export_slips(&review, catalog)?;
 
         // The grades that `sync` has sent would look like a teacher's.
         if !self.class.state.is_synced() {

@@ -167,7 +167,7 @@ fn late_files_in_moodles_zip_hold_unless_the_zip_was_packed_again() {
 }
 
 #[test]
-fn canvas_gets_no_marks_in_another_column_and_keeps_no_zero_unnoticed() {
+fn an_export_notices_another_column_a_typed_mark_and_a_leftover_zero() {
     let site = site();
     let rules = site.read("course/rubrics/course.toml");
     let assignment = "[[assignment]]\nname = 'lab-1'\nexercises = ['example']\n";
@@ -187,6 +187,13 @@ fn canvas_gets_no_marks_in_another_column_and_keeps_no_zero_unnoticed() {
     let export = "rescore class --apply --canvas-gradebook canvas.csv --canvas-column";
     let refused = site.run(&format!("{export} 6")).expect(2);
     assert_contains(&refused.stderr, "seems to be `Lab 1 (5)`");
+
+    let grades = site.read("class/grades.csv");
+    site.write("class/grades.csv", grades.replace("100.00", "95"));
+    let refused = site.run(&format!("{export} 5")).expect(2);
+    assert_contains(&refused.stderr, "the mark of `ada` was edited");
+
+    site.write("class/grades.csv", grades.replace("100.00", "100"));
     site.run(&format!("{export} 5")).expect(0);
 
     write_gradebook("0.00");
