@@ -14,7 +14,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_submission::archive::ArchiveError;
-use moulinette_submission::load::{self, LoadError, LoadLimits, Submission};
+use moulinette_submission::load::{self, LoadError, LoadLimits, LoadOutcome, Submission};
 
 mod attempts;
 mod branches;
@@ -265,6 +265,15 @@ fn review_repository(
     found: &mut Found,
 ) -> io::Result<()> {
     found.newer_branches = branches::find_newer(upload, exercises, &submission.folders)?;
+
+    // Each call of git takes milliseconds, and most uploads lack nothing.
+    let has_files = |id: &ExerciseId| match submission.exercises.get(id) {
+        Some(LoadOutcome::Received(sources)) => !sources.files.is_empty(),
+        _ => false,
+    };
+    if exercises.keys().all(has_files) {
+        return Ok(());
+    }
 
     if let Some(path) = branches::find_empty_submodule(upload)? {
         let text = msg!("remark-submodule", path = path);
