@@ -45,11 +45,13 @@
 //!   if the property called [`Case::expected`].
 //! - Every step must return: a panic, exit, signal, hang or invalid reply fails the check at that
 //!   step, unless the check can drop that call. A panic of a property makes the check inconclusive.
-//! - [`PropertyRunner::burst`] checks a very large script, which may reach a limit.
+//! - [`PropertyRunner::corners`] marks scripts with unusual inputs, in which a panic costs points
+//!   but breaks no invariant. [`PropertyRunner::sizes`] and [`PropertyRunner::burst`] check one
+//!   script at growing sizes.
 //! - Shrinking removes steps, so the driver and the property must accept every subsequence of a
 //!   script. Only a script's own strategy simplifies its arguments. A shrunk script on which the
 //!   reference violates the property is discarded.
-//! - [`generators`] has boundary values, related names, long cases and swarm testing.
+//! - [`generators`] has the corners: sizes, boundary values, texts, orders and faults.
 //!   [`Verdict::and_then`] combines generated and explicit scripts in one check.
 //! - [`history`] checks linearizability, [`replicas`] replicated data types and [`randomness`]
 //!   random identifiers. [`invariants`] has the safety properties of consensus.
@@ -92,7 +94,7 @@ pub use property::{
 };
 pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
-pub use subject::{Subject, Termination, Traced, Transcript};
+pub use subject::{Limits, Subject, Termination, Traced, Transcript};
 pub use timeouts::{Hang, HangReport, Timeouts};
 pub use timing::BenchError;
 

@@ -1,13 +1,12 @@
 //! Property-based testing of scripts, with shrinking.
 //!
-//! A check takes its scripts from `generated`, `calls`, `listed`, `explore` or `races`. `search`
-//! runs them, and `evaluate` decides whether a run has failed. `conclude` turns the first failure
-//! into a verdict, after the `shrinker` has shortened its script.
+//! A check takes its scripts from `generated`, `calls`, `listed`, `sizes`, `explore` or `races`.
+//! `search` runs them, and `evaluate` decides whether a run has failed. `conclude` turns the first
+//! failure into a verdict, after the `shrinker` has shortened its script.
 //!
 //! In unfinished work, `omissions` leaves steps out before a script runs, and `dropping` removes a
 //! call that has not returned.
 
-mod burst;
 mod calls;
 mod case;
 mod conclude;
@@ -29,6 +28,7 @@ mod retry;
 mod search;
 pub mod shrink;
 mod shrinker;
+mod sizes;
 mod survey;
 mod verdict;
 
@@ -43,7 +43,6 @@ use crate::subject::Subject;
 use crate::wire::Answers;
 
 pub use crate::violation::Violation;
-pub use burst::BURST;
 pub use case::{Case, assuming, matches_reference};
 pub(crate) use confirmation::Confirmation;
 pub use epilogue::Epilogue;
@@ -52,6 +51,7 @@ pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
 pub use progress::Progress;
 pub use races::pairs;
+pub use sizes::BURST;
 pub use verdict::Verdict;
 
 /// Default number of scripts per check.
@@ -89,8 +89,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     undecided: Option<String>,
     /// Whether a race could not be checked, because the runner is not instrumented.
     has_skipped_race: bool,
-    /// Whether the current script is a burst, which may reach any limit.
-    is_in_burst: bool,
+    /// The current script, if it is one of a series of sizes.
+    sized_run: Option<sizes::SizedRun>,
     /// The kinds of step that are left out of all scripts.
     omissions: Rc<omissions::Omissions>,
     /// The calls that were dropped from single scripts.
@@ -129,7 +129,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             parts_begun: 0,
             undecided: None,
             has_skipped_race: false,
-            is_in_burst: false,
+            sized_run: None,
             omissions: Rc::default(),
             drops: dropping::Drops::default(),
             has_observed: false,

@@ -15,6 +15,18 @@ pub type Trace = Vec<Vec<runner::trace::Event>>;
 /// The answers to a script, and the events that its driver recorded.
 pub type Traced<L> = (Vec<Answer<<L as Protocol>::Response>>, Trace);
 
+/// The limits under which a script runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Limits {
+    /// The check's own timeouts, if the check has any.
+    OfCheck,
+    /// The exercise's limits.
+    Full,
+    /// The exercise's limits, and reaching one is no fault of the subject: the script is not
+    /// repeated, and later scripts keep their limits.
+    OfBurst,
+}
+
 /// An implementation under test. Each script runs on a new driver.
 pub trait Subject<L: Protocol> {
     /// Runs a non-empty prefix of `scripts` in order and returns one transcript per script run.
@@ -43,10 +55,8 @@ pub trait Subject<L: Protocol> {
     /// scripts. Called before each check and before shrinking.
     fn reset_total_time(&mut self) {}
 
-    /// Says whether the following scripts are bursts. A burst has the full limits, and reaching a
-    /// limit is no fault of the subject: the script is not repeated, and later scripts keep their
-    /// limits.
-    fn set_in_burst(&mut self, _is_in_burst: bool) {}
+    /// Sets the limits of the following scripts.
+    fn set_limits(&mut self, _limits: Limits) {}
 
     /// Gives the following scripts their full time limits. A hang shortens the limits for the sake
     /// of shrinking, so this must be called before scripts that can decide a verdict.

@@ -67,7 +67,7 @@ fn a_hang_in_drop_is_not_blamed_on_the_last_call() {
 
 #[test]
 fn a_burst_keeps_the_full_limits() {
-    // A burst that reached a timeout would pass, because its panic comes last.
+    // The panic comes last, so the check's own timeout would give another verdict.
     assert_eq!(check("dawdles_in_a_burst", 10, 5000), Status::Failed);
 }
 

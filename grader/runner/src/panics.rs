@@ -90,10 +90,15 @@ pub(crate) fn record(info: &PanicHookInfo<'_>) {
     if seen.first.is_none() && !panic.is_in_driver() {
         seen.first = Some(panic.clone());
     }
-    if seen.todo.is_none() && panic.message.starts_with(TODO_MESSAGE) {
+    if seen.todo.is_none() && is_todo(&panic.message) {
         seen.todo = Some(panic.clone());
     }
     seen.last = Some(panic);
+}
+
+/// Returns whether `message` is that of a `todo!()`.
+pub fn is_todo(message: &str) -> bool {
+    message.starts_with(TODO_MESSAGE)
 }
 
 /// Returns the first `todo!()` that any thread or task has reached since the last call.

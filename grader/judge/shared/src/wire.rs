@@ -85,7 +85,7 @@ pub struct CheckNeeds {
     pub operations: Vec<Operation>,
     /// Whether the check tests an invariant. A call that the reference refuses may then panic.
     pub tests_invariant: bool,
-    /// The timeouts of each script other than a burst. `None` stands for the full limits.
+    /// The timeouts of each script of usual size. `None` stands for the full limits.
     pub timeouts: Option<Timeouts>,
 }
 
@@ -173,7 +173,7 @@ pub enum Event {
         /// The crashes and hangs that did not recur when their script was repeated.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unreproduced: Vec<Termination>,
-        /// The most time that a script other than a burst has used.
+        /// The most time that a script of usual size has used.
         #[serde(default)]
         peak: PeakTime,
         /// CPU time of the submission, in milliseconds.

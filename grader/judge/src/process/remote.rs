@@ -11,7 +11,7 @@ use super::child::Process;
 use super::error::StartError;
 use crate::in_process::InProcess;
 use crate::launcher::Launcher;
-use crate::subject::{Subject, Termination, Traced, Transcript};
+use crate::subject::{Limits, Subject, Termination, Traced, Transcript};
 use crate::timeouts::{Hangs, PeakTime, Timeouts};
 
 mod exchange;
@@ -32,9 +32,9 @@ const FIRST_BATCH: usize = 2;
 /// A subject that runs scripts in a runner process. The process is started when it is needed.
 pub struct Remote<L: Protocol> {
     launcher: Launcher,
-    /// The full limits of one script, which apply to a burst, and set the limits of a whole check.
+    /// The full limits of one script, which also set the limits of a whole check.
     timeouts: Timeouts,
-    /// The timeouts of the current check's other scripts, if the check has its own.
+    /// The timeouts of the current check's scripts of usual size, if the check has its own.
     check_timeouts: Option<Timeouts>,
     /// The most time that one of those scripts has used.
     peak: PeakTime,
@@ -64,8 +64,8 @@ pub struct Remote<L: Protocol> {
     /// Whether a script has already failed by running out of memory. Repeating such a script takes
     /// long, so later scripts are run step by step from the start.
     has_exhausted_memory: bool,
-    /// Whether the current script is a burst, which may reach any limit.
-    is_in_burst: bool,
+    /// The limits of the current script.
+    limits: Limits,
     host_fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.
     output: Option<Vec<u8>>,
@@ -106,7 +106,7 @@ impl<L: Protocol> Remote<L> {
             batch_limit: FIRST_BATCH,
             has_last_script_terminated: false,
             has_exhausted_memory: false,
-            is_in_burst: false,
+            limits: Limits::OfCheck,
             host_fault: None,
             output: None,
             reference,
@@ -138,7 +138,7 @@ impl<L: Protocol> Remote<L> {
         self.usage().cpu
     }
 
-    /// Returns the most time that a script other than a burst has used.
+    /// Returns the most time that a script of usual size has used.
     pub(crate) fn peak(&self) -> PeakTime {
         self.peak
     }
@@ -146,7 +146,7 @@ impl<L: Protocol> Remote<L> {
     /// Returns the timeouts of the next script, before any reduction for shrinking.
     fn script_timeouts(&self) -> Timeouts {
         match self.check_timeouts {
-            Some(timeouts) if !self.is_in_burst => timeouts,
+            Some(timeouts) if self.limits == Limits::OfCheck => timeouts,
             _ => self.timeouts,
         }
     }
@@ -277,7 +277,7 @@ impl<L: Protocol> Remote<L> {
     /// Returns whether `termination` is a limit that a burst has reached. Such a run must leave no
     /// trace, or later verdicts would depend on which limit came first.
     fn forgives(&self, termination: Termination) -> bool {
-        self.is_in_burst && termination.is_limit()
+        self.limits == Limits::OfBurst && termination.is_limit()
     }
 
     /// Like [`Self::run_batch`], but blames a script for the disk limit only if the script reaches
@@ -343,8 +343,8 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         self.initial_script = self.next_script;
     }
 
-    fn set_in_burst(&mut self, is_in_burst: bool) {
-        self.is_in_burst = is_in_burst;
+    fn set_limits(&mut self, limits: Limits) {
+        self.limits = limits;
     }
 
     fn restore_limits(&mut self) {

@@ -4,6 +4,9 @@
 //! an invariant also drops a panicking call that the reference refuses or answers with nothing.
 //! Any other call that does not return fails the check.
 //!
+//! At a [corner](PropertyRunner::corners), a function's own checks may never make the call. So
+//! there an ordinary check drops only unwritten code, and the check of an invariant drops any panic.
+//!
 //! The new run repeats the calls before the dropped call, so a violation among those calls stands.
 
 use std::collections::BTreeMap;
@@ -26,6 +29,8 @@ const MANY_PANICS: u32 = 64;
 pub(super) struct Drops<L: Protocol> {
     /// Whether the check tests an invariant.
     pub(super) tests_invariant: bool,
+    /// Whether the current scripts have unusual inputs.
+    is_at_corner: bool,
     /// The run that ended in the latest dropped panic, hang or crash.
     latest: Option<Failure<L>>,
     /// The number of dropped panics of each step, by name, since a script last kept the step.
@@ -37,6 +42,7 @@ impl<L: Protocol> Default for Drops<L> {
     fn default() -> Self {
         Self {
             tests_invariant: false,
+            is_at_corner: false,
             latest: None,
             panics: BTreeMap::new(),
         }
@@ -44,6 +50,23 @@ impl<L: Protocol> Default for Drops<L> {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs a `part` of a check whose scripts have *corners*: unusual inputs, such as those of
+    /// [`generators`](crate::generators).
+    ///
+    /// A panic at a corner fails an ordinary check, whichever function panics. The check of an
+    /// invariant drops the call and judges the rest, so the panic costs points without a cap. Give
+    /// both kinds of check the same corners.
+    ///
+    /// ```ignore
+    /// property.corners(|property| property.every(boundary_scripts(), loses_no_value))
+    /// ```
+    pub fn corners(&mut self, part: impl FnOnce(&mut Self) -> Verdict) -> Verdict {
+        let was_at_corner = std::mem::replace(&mut self.drops.is_at_corner, true);
+        let verdict = part(self);
+        self.drops.is_at_corner = was_at_corner;
+        verdict
+    }
+
     /// Judges the submission's `transcript` of `script`. Returns the failure that remains after
     /// calls were dropped, if any. The failure's script lacks the dropped calls.
     pub(super) fn judge_run(
@@ -61,7 +84,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.omissions.record_pass::<L>(&kept);
             return None;
         };
-        if self.is_limit_of_burst(&failure.fault) {
+        if self.is_allowed_limit(&failure.fault) {
+            self.record_limit();
             return None;
         }
 
@@ -118,13 +142,22 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         };
         let step = script.get(index)?;
         let is_unneeded = self.omissions.is_unneeded::<L>(step);
+        let Drops {
+            tests_invariant,
+            is_at_corner,
+            ..
+        } = self.drops;
 
         let is_droppable = match fault {
-            _ if self.is_limit_of_burst(fault) => false,
+            _ if self.is_allowed_limit(fault) => false,
             Fault::Missing { .. } => self.omissions.is_listed::<L>(step),
+            Fault::Panicked { message, .. } if is_at_corner => {
+                tests_invariant || (is_unneeded && runner::panics::is_todo(message))
+            }
+            Fault::Ended { .. } if is_at_corner && !tests_invariant => false,
             Fault::Ended { termination, .. } => is_unneeded && is_due_to_one_call(*termination),
             _ if is_unneeded => true,
-            _ => self.drops.tests_invariant && self.reference_refuses(&script[..=index]),
+            _ => tests_invariant && self.reference_refuses(&script[..=index]),
         };
         is_droppable.then_some(index)
     }
@@ -153,14 +186,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Returns `script` without the call at `index`. After [`MANY_PANICS`], the script also loses
-    /// its later calls of the same step, unless the check needs those calls.
+    /// its later calls of the same step, unless the check needs those calls. A script from a series
+    /// of sizes loses them all at once, because each new run is slow.
     fn drop_panicking_call(&mut self, script: &[L::Step], index: usize) -> Vec<L::Step> {
         let name = L::name(&script[index]);
         let panics = self.drops.panics.entry(name).or_default();
         *panics += 1;
 
         let mut later = script[index + 1..].to_vec();
-        if *panics > MANY_PANICS {
+        if self.sized_run.is_some() {
+            later.retain(|step| L::name(step) != name);
+        } else if *panics > MANY_PANICS {
             later.retain(|step| L::name(step) != name || !self.omissions.is_unneeded::<L>(step));
         }
         [&script[..index], &later].concat()

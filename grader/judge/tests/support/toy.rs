@@ -272,8 +272,8 @@ const CHECKS: &[Check<Script>] = &[
     Check {
         name: "dawdles_in_a_burst",
         run: |property| {
-            let script = [steps::spoil(Fault::Dawdle), steps::spoil(Fault::Panic)];
-            property.burst(&script, matches_reference)
+            let script = |_| vec![steps::spoil(Fault::Dawdle), steps::spoil(Fault::Panic)];
+            property.burst(1, 2, script, matches_reference)
         },
     },
     Check {

@@ -5,7 +5,7 @@ use runner::wire::{Answer, Batch, Reply};
 
 use super::Remote;
 use crate::process::error::ReceiveError;
-use crate::subject::{Termination, Transcript};
+use crate::subject::{Limits, Termination, Transcript};
 use crate::timeouts::{Cost, Hang, HangReport, Timeouts};
 
 /// The limit on the total size of a runner's replies to one batch of scripts, in bytes.
@@ -197,7 +197,7 @@ impl<L: Protocol> Remote<L> {
         let Some(process) = &mut self.process else {
             return Err(Termination::InvalidReply);
         };
-        if !self.is_in_burst {
+        if self.limits == Limits::OfCheck {
             self.peak.raise_to(process.last_wait());
         }
 

@@ -307,3 +307,25 @@ fn panic_of_a_model_is_inconclusive() {
 
     assert!(matches!(verdict, Verdict::Inconclusive(_)), "{verdict:?}");
 }
+
+fn keeps_numbers_at_corners(property: &mut Runner<'_>) -> Verdict {
+    property.corners(keeps_numbers)
+}
+
+#[test]
+fn side_function_that_fails_at_a_corner_costs_points_without_a_cap() {
+    for bugs in [&[CountPanics], &[CountHangs]] {
+        let verdict = |role| judge(bugs, role, keeps_numbers_at_corners);
+
+        assert_eq!(verdict(Role::Critical), Verdict::Passed);
+        assert_ne!(verdict(Role::Ordinary), Verdict::Passed);
+    }
+}
+
+#[test]
+fn panic_at_a_corner_hides_no_broken_invariant() {
+    let verdict = |bugs| judge(bugs, Role::Critical, keeps_numbers_at_corners);
+
+    assert_eq!(verdict(&[UnwrapsLookups]), Verdict::Passed);
+    assert_ne!(verdict(&[UnwrapsLookups, ChangesLarge]), Verdict::Passed);
+}

@@ -107,6 +107,12 @@ fn scripts(numbers: &[u8]) -> Vec<Vec<Step>> {
     numbers.iter().map(|number| vec![echo(*number)]).collect()
 }
 
+/// Returns the verdict of `burst` from 257 to 11,000, if the echo has `fault` from `size` on.
+fn burst_with(runner: &mut Runner<'_>, fault: u8, size: u16) -> Verdict {
+    let script = |at: u16| vec![echo(if at >= size { fault } else { RIGHT })];
+    runner.burst(257, BURST, script, matches_reference)
+}
+
 /// Returns the numbers for which `check` passes.
 fn passing(check: impl Fn(&mut Runner<'_>, u8) -> Verdict) -> Vec<u8> {
     (RIGHT..=ABORTS)
@@ -114,18 +120,57 @@ fn passing(check: impl Fn(&mut Runner<'_>, u8) -> Verdict) -> Vec<u8> {
         .collect()
 }
 
+/// Returns the faults from `size` on with which the check of an invariant passes.
+fn uncapped(size: u16) -> Vec<u8> {
+    passing(|runner, fault| {
+        runner.drops.tests_invariant = true;
+        burst_with(runner, fault, size)
+    })
+}
+
 #[test]
 fn a_burst_tolerates_every_limit() {
-    let passed = passing(|runner, number| runner.burst(&[echo(number)], matches_reference));
+    let passed = passing(|runner, fault| burst_with(runner, fault, 258));
 
     assert_eq!(passed, [&[RIGHT], &LIMITS[..]].concat());
 }
 
 #[test]
+fn the_quick_sizes_must_finish() {
+    let passed = |size| passing(|runner, fault| burst_with(runner, fault, size));
+
+    assert_eq!(passed(257), [RIGHT, OUT_OF_THREADS]);
+    assert_eq!(passed(65), [RIGHT, OUT_OF_THREADS]);
+}
+
+#[test]
+fn a_lack_of_threads_at_a_middle_size_is_inconclusive() {
+    let verdict = |size| run(|it| it.run_check(|it| burst_with(it, OUT_OF_THREADS, size)));
+
+    assert!(matches!(verdict(65), Verdict::Inconclusive(_)));
+    assert_eq!(verdict(257), Verdict::Passed);
+}
+
+#[test]
+fn slowness_and_panics_at_a_large_size_break_no_invariant() {
+    assert_eq!(uncapped(257), [&[RIGHT, PANICS], &LIMITS[..]].concat());
+    assert_eq!(uncapped(65), [RIGHT, PANICS, OUT_OF_THREADS]);
+}
+
+#[test]
+fn no_larger_script_runs_after_a_limit() {
+    let (runs, parts) = run(|runner| {
+        burst_with(runner, BUSY, 1025);
+        (runner.runs(), runner.parts_begun)
+    });
+
+    assert_eq!((runs, parts), (5, 6));
+}
+
+#[test]
 fn a_slow_burst_does_not_affect_the_rest_of_the_check() {
     let passed = passing(|runner, number| {
-        runner
-            .burst(&[echo(TOO_SLOW)], matches_reference)
+        burst_with(runner, TOO_SLOW, BURST)
             .and_then(|| runner.every(scripts(&[number]), matches_reference))
     });
 
