@@ -246,6 +246,12 @@ impl Registry for Driver {
         self.maps.store_copy(copy, slot, state);
     }
 
+    fn gcounter_increment_as(&mut self, slot: Slot, id: String) {
+        if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
+            counter.increment(&id);
+        }
+    }
+
     fn gcounter_increment_many(&mut self, slot: Slot, count: u32) {
         if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
             for number in 0..count {

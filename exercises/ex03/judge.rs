@@ -8,6 +8,7 @@
 //! `notes.md` lists the designs that must pass.
 
 mod causality;
+mod corners;
 mod counters;
 mod map;
 mod register;
@@ -44,7 +45,7 @@ const PAUSES_MS: Range<u8> = 4..16;
 const LATE_VALUE: u32 = 1000;
 
 /// More entries than a buffer of 1024 holds.
-const MANY: u32 = 1030;
+const MANY: u32 = 1025;
 
 /// More entries than a buffer of 10,000 holds.
 const BURST: u32 = judge::BURST as u32;

@@ -52,6 +52,8 @@ runner::protocol! {
         fn gcounter_increment_by(slot: Slot, id: u8, amount: u64) => {
             format!("gcounter{slot}.increment_by({}, {amount});", lines::id(*slot, *id))
         };
+        /// Adds 1 under `id`, which no other slot may use.
+        fn gcounter_increment_as(slot: Slot, id: String) => "gcounter{slot}.increment(&{id:?}.into());";
         /// Adds 1 under each of `count` replica IDs.
         fn gcounter_increment_many(slot: Slot, count: u32) =>
             "for i in 0..{count} {{ gcounter{slot}.increment(&format!(\"{slot}-{{i}}\")); }}";

@@ -10,10 +10,11 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{A, B, BURST, HISTORIES, UNMERGED};
+use crate::judge::corners::{gcounter_corners, pncounter_corners};
+use crate::judge::{HISTORIES, UNMERGED};
 
 // The numbers of the two IDs under which a counter counts.
-const OWN_ID: u8 = 0;
+pub const OWN_ID: u8 = 0;
 const IDS: Range<u8> = 0..2;
 
 const GCOUNTER: Replicas<Script> = Replicas {
@@ -45,17 +46,8 @@ pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdi
         UNMERGED.prop_map(gcounter_value),
         (UNMERGED, UNMERGED, IDS).prop_map(|(slot, owner, id)| gcounter_replica_value(slot, owner, id)),
     ];
-    let zero_is_mishandled = vec![
-        gcounter_increment_by(A, OWN_ID, 0),
-        gcounter_value(A),
-        gcounter_increment(A, OWN_ID),
-        gcounter_increment_by(A, OWN_ID, 0),
-        gcounter_value(A),
-    ];
 
-    property
-        .forall(some(step), matches_reference)
-        .and_then(|| property.every([zero_is_mishandled], matches_reference))
+    property.forall(some(step), matches_reference)
 }
 
 /// R3, R11: a `GCounter` counts each increment once, and `merge` keeps each replica's larger count.
@@ -65,11 +57,6 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
 
     // A counter has no keys and no removals, so both kinds of write in a history are increments.
     let add_one = |slot, _key, _value| gcounter_increment(slot, OWN_ID);
-    let merge_drops_ids = [
-        gcounter_increment_many(A, BURST),
-        gcounter_merge(B, A),
-        gcounter_value(B),
-    ];
 
     property
         .cases(128)
@@ -77,7 +64,7 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
         .and_then(|| HISTORIES.check(property, GCOUNTER, [add_one, add_one], matches_reference))
         .and_then(|| replicas::laws(property.cases(32), &GCOUNTER, some(update(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(32), &GCOUNTER, |count| some(update(0..count))))
-        .and_then(|| property.burst(&merge_drops_ids, matches_reference))
+        .and_then(|| gcounter_corners(property))
 }
 
 /// R3: `merge` passes on the amounts of `increment_by`.
@@ -111,12 +98,8 @@ pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) 
         2 => signed_amount(UNMERGED),
         3 => UNMERGED.prop_map(pncounter_value),
     ];
-    let total_is_rounded = vec![pncounter_increment_by(A, OWN_ID, (1 << 53) + 1), pncounter_value(A)];
 
-    property
-        .cases(128)
-        .forall(some(step), matches_reference)
-        .and_then(|| property.every([total_is_rounded], matches_reference))
+    property.cases(128).forall(some(step), matches_reference)
 }
 
 /// R4: `merge` passes on the amounts of `increment_by` and `decrement_by`.
@@ -146,4 +129,5 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
         .and_then(|| HISTORIES.check(property, PNCOUNTER, [increment, decrement], matches_reference))
         .and_then(|| replicas::laws(property.cases(32), &PNCOUNTER, some(update(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(32), &PNCOUNTER, |count| some(update(0..count))))
+        .and_then(|| pncounter_corners(property))
 }

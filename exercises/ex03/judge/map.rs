@@ -11,7 +11,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, wit
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::causality::one_order_explains_all_reads;
-use crate::judge::{A, B, BURST, Case, HISTORIES, PAUSES_MS, UNMERGED, with_distinct_values};
+use crate::judge::{A, B, Case, HISTORIES, PAUSES_MS, UNMERGED, with_distinct_values};
 
 /// The key of scripts that need only one key.
 const KEY: &str = KEYS[0];
@@ -80,15 +80,6 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
         ]
     });
 
-    let large_map_loses_writes = [
-        map_insert_many(A, BURST),
-        map_merge(B, A),
-        map_count(B, BURST),
-        map_remove_many(A, BURST),
-        map_merge(B, A),
-        map_count(B, BURST),
-    ];
-
     let predicate = illustrated(MAP, one_order_explains_all_reads);
 
     property
@@ -97,7 +88,6 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
         .and_then(|| property.cases(4).forall(new_map_ignores_older_writes, &predicate))
         .and_then(|| replicas::laws(property.cases(96), &MAP, updates(REPLICAS)))
         .and_then(|| replicas::converges(property.cases(96), &MAP, |count| updates(0..count)))
-        .and_then(|| property.burst(&large_map_loses_writes, matches_reference))
 }
 
 /// R9: `keys` agrees with `get`, also after removals and merges.

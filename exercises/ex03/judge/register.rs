@@ -10,6 +10,7 @@ use judge::{Epilogue, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::causality::one_order_explains_all_reads;
+use crate::judge::corners::register_corners;
 use crate::judge::{A, B, Case, HISTORIES, LATE_VALUE, NEWCOMER, PAUSES_MS, UNMERGED, with_distinct_values};
 
 const REGISTER: Replicas<Script> = Replicas {
@@ -116,7 +117,8 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
     property
         .cases(8)
         .forall(successive_writes(), illustrated(REGISTER, one_order_explains_all_reads))
-        .and_then(|| property.cases(24).forall(tight_loops, every_round_is_won))
+        .and_then(|| property.cases(16).forall(tight_loops, every_round_is_won))
+        .and_then(|| register_corners(property))
 }
 
 /// Generates writes of two registers, each of which the other register merges and reads at once.
@@ -136,7 +138,7 @@ fn successive_writes() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Checks that the latest write has won in each round of the step `register_rounds`.
-fn every_round_is_won(case: &Case<'_>) -> Result<(), Violation> {
+pub fn every_round_is_won(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if *response == Response::register_rounds(false) {
             let rule = "R5: `set` takes a timestamp above all that the register has seen, even within one clock tick.";

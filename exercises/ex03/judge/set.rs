@@ -8,11 +8,11 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::causality::sets_show_unremoved_insertions;
+use crate::judge::corners::set_corners;
 use crate::judge::set_scripts::{
-    SET, insertion, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions, merges_from_both,
-    removals_are_forgotten, replica_or_message, replicas_are_forgotten, tags_collide, update, write,
+    SET, insertion, listing, lookup, meeting, merges_from_both, replica_or_message, tags_collide, update, write,
 };
-use crate::judge::{A, HISTORIES, MANY, UNMERGED};
+use crate::judge::{HISTORIES, UNMERGED};
 
 /// Sets that are read by looking up the two values of the shared histories, which have one hash.
 const LOOKED_UP_SET: Replicas<Script> = Replicas {
@@ -62,7 +62,6 @@ pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
         .forall(some_meetings(step, meeting()), &predicate)
         .and_then(|| HISTORIES.check(property, LOOKED_UP_SET, WRITERS, sets_show_unremoved_insertions))
         .and_then(|| property.every(shrink::never(SIMILAR.map(tags_collide)), matches_reference))
-        .and_then(|| property.burst(&merge_drops_insertions(), matches_reference))
 }
 
 /// R8, R11: a late, repeated or reordered `merge` loses no insertion and no removal.
@@ -80,19 +79,15 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
         .and_then(|| HISTORIES.check(property, LOOKED_UP_SET, WRITERS, sets_show_unremoved_insertions))
         .and_then(|| replicas::laws(property.cases(96), &SET, some(update(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(96), &SET, |count| some(update(0..count))))
-        .and_then(|| property.burst(&large_set_loses_removals(), matches_reference))
-        .and_then(|| property.burst(&removals_are_forgotten(), matches_reference))
-        .and_then(|| property.burst(&replicas_are_forgotten(), matches_reference))
+        .and_then(|| set_corners(property))
 }
 
 /// R8: `values`, `len` and `is_empty` agree with the observed insertions and removals.
 pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => update(REPLICAS), 2 => listing(replica_or_message())];
-    let listing_is_truncated = [set_insert_many(A, MANY), set_values(A)];
 
     property
         .cases(256)
         .forall(some(step), illustrated(SET, sets_show_unremoved_insertions))
         .and_then(|| HISTORIES.check(property, LISTED_SET, WRITERS, sets_show_unremoved_insertions))
-        .and_then(|| property.burst(&listing_is_truncated, matches_reference))
 }

@@ -9,7 +9,7 @@ use judge::replicas::histories::OLD;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::{A, B, BURST, C, MANY};
+use crate::judge::{A, B, C};
 
 /// The value that most steps use, so that replicas insert and remove this value concurrently.
 const COMMON: &str = "x";
@@ -75,28 +75,28 @@ pub fn merges_from_both() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// Returns a script that merges a burst of insertions, and looks up a sample of the values.
-pub fn merge_drops_insertions() -> Vec<Step> {
-    /// The distance between the values of the sample. A lookup may take linear time.
-    const STRIDE: usize = 47;
+/// Returns a script that merges `count` insertions, and looks up a sample of the values.
+pub fn merge_drops_insertions(count: u32) -> Vec<Step> {
+    // A lookup may take linear time, so the sample has at most 257 values.
+    let stride = count.div_ceil(257) as usize;
 
     vec![
-        set_insert_many(A, BURST),
+        set_insert_many(A, count),
         set_merge(B, A),
-        set_contains_many(B, BURST, STRIDE),
+        set_contains_many(B, count, stride),
     ]
 }
 
-/// Returns a script in which an old state arrives after the removal of all but two of many values.
-pub fn large_set_loses_removals() -> Vec<Step> {
-    let read = |slot| set_count(slot, MANY);
+/// Returns a script in which an old state arrives after the removal of all but two of `count` values.
+pub fn large_set_loses_removals(count: u32) -> Vec<Step> {
+    let read = |slot| set_count(slot, count);
     vec![
-        set_insert_many(A, MANY),
+        set_insert_many(A, count),
         set_copy(A, OLD),
         set_merge(B, A),
         read(B),
         // C learns of the removals before it gets the old state.
-        set_remove_many(B, MANY - 2),
+        set_remove_many(B, count - 2),
         set_merge(C, B),
         set_merge(C, OLD),
         read(C),
@@ -108,9 +108,9 @@ pub fn large_set_loses_removals() -> Vec<Step> {
     ]
 }
 
-/// Returns a script in which an old state arrives after its removals and very many later removals.
+/// Returns a script in which an old state arrives after its removals and `count` later removals.
 /// Tombstones may be collected in a removal or in a merge, or left out of a merge.
-pub fn removals_are_forgotten() -> Vec<Step> {
+pub fn removals_are_forgotten(count: u32) -> Vec<Step> {
     /// With this many removals to remember, any order of eviction shows.
     const REMOVED: u32 = 32;
 
@@ -118,7 +118,7 @@ pub fn removals_are_forgotten() -> Vec<Step> {
         set_insert_many(A, REMOVED),
         set_copy(A, OLD),
         set_remove_many(A, REMOVED),
-        set_churn(A, BURST),
+        set_churn(A, count),
         set_merge(A, B),
         set_merge(C, A),
         set_merge(C, OLD),
@@ -126,13 +126,13 @@ pub fn removals_are_forgotten() -> Vec<Step> {
     ]
 }
 
-/// Returns a script in which an old state arrives after merges with very many other replicas.
-pub fn replicas_are_forgotten() -> Vec<Step> {
+/// Returns a script in which an old state arrives after merges with `count` other replicas.
+pub fn replicas_are_forgotten(count: u32) -> Vec<Step> {
     vec![
         set_insert_many(B, 1),
         set_merge(A, B),
         set_remove_many(A, 1),
-        set_merge_many(A, BURST),
+        set_merge_many(A, count),
         set_churn(A, 1),
         set_merge(A, B),
         set_count(A, 1),

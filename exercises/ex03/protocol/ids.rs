@@ -6,14 +6,31 @@ use std::ops::Range;
 pub type Slot = u8;
 
 /// Slots whose replica IDs are easily confused, in consecutive pairs.
-pub const SIMILAR: Range<Slot> = 30..44;
+pub const SIMILAR: Range<Slot> = 30..48;
 
 /// The number of letters from `A` to `Z`.
 const LETTERS: Slot = 26;
 
 /// The IDs of the slots in [`SIMILAR`].
-const SIMILAR_IDS: [&str; 14] = [
-    "db", "DB", "n1", "n10", "host:1", "host:2", "node1", "node11", "1", "11", "n2", "n02", "Aa", "BB",
+const SIMILAR_IDS: [&str; 18] = [
+    "db",
+    "DB",
+    "n1",
+    "n10",
+    "host:1",
+    "host:2",
+    "node1",
+    "node11",
+    "1",
+    "11",
+    "n2",
+    "n02",
+    "Aa",
+    "BB",
+    "zoé",
+    "zoè",
+    "replica.storage.production.europe-west.cluster.example.org:8080/shard-1",
+    "replica.storage.production.europe-west.cluster.example.org:8080/shard-2",
 ];
 
 /// Returns the replica ID of a slot. The first 26 IDs are letters.
