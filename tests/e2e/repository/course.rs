@@ -3,6 +3,9 @@
 use std::fs;
 
 use moulinette_course::catalog::Package;
+use moulinette_model::exact::Exact;
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::rubric::Rubric;
 
 use crate::support::{checkout, repository};
 
@@ -17,6 +20,36 @@ fn read(path: &str) -> String {
 
 fn without_layout(text: &str) -> String {
     text.split_whitespace().collect()
+}
+
+/// Returns the points of the `selected` checks, out of 100.
+fn points_of(rubric: &Rubric, selected: impl Fn(&CheckId) -> bool) -> Exact {
+    let mut total = Exact::ZERO;
+    for criterion in rubric.criteria() {
+        let share = criterion
+            .weight(&selected)
+            .over(&criterion.weight(|_| true));
+        total = total.plus(&criterion.max_points().times(&share));
+    }
+    total
+}
+
+#[test]
+fn work_that_passes_no_hidden_check_stays_under_40() {
+    for mut package in packages() {
+        package.drop_extensions(checkout()).unwrap();
+        let (id, rubric) = (&package.exercise.id, &package.rubric);
+
+        let is_hidden = |check: &CheckId| check.kind() == CheckKind::Hidden;
+        assert!(rubric.critical().checks.iter().any(is_hidden), "{id}");
+
+        let can_pass = |check: &CheckId| match check.kind() {
+            CheckKind::Budget => !rubric.needed_by(check).into_iter().any(is_hidden),
+            _ => !is_hidden(check),
+        };
+        let mark = rubric.critical().apply_cap(&points_of(rubric, can_pass));
+        assert!(mark < Exact::from(40), "{id} gives {}", mark.number());
+    }
 }
 
 #[test]
