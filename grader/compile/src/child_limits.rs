@@ -4,7 +4,8 @@
 //! object reports that with a signal. `child_limits.rs.in` explains how. CPU time needs no report,
 //! because the sandbox adds up the time of all processes.
 //!
-//! The object also fixes the keys of hash maps, if [`SEED_VARIABLE`] is set.
+//! The object also fixes the keys of hash maps, if [`SEED_VARIABLE`] is set, and the draws of
+//! `rand`, if [`RANDOM_SEED_VARIABLE`] is set.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -21,11 +22,15 @@ use moulinette_host::toolchain::Toolchain;
 /// The Rust source of the object file that is linked into each program of a submission.
 pub(crate) const SOURCE: &str = concat!(
     include_str!("child_limits.rs.in"),
-    include_str!("hash_keys.rs.in")
+    include_str!("randomness.rs.in")
 );
 
 /// The environment variable from which a program derives the keys of its hash maps.
 pub const SEED_VARIABLE: &str = "MOULINETTE_SEED";
+
+/// The environment variable from which a program, a test or a runner derives the draws of `rand` and
+/// `uuid`. The process removes the variable, so the programs that it starts draw other numbers.
+pub const RANDOM_SEED_VARIABLE: &str = "MOULINETTE_RANDOM_SEED";
 
 /// The name of the object file that reports reached limits, which every kit has among its
 /// dependencies.

@@ -15,7 +15,7 @@ use moulinette_submission::sources::Sources;
 /// The source code of the harness crate.
 pub(crate) const SOURCE: &str = concat!(
     include_str!("harness/lib.rs.in"),
-    include_str!("hash_keys.rs.in")
+    include_str!("randomness.rs.in")
 );
 
 /// The file name of the compiled harness crate, which every kit has.

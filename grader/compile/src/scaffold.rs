@@ -10,6 +10,11 @@ use moulinette_course::catalog::Package;
 use moulinette_course::checks;
 use moulinette_model::exercise::BudgetUnit;
 
+/// The first statements of a runner. A fixed seed gives each `HashMap` the same order in every run.
+/// The last argument gives each process a stream of random numbers of its own.
+const SEED_RANDOMNESS: &str = "randomness::seed_hash_keys(\"runner\"); \
+    randomness::branch_stream(std::env::args().last().unwrap_or_default().as_bytes());";
+
 /// The choice of what a runner program contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Parts {
@@ -76,12 +81,10 @@ pub(crate) fn runner(course: &Course, package: &Package, parts: Parts) -> Scaffo
         }
     }
 
-    // A fixed seed gives each `HashMap` the same order in every run.
     let fields = format!("scripts: {scripts}, checks_rs: {checks_rs}, works: {works}");
     let run = format!("runner::run(&runner::Runner {{ {fields} }})");
-    main +=
-        &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
-    main += include_str!("hash_keys.rs.in");
+    main += &format!("fn main() -> std::process::ExitCode {{ {SEED_RANDOMNESS} {run} }}\n");
+    main += include_str!("randomness.rs.in");
     main += std_hooks::SOURCE;
 
     Scaffold {

@@ -369,7 +369,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let check = self.find(name)?;
         let needs = self.needs.get(name).cloned().unwrap_or_default();
 
-        submission.reset(needs.timeouts);
+        submission.reset(name, needs.timeouts);
         let started = Instant::now();
 
         let mut runner = task.into_runner(name, &mut *submission, reference);

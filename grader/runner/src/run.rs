@@ -31,7 +31,7 @@ pub struct Runner {
 ///
 /// A runner is the program that contains the submission. In `scripts` mode, it executes the judge's
 /// scripts. `trace` does the same and also records events. `work` runs the workloads that
-/// performance budgets measure.
+/// performance budgets measure. The name of a stream of random numbers may follow the mode.
 pub fn run(runner: &Runner) -> ExitCode {
     debugging::init();
     install_panic_hook();
@@ -46,6 +46,8 @@ pub fn run(runner: &Runner) -> ExitCode {
         None => runner.scripts,
     };
     let mode = arguments.next();
+    // The generated `main` has used this argument to select a stream of random numbers.
+    let _stream = arguments.next();
     if arguments.next().is_some() {
         return ExitCode::from(USAGE_ERROR);
     }

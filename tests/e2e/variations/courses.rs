@@ -32,6 +32,7 @@ mod output;
 mod path_crates;
 mod programs;
 mod projects;
+mod randomness;
 mod reasons;
 mod restructuring;
 mod sample_marks;

@@ -9,7 +9,7 @@ use judge_shared::wire::Needs;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use super::check_run::Conditions;
-use super::{FirstHang, RunOptions};
+use super::{FirstHang, RunOptions, seeds};
 use moulinette_compile::context::Context;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::rustc::Program;
@@ -79,6 +79,7 @@ impl Checking<'_> {
         job.network = self.network;
         job.allows_children = self.starts_programs;
         job.env = self.env.to_vec();
+        job.env.push(seeds::random_variable(self.seed, "scripts"));
         self.sandbox.launcher(&job)
     }
 }

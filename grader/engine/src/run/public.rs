@@ -355,6 +355,12 @@ impl Testing<'_> {
         seed.to_string().into()
     }
 
+    /// Returns the variable that fixes the draws of `rand` in the process of `check`.
+    fn random_variable_of(&self, check: &CheckId) -> (OsString, OsString) {
+        let exercise = &self.context.package.exercise.id;
+        super::seeds::random_variable(self.options.seed, &format!("{exercise} {check}"))
+    }
+
     /// Returns the environment variables of `test`, which runs in `folder`: the variables that
     /// cargo would set, and the settings of the harness and of the testing crates proptest and
     /// insta. A later variable replaces an earlier variable of the same name.
@@ -362,6 +368,7 @@ impl Testing<'_> {
         let suite = &self.context.package.suite;
         let mut env = Vec::new();
 
+        env.push(self.random_variable_of(&test.id));
         env.push(("PROPTEST_RNG_SEED".into(), self.seed_of(&test.id)));
         // proptest would save a failing input and replay it in later tests. Turning that off also
         // stops proptest from reading saved inputs, so it stays on if the course provides some.

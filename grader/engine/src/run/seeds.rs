@@ -1,9 +1,12 @@
 //! Derives the seeds that a submission's process gets from the seed of the grading.
 //!
 //! A submission can print its environment, so it must get nothing from which the private seed or
-//! the inputs of another check follow. Hidden checks need no derived seed: their inputs are the
-//! output of a stream cipher whose key stays in the judge.
+//! the inputs of another check follow. The inputs of hidden checks need no derived seed: they are
+//! the output of a stream cipher whose key stays in the judge.
 
+use std::ffi::OsString;
+
+use moulinette_compile::child_limits::RANDOM_SEED_VARIABLE;
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 /// Returns the seed of one test or case, which is a one-way function of the grading's `seed`.
@@ -11,17 +14,26 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 /// The public seed 0 gives 0 for every check, so that `PROPTEST_RNG_SEED=0 cargo test` repeats the
 /// inputs of a student's own grading.
 pub(super) fn for_check(seed: u64, exercise: &ExerciseId, check: &CheckId) -> u64 {
-    let hash = |seed: u64| {
-        let digest = blake3::hash(format!("{seed} {exercise} {check}").as_bytes());
-        let first_bytes = digest
-            .as_bytes()
-            .first_chunk()
-            .expect("a digest has 32 bytes");
-        u64::from_le_bytes(*first_bytes)
-    };
+    let name = format!("{exercise} {check}");
 
     // The XOR with `hash(0)` maps seed 0 to 0 without a special case.
-    hash(seed) ^ hash(0)
+    hash(seed, &name) ^ hash(0, &name)
+}
+
+/// Returns the environment variable that fixes the draws of `rand` in the process of `name`, which
+/// is a check or a kind of runner. Each name gets other draws, also under the public seed.
+pub(super) fn random_variable(seed: u64, name: &str) -> (OsString, OsString) {
+    let value = hash(seed, &format!("random {name}"));
+    (RANDOM_SEED_VARIABLE.into(), value.to_string().into())
+}
+
+fn hash(seed: u64, name: &str) -> u64 {
+    let digest = blake3::hash(format!("{seed} {name}").as_bytes());
+    let first_bytes = digest
+        .as_bytes()
+        .first_chunk()
+        .expect("a digest has 32 bytes");
+    u64::from_le_bytes(*first_bytes)
 }
 
 #[cfg(test)]

@@ -54,15 +54,14 @@ pub(crate) struct Process {
 
 impl Process {
     /// Starts a runner, the sandboxed program that contains the submission, in a new process group.
-    /// `mode` is appended to the command line of `launcher`, and selects the runner's task:
-    /// `scripts`, `trace` or `work`. `full_timeouts` are the time limits before any reduction after
-    /// a hang.
+    /// `task` is appended to the command line of `launcher`; see [`runner::run`]. `full_timeouts`
+    /// are the time limits before any reduction after a hang.
     ///
     /// The first message to the runner holds a nonce, a random number that the runner's replies
     /// must repeat.
     pub(crate) fn start(
         launcher: &Launcher,
-        mode: &str,
+        task: &[&str],
         full_timeouts: Timeouts,
     ) -> Result<Self, StartError> {
         let folder = launcher.track_disk_use();
@@ -73,7 +72,7 @@ impl Process {
             .ok_or(StartError::EmptyLauncher)?;
         let mut child = Command::new(program)
             .args(arguments)
-            .arg(mode)
+            .args(task)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

@@ -3,6 +3,7 @@
 //! Scripts are sent in batches, and each is normally answered as a whole. If the process crashes or
 //! hangs, the script is repeated with a reply after every step, to find the step at fault.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::time::Duration;
 
 use runner::Protocol;
@@ -49,6 +50,8 @@ pub struct Remote<L: Protocol> {
     /// The sequence number of the next script.
     next_script: u64,
     starts: u32,
+    /// Together with `starts`, this selects the random numbers that a runner gets.
+    stream: u64,
     /// The number of terminations that did not recur when their script was repeated.
     tolerated: u32,
     /// The number of scripts that have used all their repetitions after stalls.
@@ -100,6 +103,7 @@ impl<L: Protocol> Remote<L> {
             initial_script: 0,
             next_script: 0,
             starts: 0,
+            stream: 0,
             tolerated: 0,
             stalled_scripts: 0,
             unreproduced: Vec::new(),
@@ -114,9 +118,12 @@ impl<L: Protocol> Remote<L> {
     }
 
     /// Ends the runner, and forgets all earlier scripts. The next check then meets no statics,
-    /// threads, leaked memory or files of another check. `check_timeouts` belong to the next check.
-    pub(crate) fn reset(&mut self, check_timeouts: Option<Timeouts>) {
+    /// threads, leaked memory or files of another check. `check` and `check_timeouts` belong to the
+    /// next check.
+    pub(crate) fn reset(&mut self, check: &str, check_timeouts: Option<Timeouts>) {
         *self = Self {
+            // A submission can print its arguments, so it does not get the name itself.
+            stream: BuildHasherDefault::<DefaultHasher>::new().hash_one(check),
             check_timeouts,
             output: self.output.as_ref().map(|_| Vec::new()),
             ..Self::new(self.launcher.clone(), self.timeouts, self.reference.take())
@@ -188,7 +195,9 @@ impl<L: Protocol> Remote<L> {
             Some(ref mut process) => Ok(process),
             None => {
                 self.starts += 1;
-                let mut process = Process::start(&self.launcher, "scripts", self.timeouts)?;
+                let stream = format!("{:x}-{}", self.stream, self.starts);
+                let task = ["scripts", &stream];
+                let mut process = Process::start(&self.launcher, &task, self.timeouts)?;
                 if self.output.is_some() {
                     process.capture_output();
                 }

@@ -22,7 +22,7 @@ pub(super) fn run<L: Protocol>(
     timeouts: Timeouts,
     script: &[L::Step],
 ) -> Option<Traced<L>> {
-    let mut process = Process::start(launcher, "trace", timeouts).ok()?;
+    let mut process = Process::start(launcher, &["trace"], timeouts).ok()?;
     process.send(&Batch {
         first: 0,
         stepwise: true,

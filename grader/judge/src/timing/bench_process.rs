@@ -199,7 +199,7 @@ impl BenchProcess {
     fn request(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
-            None => Process::start(&self.launcher, "work", self.timeouts)?,
+            None => Process::start(&self.launcher, &["work"], self.timeouts)?,
         };
 
         // Wait for the process to start before reading its clocks, so that startup is not counted.

@@ -453,7 +453,7 @@ fn main() -> ExitCode {
             .collect();
         return judge::main(&all, || Box::new(Reference::default()));
     }
-    if let [_, mode, fault, kind] = std::env::args().collect::<Vec<_>>().as_slice()
+    if let [_, mode, fault, kind, ..] = std::env::args().collect::<Vec<_>>().as_slice()
         && mode == "stand-in"
     {
         let done = match kind.as_str() {

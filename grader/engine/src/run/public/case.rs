@@ -150,12 +150,13 @@ impl Testing<'_> {
         job.allows_children = exercise.starts_programs();
         limit_output(&mut job, case);
 
-        // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
-        // order of its hash maps.
+        // The program gets the exercise's variables from `[cargo]`, and the seeds that fix the
+        // order of its hash maps and its random numbers.
         job.env.extend(suite.cargo.variables(&folder));
         job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
         job.env
             .push((child_limits::SEED_VARIABLE.into(), self.seed_of(id)));
+        job.env.push(self.random_variable_of(id));
         job.env.extend_from_slice(&self.options.env);
 
         // The program of a case has no harness that could send a token back.
