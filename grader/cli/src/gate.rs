@@ -1,6 +1,6 @@
 //! The options that make `grade` exit with status 1: thresholds, critical checks and a baseline.
 
-use std::io::{self, Read};
+use std::io;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -11,6 +11,7 @@ use super::{CliError, Common, Exit};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::suite::COMPILES;
+use moulinette_host::input;
 use moulinette_model::gate::{GateOutcome, GateResult};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::percentage::Percentage;
@@ -71,11 +72,8 @@ enum BaselineError {
 }
 
 fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
-    let mut opened = fs_err::File::open(&path)?;
-    let mut bytes = Vec::new();
-    opened.read_to_end(&mut bytes)?;
-
-    let file = FileId::from(opened.metadata()?);
+    let bytes = input::read(&path, input::SCORECARD_MIB)?;
+    let file = FileId::from(fs_err::metadata(&path)?);
     let card: Box<Scorecard> = serde_json::from_slice(&bytes)?;
     if card.mark.is_none() {
         return Err(BaselineError::NoMark);

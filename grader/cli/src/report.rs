@@ -8,6 +8,7 @@ use clap::{Args, ValueEnum};
 use super::destination::{Destination, Readers};
 use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
+use moulinette_host::input;
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_report::classroom50::Submission;
@@ -342,7 +343,7 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
             super::last_card::find(common)?
         }
     };
-    let bytes = match fs_err::read(&path) {
+    let bytes = match input::read(&path, input::SCORECARD_MIB) {
         Ok(bytes) => bytes,
         Err(error) if given.is_none() && error.kind() == io::ErrorKind::NotFound => {
             return Err(CliError::Usage(format!(
