@@ -39,7 +39,7 @@ pub struct CohortArgs {
     /// The class directory to create or add to; finished work in it is not repeated
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
-    /// A CSV file with identities, teams, submission times and extensions [default: the last one
+    /// A CSV file or a workbook with identities, teams, submission times and extensions [default: the last one
     /// given]
     #[arg(long, value_name = "FILE")]
     roster: Option<PathBuf>,

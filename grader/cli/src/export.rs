@@ -11,6 +11,7 @@ use moulinette_cohort::Row;
 use moulinette_cohort::export::{
     self, FEEDBACK, Filled, GRADEBOOK, Gradebook, Report, Review, WORKSHEET, Withheld, Worksheet,
 };
+use moulinette_host::input;
 use moulinette_report as report;
 
 #[derive(Debug, Default, Args)]
@@ -94,7 +95,7 @@ fn read<T, E: std::fmt::Display>(
         return Ok(None);
     };
 
-    let bytes = fs_err::read(path).map_err(CliError::usage)?;
+    let bytes = input::read(path, input::SHEET_MIB).map_err(CliError::usage)?;
     match parse(&bytes) {
         Ok(sheet) => Ok(Some(sheet)),
         Err(problem) => Err(CliError::Usage(format!(

@@ -1,25 +1,79 @@
-//! CSV tables as instructors and LMSs write them.
+//! Tables of students, as instructors, spreadsheets and LMSs save them.
 
 use std::io;
 
+use unicode_normalization::UnicodeNormalization;
+
+mod delimited;
+mod formats;
+mod workbook;
+
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
-/// The reason why a file is no CSV table, with its remedy.
+/// The number of rows, not counting empty ones, among which the headings are looked for.
+const MAX_TITLE_ROWS: usize = 50;
+
+/// The reason why a file is no table, with its remedy.
 #[derive(Debug, thiserror::Error)]
 pub enum SheetError {
-    #[error("it is not UTF-8 text; save it as \"CSV UTF-8\"")]
-    NotUtf8,
+    #[error("it is neither a workbook nor text; save it as `.xlsx`, `.ods` or \"CSV UTF-8\"")]
+    NotText,
+    #[error(
+        "cannot read it as a workbook ({0}); save it as `.xlsx`, `.ods` or CSV, without a password"
+    )]
+    Workbook(#[from] calamine::Error),
+    #[error(
+        "the sheets `{}` each list students; put all students on one sheet, and hide or delete the \
+         others",
+        names.join("`, `")
+    )]
+    SeveralSheets { names: Vec<String> },
     #[error("it is empty; it needs a line of headings")]
     Empty,
     #[error(
         "line {line}: more cells than headings; put quotes around cells that contain the separator"
     )]
     ExtraCells { line: u64 },
+    #[error("line {line}: a quote is not closed; end the cell with `\"`, or remove the quote")]
+    UnclosedQuote { line: u64 },
     #[error(transparent)]
     Csv(#[from] csv::Error),
 }
 
-/// A CSV table whose lines are all as long as its header.
+/// Returns the number of known headings among some cells, or 0 if the cells cannot be the headings
+/// of the table.
+pub(crate) type CountHeadings = fn(&[String]) -> usize;
+
+/// A row of a file that has some text.
+struct Row {
+    /// The number of the row's first line in the file, from 1.
+    number: u64,
+    cells: Vec<String>,
+}
+
+impl Row {
+    /// Returns a row with composed accents, or `None` if all `cells` are blank.
+    fn new(number: u64, cells: impl Iterator<Item = impl AsRef<str>>) -> Option<Self> {
+        let cells = Vec::from_iter(cells.map(|cell| String::from_iter(cell.as_ref().nfc())));
+        let has_text = cells.iter().any(|cell| !cell.trim().is_empty());
+        has_text.then_some(Self { number, cells })
+    }
+}
+
+/// Returns the index of the first of `rows` that has the most known headings, and their number.
+/// Without any known heading, that is the first row.
+fn find_headings(rows: &[Row], count_headings: CountHeadings) -> (usize, usize) {
+    let mut best = (0, 0);
+    for (index, row) in rows.iter().enumerate().take(MAX_TITLE_ROWS) {
+        let count = count_headings(&row.cells);
+        if count > best.1 {
+            best = (index, count);
+        }
+    }
+    best
+}
+
+/// A table whose lines are all as long as its header.
 #[derive(Debug, Clone)]
 pub(crate) struct Sheet {
     pub(crate) header: Vec<String>,
@@ -27,47 +81,57 @@ pub(crate) struct Sheet {
     /// For each of `lines`, its line number in the file, from 1.
     pub(crate) line_numbers: Vec<u64>,
     pub(crate) delimiter: u8,
+    /// Whether a copy starts with a byte order mark, which Excel needs to read UTF-8.
     has_bom: bool,
 }
 
 impl Sheet {
-    /// Parses a CSV table from UTF-8 text whose cells are separated by commas, semicolons or tabs.
-    /// A short line is padded with empty cells. Fails if a line has text beyond the last heading.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
-        let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
-        let delimiter = detect_delimiter(text);
-        // The reader's line numbers are off by one after `\r\n`.
-        let text = text.replace("\r\n", "\n");
-        let mut records = csv::ReaderBuilder::new()
-            .delimiter(delimiter)
-            .has_headers(false)
-            .flexible(true)
-            .from_reader(text.as_bytes())
-            .into_records();
+    /// Parses a workbook, or text whose cells are separated by commas, semicolons or tabs.
+    ///
+    /// The table starts at the row for which `count_headings` is highest. Titles above that row,
+    /// empty rows and repeated headings are left out, and a short line is padded with empty cells.
+    pub(crate) fn parse(bytes: &[u8], count_headings: CountHeadings) -> Result<Self, SheetError> {
+        if workbook::is_workbook(bytes) {
+            let rows = workbook::read_rows(bytes, count_headings)?;
+            return Self::from_rows(rows, count_headings);
+        }
 
-        let first_record = records.next().ok_or(SheetError::Empty)?;
-        let header = first_record?;
+        let text = delimited::decode(bytes)?;
+        let delimiter = delimited::find_delimiter(&text, count_headings);
+        let rows = delimited::read_rows(&text, delimiter)?;
+
+        let is_plain_utf8 = bytes == text.as_bytes();
+        Ok(Self {
+            delimiter,
+            has_bom: !is_plain_utf8,
+            ..Self::from_rows(rows, count_headings)?
+        })
+    }
+
+    /// Fails if there are no `rows`, or if a row has text beyond the last heading.
+    fn from_rows(rows: Vec<Row>, count_headings: CountHeadings) -> Result<Self, SheetError> {
+        let (title_rows, _) = find_headings(&rows, count_headings);
+        let mut rows = rows.into_iter().skip(title_rows);
+
         let mut sheet = Self {
-            header: header.iter().map(str::to_owned).collect(),
+            header: rows.next().ok_or(SheetError::Empty)?.cells,
             lines: Vec::new(),
             line_numbers: Vec::new(),
-            delimiter,
-            has_bom: text.starts_with(BYTE_ORDER_MARK),
+            delimiter: b',',
+            has_bom: true,
         };
 
-        for record in records {
-            let record = record?;
-            let line_number = record.position().map_or(0, csv::Position::line);
-
-            let extra_text: String = record.iter().skip(header.len()).collect();
-            if !extra_text.trim().is_empty() {
-                return Err(SheetError::ExtraCells { line: line_number });
+        for Row { number, mut cells } in rows {
+            let mut extra_cells = cells.iter().skip(sheet.header.len());
+            if extra_cells.any(|cell| !cell.trim().is_empty()) {
+                return Err(SheetError::ExtraCells { line: number });
             }
 
-            let mut line: Vec<String> = record.iter().map(str::to_owned).collect();
-            line.resize(header.len(), String::new());
-            sheet.lines.push(line);
-            sheet.line_numbers.push(line_number);
+            cells.resize(sheet.header.len(), String::new());
+            if cells != sheet.header {
+                sheet.lines.push(cells);
+                sheet.line_numbers.push(number);
+            }
         }
         Ok(sheet)
     }
@@ -104,7 +168,18 @@ impl Sheet {
         }
     }
 
-    /// Returns the table as CSV, with the delimiter and the byte order mark of the original file.
+    /// Keeps a spreadsheet from running a cell as a formula, since students choose their own names.
+    /// Numbers stay as they are, and so does the dash that Moodle writes for "never".
+    pub(crate) fn escape_formulas(&mut self) {
+        let cells = self.lines.iter_mut().flatten();
+        for cell in self.header.iter_mut().chain(cells) {
+            if cell != "-" && number(cell).is_none() {
+                *cell = escape_cell(cell);
+            }
+        }
+    }
+
+    /// Returns the table as CSV in UTF-8, with the delimiter of the original file.
     pub(crate) fn render(&self) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         if self.has_bom {
@@ -120,15 +195,6 @@ impl Sheet {
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     }
-}
-
-/// Returns the first comma, semicolon or tab in the line of headings, or else a comma.
-fn detect_delimiter(text: &str) -> u8 {
-    let headings = text.lines().next().unwrap_or_default();
-    headings
-        .bytes()
-        .find(|byte| b",;\t".contains(byte))
-        .unwrap_or(b',')
 }
 
 fn pick_cells(line: &[String], columns: &[usize]) -> Vec<String> {

@@ -7,7 +7,7 @@ use super::recipients::{self, Recipients, Table};
 use super::refusal::Refusal;
 use super::{Filled, Withheld};
 use crate::disk::sheet::{self, Sheet, SheetError, is_one_of};
-use crate::uploads::roster::{RosterError, canvas_assignment};
+use crate::uploads::roster::{RosterError, canvas_assignment, count_headings, find_canvas_id};
 use crate::{CohortError, Row};
 use moulinette_model::points::Points;
 
@@ -57,7 +57,7 @@ impl Gradebook {
     /// Reads a gradebook that Canvas has exported. `assignment` is the title or the ID of the
     /// assignment to fill in, and is needed only if the gradebook has several assignments.
     pub fn parse(bytes: &[u8], assignment: Option<&str>) -> Result<Self, GradebookError> {
-        let mut sheet = Sheet::parse(bytes)?;
+        let mut sheet = Sheet::parse(bytes, count_headings)?;
         // The columns that identify a student end with `Section`. The assignments follow.
         let section_column = last_identity_column(&sheet).ok_or(GradebookError::MissingColumn)?;
         let grade_column =
@@ -158,11 +158,9 @@ impl Gradebook {
     }
 }
 
-/// Returns the index of `Section`, if the headings run `Student`, `ID`, ..., `Section`.
+/// Returns the index of `Section`, if the headings start with the names and `ID`.
 fn last_identity_column(sheet: &Sheet) -> Option<usize> {
-    if sheet.column(&["Student"]) != Some(0) || sheet.column(&["ID"]) != Some(1) {
-        return None;
-    }
+    find_canvas_id(&sheet.header)?;
     sheet.column(&["Section"])
 }
 

@@ -11,7 +11,7 @@ use super::refusal::Refusal;
 use super::{Filled, Withheld};
 use crate::disk::sheet::{self, Sheet, SheetError};
 use crate::uploads::matching::spellings;
-use crate::uploads::roster::{Line, RosterError};
+use crate::uploads::roster::{Line, RosterError, count_headings};
 use crate::uploads::worksheet_wording::{
     EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
     WORKFLOW,
@@ -81,7 +81,7 @@ struct Entered {
 impl Worksheet {
     /// Reads a downloaded worksheet.
     pub fn parse(bytes: &[u8]) -> Result<Self, WorksheetError> {
-        let sheet = Sheet::parse(bytes)?;
+        let sheet = Sheet::parse(bytes, count_headings)?;
         require_column(&sheet, IDENTIFIER)?;
         require_column(&sheet, GRADED_AT)?;
         let grade_column = require_column(&sheet, GRADE)?;

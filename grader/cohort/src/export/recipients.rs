@@ -14,12 +14,12 @@ use super::refusal::{
     Refusal, describe_foreign_grade, describe_lack_of_mark, describe_leftover_grade,
 };
 use super::{Dispute, Filled, Withheld};
-use crate::disk::sheet::{self, Sheet};
+use crate::disk::sheet::Sheet;
 use crate::disk::{ledger, time};
 use crate::uploads::matching::{self, NoCertainLine};
 use crate::uploads::roster::{self, Line, RosterError};
 use crate::uploads::worksheet_wording::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
-use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId, escape_cell};
+use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::points::Points;
@@ -499,7 +499,7 @@ impl Recipients<'_> {
         }
         warnings.extend(self.warnings);
 
-        escape_formulas(&mut sheet);
+        sheet.escape_formulas();
         Ok(Filled {
             csv: sheet.render()?,
             grades,
@@ -508,16 +508,6 @@ impl Recipients<'_> {
             warnings,
             advice: Vec::new(),
         })
-    }
-}
-
-/// Keeps a spreadsheet from running a cell as a formula, since students choose their own names.
-/// Numbers stay as they are, and so does the dash that Moodle writes for "never".
-fn escape_formulas(sheet: &mut Sheet) {
-    for cell in sheet.lines.iter_mut().flatten() {
-        if cell != "-" && sheet::number(cell).is_none() {
-            *cell = escape_cell(cell);
-        }
     }
 }
 

@@ -303,7 +303,7 @@ D;4;;S;9;12;90
 fn unusable_sheets_are_refused() {
     for (bytes, message) in [
         (&b""[..], "empty"),
-        (b"Derni\xe8re", "UTF-8"),
+        (b"\x89PNG\0", "neither a workbook nor text"),
         (b"Student,ID", "`Identifier` or `Identifiant`"),
         (b"a,b\n1,2,3", "line 2"),
         (

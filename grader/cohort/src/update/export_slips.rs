@@ -8,6 +8,7 @@ use crate::disk::sheet::{self, Sheet};
 use crate::disk::storage;
 use crate::export::Review;
 use crate::outputs::GRADES;
+use crate::uploads::roster::count_headings;
 use crate::{CohortError, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::points::Points;
@@ -46,7 +47,7 @@ impl Update {
         if Ledger::read(dir).is_unedited(GRADES, &storage::digest(&bytes)) {
             return Ok(None);
         }
-        let Ok(grades) = Sheet::parse(&bytes) else {
+        let Ok(grades) = Sheet::parse(&bytes, count_headings) else {
             return Ok(None);
         };
 

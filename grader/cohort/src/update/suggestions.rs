@@ -7,6 +7,7 @@ use super::Update;
 use crate::disk::ledger::write_export;
 use crate::uploads::roster::suggestions;
 use crate::{Concern, RosterFiles};
+use moulinette_host::input;
 
 const FILE: &str = "suggested-roster.csv";
 
@@ -34,7 +35,7 @@ impl Update {
             return Ok(None);
         }
 
-        let roster = fs_err::read(roster_path)?;
+        let roster = input::read(roster_path, input::SHEET_MIB)?;
         let filled = suggestions::fill(&roster, students)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
         let Some(sheet) = filled else {

@@ -1,5 +1,5 @@
-//! Parses a roster: a CSV file with our own columns, a Moodle worksheet, a Canvas gradebook or a
-//! Classroom 50 list.
+//! Parses a roster: a CSV file or a workbook with our own columns, or a list from Moodle, Canvas,
+//! ScoDoc or Classroom 50.
 
 use std::collections::BTreeSet;
 
@@ -18,15 +18,19 @@ use moulinette_model::rules::CourseRules;
 
 mod columns;
 mod deadlines;
+mod headings;
 mod near_misses;
 mod parsing;
+#[cfg(test)]
+mod saved_tests;
 pub(crate) mod suggestions;
 #[cfg(test)]
 mod tests;
+mod values;
 
-pub(crate) use columns::canvas_assignment;
 use columns::{Column, Columns};
 use deadlines::TOLERANCE;
+pub(crate) use headings::{canvas_assignment, count_headings, find_canvas_id};
 use parsing::LineError;
 pub(crate) use parsing::{list_day_first_dates, parse_lines};
 
@@ -49,6 +53,11 @@ pub enum RosterError {
         heading: String,
         known: &'static str,
     },
+    #[error(
+        "the column `{heading}` may hold due dates or submission times; write `échéance` for a \
+         personal due date, or `rendu le` for the time of submission"
+    )]
+    AmbiguousColumn { heading: String },
     #[error("line {number}: {problem}")]
     Line { number: u64, problem: LineError },
 }
@@ -168,12 +177,13 @@ impl Roster {
         !self.is_synced && self.lines.iter().any(|line| line.moodle.is_some())
     }
 
-    /// Parses the contents of a CSV file as a roster. Times without a UTC offset are in `zone`.
+    /// Parses the contents of a file as a roster. Times without a UTC offset are in `zone`.
     /// Fails if a line is invalid, or if the file lists nobody.
     pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
-        let sheet = Sheet::parse(bytes)?;
+        let sheet = Sheet::parse(bytes, count_headings)?;
         let columns = Columns::of(&sheet)?;
         near_misses::refuse(&sheet, &columns)?;
+        values::check(&sheet, &columns)?;
 
         let lines: Vec<Line> = parse_lines(&sheet, zone)?
             .into_iter()

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 
-use super::roster::{Roster, RosterError, list_day_first_dates, name_zone};
+use super::roster::{Roster, RosterError, count_headings, list_day_first_dates, name_zone};
 use crate::disk::sheet::Sheet;
 use crate::disk::storage;
 use crate::{CohortError, StudentId};
+use moulinette_host::input;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -110,7 +111,9 @@ impl RosterFiles<'_> {
         // `read` has reported any file that is invalid.
         let mut sheets = Vec::new();
         for path in [self.roster, self.worksheet].into_iter().flatten() {
-            sheets.push(Sheet::parse(&fs_err::read(path).ok()?).ok()?);
+            sheets.push(
+                Sheet::parse(&input::read(path, input::SHEET_MIB).ok()?, count_headings).ok()?,
+            );
         }
 
         let mut dates = Vec::new();
@@ -156,13 +159,13 @@ impl RosterFiles<'_> {
 
 /// Returns a digest of the contents of the roster at `path`.
 pub(crate) fn digest_file(path: &Path) -> Result<String, RosterFileError> {
-    let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
+    let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
     Ok(storage::digest(&bytes))
 }
 
-/// Reads a CSV file as a roster. Times without an offset are in `zone`.
+/// Reads a CSV file or a workbook as a roster. Times without an offset are in `zone`.
 fn read_file(path: &Path, zone: &TimeZone) -> Result<Roster, RosterFileError> {
-    let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
+    let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
     Roster::parse(&bytes, zone).map_err(|source| RosterFileError::Invalid {
         path: path.to_owned(),
         source,

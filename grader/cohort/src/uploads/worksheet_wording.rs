@@ -176,10 +176,12 @@ fn parse_extension(part: &str, zone: &TimeZone) -> Option<Timestamp> {
     time::parse(end.trim(), zone)
 }
 
-/// Returns the `2 days` in `2 days late`, or the `2 jours` in `en retard de 2 jours`.
+/// Returns the `2 days` in `2 days late`, or the `2 jours` in `en retard de 2 jours`. Older
+/// French versions write `2 jours en retard`.
 fn delay_in(words: &str) -> Option<&str> {
     words
         .strip_suffix(" late")
+        .or(words.strip_suffix(" en retard"))
         .or(words.strip_prefix("en retard de "))
 }
 

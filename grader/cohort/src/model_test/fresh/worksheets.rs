@@ -7,6 +7,7 @@ use super::runs::{Directory, Plan};
 use crate::disk::sheet::Sheet;
 use crate::export::{Review, WORKSHEET, Worksheet};
 use crate::model_test::Dice;
+use crate::uploads::roster::count_headings;
 use crate::{Concern, Update};
 
 const PLAN: Plan = Plan {
@@ -51,7 +52,9 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
     filled.history.save(&dir, WORKSHEET).unwrap();
     Export {
         mark: rows[0].mark.unwrap().number(),
-        grade: Sheet::parse(&filled.csv).unwrap().lines[0][1].parse().ok(),
+        grade: Sheet::parse(&filled.csv, count_headings).unwrap().lines[0][1]
+            .parse()
+            .ok(),
         is_by_teacher: rows[0]
             .attention
             .iter()

@@ -1,6 +1,7 @@
 //! Weighs how well one name in a download, or one student, fits one line of a roster.
 
 use super::candidate::{Candidate, Forms};
+use super::spellings::is_same_text;
 use crate::{Author, Platform, Student};
 
 mod folders;
@@ -95,10 +96,10 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
 
 /// Returns whether two texts are equal and not empty.
 fn known_and_equal(a: &str, b: &str) -> bool {
-    !a.is_empty() && a == b
+    !a.is_empty() && is_same_text(a, b)
 }
 
 /// Returns whether two texts contradict each other. An empty text contradicts nothing.
 fn known_and_different(a: &str, b: &str) -> bool {
-    !a.is_empty() && !b.is_empty() && a != b
+    !a.is_empty() && !b.is_empty() && !is_same_text(a, b)
 }

@@ -110,7 +110,11 @@ fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
     let mut named = UploadSet::new();
     for (index, upload) in uploads.iter().enumerate() {
         // The name may have been copied from `grades.csv`, where it is escaped.
-        if upload.name.trim() == name || escape_cell(&upload.name).trim() == name {
+        let spellings = [&upload.name, &escape_cell(&upload.name)];
+        if spellings
+            .iter()
+            .any(|it| super::spellings::is_same_text(it.trim(), name))
+        {
             named.insert(index);
         }
     }

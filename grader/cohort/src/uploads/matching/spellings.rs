@@ -1,5 +1,7 @@
 //! The ways in which platforms rewrite names, and the looser comparisons behind suggestions.
 
+use unicode_normalization::UnicodeNormalization;
+
 use crate::uploads::worksheet_wording;
 
 /// The words that people write in a `team` column to mean "no team", without case, accents and
@@ -13,6 +15,13 @@ const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba
 const NEGATIONS: &str = "no not without sans pas non aucun";
 const NEGATED: &str =
     "team group groupe partner pair applicable available assigned yet equipe binome objet encore";
+
+/// Returns whether two texts are equal, whether or not their accents are composed. macOS writes the
+/// `é` of a file's name as two characters.
+pub(crate) fn is_same_text(first: &str, second: &str) -> bool {
+    let may_have_accents = !first.is_ascii() && !second.is_ascii();
+    first == second || (may_have_accents && first.nfd().eq(second.nfd()))
+}
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.
 pub(crate) fn fold_spelling(name: &str) -> String {

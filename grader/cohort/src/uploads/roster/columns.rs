@@ -1,9 +1,12 @@
 //! Gives each heading of a roster its meaning.
 
 use super::RosterError;
+use super::headings::{
+    FRENCH, GROUP, OWN, find_canvas_id, is_french, lms_meaning, own_meaning, simplify,
+};
 use crate::Platform;
 use crate::attention::{Separator, join};
-use crate::disk::sheet::{Sheet, is_one_of, normalize};
+use crate::disk::sheet::{Sheet, normalize};
 use crate::uploads::worksheet_wording;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -22,8 +25,10 @@ pub(super) enum Column {
     SubmittedAt,
     ExtensionDays,
     Due,
-    /// A login or a student number.
+    /// A student number, or a login in an LMS's own file.
     OtherId,
+    /// A further login or code, by which uploads may be named. A roster may have several.
+    Alias,
     /// A GitHub username in a list of Classroom 50.
     Username,
     FirstName,
@@ -35,108 +40,21 @@ pub(super) enum Column {
     MoodleDue,
     /// An LMS's column that has no bearing on marks.
     Unused,
+    /// A column of due dates or of submission times.
+    Ambiguous,
     Unknown,
 }
 
-/// The headings that moulinette itself defines.
-const OWN: [(&str, Column); 9] = [
-    ("id", Column::Id),
-    ("name", Column::Name),
-    ("email", Column::Email),
-    ("lms_id", Column::LmsId),
-    ("team", Column::Team),
-    ("upload", Column::Upload),
-    ("submitted_at", Column::SubmittedAt),
-    ("extension_days", Column::ExtensionDays),
-    ("due", Column::Due),
-];
-
-/// The French headings of a roster. `groupe` is not among them: it usually names a tutorial group,
-/// whose members must not share their uploads.
-const FRENCH: [(&[&str], Column); 11] = [
-    (&["identifiant"], Column::Id),
-    (
-        &[
-            "matricule",
-            "numéro étudiant",
-            "numéro d'étudiant",
-            "n° étudiant",
-        ],
-        Column::OtherId,
-    ),
-    (&["nom", "nom de famille"], Column::LastName),
-    (&["prénom"], Column::FirstName),
-    (&["nom complet"], Column::Name),
-    (
-        &[
-            "courriel",
-            "adresse de courriel",
-            "adresse électronique",
-            "mél",
-        ],
-        Column::Email,
-    ),
-    (&["équipe", "binôme"], Column::Team),
-    (&["dépôt"], Column::Upload),
-    (
-        &[
-            "rendu le",
-            "remis le",
-            "déposé le",
-            "date de remise",
-            "date de rendu",
-            "date de dépôt",
-        ],
-        Column::SubmittedAt,
-    ),
-    (
-        &["prolongation", "jours de prolongation"],
-        Column::ExtensionDays,
-    ),
-    (&["échéance", "date limite"], Column::Due),
-];
-
-/// The headings of tutorial groups, which are read only beside a column of teams.
-const GROUP: [&str; 7] = [
-    "group",
-    "groupe",
-    "section",
-    "td",
-    "tp",
-    "groupe_de_td",
-    "groupe_de_tp",
-];
-
-const MOODLE: [(&[&str], Column); 15] = [
-    (worksheet_wording::IDENTIFIER, Column::LmsId),
-    (worksheet_wording::NAME, Column::Name),
-    (worksheet_wording::EMAIL, Column::Email),
-    (worksheet_wording::LOGIN, Column::OtherId),
-    (worksheet_wording::ID_NUMBER, Column::OtherId),
-    (worksheet_wording::GROUP, Column::Team),
-    (worksheet_wording::STATUS, Column::MoodleStatus),
-    (worksheet_wording::SUBMITTED_AT, Column::MoodleSubmittedAt),
-    (worksheet_wording::DUE, Column::MoodleDue),
-    (worksheet_wording::GRADE, Column::Unused),
-    (worksheet_wording::MAXIMUM, Column::Unused),
-    (worksheet_wording::WORKFLOW, Column::Unused),
-    (worksheet_wording::EDITABLE, Column::Unused),
-    (worksheet_wording::GRADED_AT, Column::Unused),
-    (worksheet_wording::OTHERS, Column::Unused),
-];
-
-/// The endings of the headings of Canvas's totals.
-const CANVAS_TOTALS: [&str; 9] = [
-    "current score",
-    "current points",
-    "current grade",
-    "final score",
-    "final points",
-    "final grade",
-    "override score",
-    "override grade",
-    "override status",
-];
+impl Column {
+    /// Returns whether a cell of this column alone can give a student an ID.
+    pub(super) fn identifies(self) -> bool {
+        use Column::{Alias, Email, FirstName, Id, LastName, LmsId, Name, OtherId, Username};
+        matches!(
+            self,
+            Id | Name | Email | LmsId | OtherId | Alias | Username | FirstName | LastName
+        )
+    }
+}
 
 /// The meanings of all columns of a roster.
 pub(super) struct Columns {
@@ -153,8 +71,7 @@ pub(super) struct Columns {
 
 impl Columns {
     /// Determines the meaning of each column from its heading. If the sheet comes from an LMS, that
-    /// platform's headings take precedence over moulinette's own, which are listed in `OWN` and
-    /// `FRENCH`.
+    /// platform's headings take precedence over moulinette's own.
     ///
     /// Fails if two of moulinette's own headings have one meaning, since either could be meant.
     pub(super) fn of(sheet: &Sheet) -> Result<Self, RosterError> {
@@ -168,7 +85,7 @@ impl Columns {
         let mut meanings = Vec::new();
         let mut own_columns: Vec<(&str, Column)> = Vec::new();
         for (index, heading) in headings.iter().enumerate() {
-            if let Some(column) = lms_meaning(platform, index, heading) {
+            if let Some(column) = lms_meaning(platform, &headings, index) {
                 meanings.push(column);
                 continue;
             }
@@ -177,7 +94,8 @@ impl Columns {
                 meanings.push(Column::Unknown);
                 continue;
             };
-            if let Some(&(earlier, _)) = own_columns.iter().find(|(_, it)| *it == column) {
+            let earlier = own_columns.iter().find(|(_, it)| *it == column);
+            if let Some(&(earlier, _)) = earlier.filter(|_| column != Column::Alias) {
                 return Err(describe_repetition(earlier, heading));
             }
             own_columns.push((heading, column));
@@ -198,7 +116,7 @@ impl Columns {
             headings: sheet.header.clone(),
             meanings,
             own: own_columns.into_iter().map(|(_, column)| column).collect(),
-            is_french: headings.iter().any(|it| french_meaning(it).is_some()),
+            is_french: headings.iter().any(|it| is_french(it)),
         })
     }
 
@@ -277,36 +195,6 @@ impl Columns {
     }
 }
 
-/// Returns each heading that an instructor may write, with its meaning.
-pub(super) fn list_own_headings() -> Vec<(&'static str, Column)> {
-    let mut headings = Vec::from(OWN);
-    for (titles, column) in FRENCH {
-        headings.extend(titles.iter().map(|title| (*title, column)));
-    }
-    headings
-}
-
-/// Returns a normalized heading without accents, and with underscores between its words.
-pub(super) fn simplify(heading: &str) -> String {
-    deunicode::deunicode(heading).replace([' ', '-'], "_")
-}
-
-fn own_meaning(heading: &str) -> Option<Column> {
-    let simplified = simplify(heading);
-    match OWN.iter().find(|(name, _)| *name == simplified) {
-        Some(&(_, column)) => Some(column),
-        None => french_meaning(heading),
-    }
-}
-
-fn french_meaning(heading: &str) -> Option<Column> {
-    let simplified = simplify(heading);
-    let (_, column) = FRENCH
-        .iter()
-        .find(|(titles, _)| titles.iter().any(|title| simplify(title) == simplified))?;
-    Some(*column)
-}
-
 fn describe_repetition(first: &str, second: &str) -> RosterError {
     if simplify(first) == simplify(second) {
         let heading = second.to_owned();
@@ -329,7 +217,7 @@ fn detect_platform(sheet: &Sheet, headings: &[String]) -> Platform {
         |first: &str, second: &str| headings.len() >= 2 && headings[..2] == [first, second];
     let has_column = |titles: &[&str]| sheet.column(titles).is_some();
 
-    if starts_with("student", "id") {
+    if find_canvas_id(headings).is_some() {
         Platform::Canvas
     } else if is_moodle_worksheet(sheet) {
         Platform::Moodle
@@ -348,57 +236,9 @@ fn is_moodle_worksheet(sheet: &Sheet) -> bool {
     };
 
     // `Identifiant` also heads the IDs of an instructor's own roster.
-    let is_ambiguous = french_meaning(&normalize(&sheet.header[column])).is_some();
+    let is_ambiguous = is_french(&normalize(&sheet.header[column]));
     let mut identifiers = sheet.lines.iter().map(|line| line[column].trim());
     !is_ambiguous
         || identifiers.any(|it| it.starts_with("Participant"))
         || sheet.column(worksheet_wording::MAXIMUM).is_some()
-}
-
-/// Returns the meaning of the column at `index`, if `platform` writes such a column itself.
-fn lms_meaning(platform: Platform, index: usize, heading: &str) -> Option<Column> {
-    match platform {
-        Platform::Canvas => canvas_meaning(index, heading),
-        Platform::Moodle => moodle_meaning(heading),
-        Platform::Classroom50 => classroom50_meaning(heading),
-        Platform::Folders | Platform::Gradescope => None,
-    }
-}
-
-fn moodle_meaning(heading: &str) -> Option<Column> {
-    let (_, column) = MOODLE
-        .iter()
-        .find(|(titles, _)| is_one_of(heading, titles))?;
-    Some(*column)
-}
-
-/// Returns the meaning of a heading in Classroom 50's `roster.csv` or `scores.csv`.
-fn classroom50_meaning(heading: &str) -> Option<Column> {
-    match heading {
-        "username" => Some(Column::Username),
-        "first_name" => Some(Column::FirstName),
-        "last_name" => Some(Column::LastName),
-        "role" => Some(Column::Role),
-        "github_id" | "score" | "max_score" | "datetime" | "submission_tag" | "submitted_by"
-        | "review_url" | "late" | "override" | "section" => Some(Column::Unused),
-        _ => None,
-    }
-}
-
-fn canvas_meaning(index: usize, heading: &str) -> Option<Column> {
-    let is_total = CANVAS_TOTALS.iter().any(|ending| heading.ends_with(ending));
-    match (index, heading) {
-        (0, _) => Some(Column::Name),
-        (1, _) => Some(Column::LmsId),
-        (_, "sis user id" | "sis login id") => Some(Column::OtherId),
-        (_, "integration id" | "root account" | "section") => Some(Column::Unused),
-        _ if is_total || canvas_assignment(heading).is_some() => Some(Column::Unused),
-        _ => None,
-    }
-}
-
-/// Splits the heading of a Canvas assignment, `Title (123)`, into its title and its ID.
-pub(crate) fn canvas_assignment(heading: &str) -> Option<(&str, &str)> {
-    let (title, id) = heading.strip_suffix(')')?.rsplit_once(" (")?;
-    id.parse::<u64>().is_ok().then_some((title, id))
 }

@@ -4,7 +4,8 @@
 use jiff::tz::TimeZone;
 
 use super::RosterError;
-use super::columns::{Column, Columns, is_blank, list_own_headings, simplify};
+use super::columns::{Column, Columns, is_blank};
+use super::headings::{list_own_headings, simplify};
 use crate::Platform;
 use crate::disk::sheet::{Sheet, normalize};
 use crate::disk::time;
@@ -53,7 +54,7 @@ pub(super) fn refuse(sheet: &Sheet, columns: &Columns) -> Result<(), RosterError
 fn guess_from_heading(heading: &str) -> Vec<(&'static str, Column)> {
     let simplified = simplify(&normalize(heading));
     let mut guesses = list_own_headings();
-    guesses.retain(|(known, _)| is_misspelling(&simplified, &simplify(known)));
+    guesses.retain(|(known, _)| is_misspelling(&simplified, &simplify(&normalize(known))));
 
     let words = format!("_{simplified}").replace(|it: char| !it.is_alphanumeric(), "_");
     for (keyword, known, column) in KEYWORDS {

@@ -1,4 +1,4 @@
-//! Turns the lines of a roster's CSV table into students.
+//! Turns the lines of a roster's table into students.
 
 use std::collections::BTreeSet;
 
@@ -44,11 +44,28 @@ pub enum LineError {
     AmbiguousDate { heading: String, text: String },
     #[error("invalid number of days `{text}` in the column `{heading}`; write it like `3`")]
     ExtensionDays { heading: String, text: String },
+    #[error(
+        "a spreadsheet has rounded the ID `{text}` in the column `{heading}`; format the column as \
+         text, and enter the IDs again"
+    )]
+    RoundedId { heading: String, text: String },
+    #[error("`{text}` in the column `{heading}` is no address; correct the cell or the heading")]
+    NoAddress { heading: String, text: String },
+    #[error(
+        "`{text}` in the column `{heading}` is a date, but that column names uploads; write \
+         `rendu le` or `submitted_at` above times of submission"
+    )]
+    DateAsUpload { heading: String, text: String },
+    #[error(
+        "`{text}` looks like a title or a total, and not like a student; remove the line, or fill \
+         in the student's other cells"
+    )]
+    Title { text: String },
     #[error(transparent)]
     Status(#[from] UnreadableStatus),
 }
 
-/// Returns the students in `sheet`, the CSV table of a roster, each with the index of their line in
+/// Returns the students in `sheet`, the table of a roster, each with the index of their line in
 /// the table. Times without a UTC offset are in `zone`.
 ///
 /// Fails if a line is invalid, or if two students have the same ID apart from case.
@@ -125,7 +142,7 @@ impl Cells<'_> {
     fn describe_a_student(&self) -> bool {
         // Canvas has extra heading lines, such as "Points Possible". They have no user ID.
         let is_heading =
-            self.columns.platform == Platform::Canvas && self.values[1].trim().is_empty();
+            self.columns.platform == Platform::Canvas && self.text(Column::LmsId).is_empty();
         let role = self.text(Column::Role).to_lowercase();
         let is_staff = STAFF_ROLES.contains(&role.as_str());
         let is_empty = self.values.iter().all(|cell| is_blank(cell));
@@ -158,7 +175,9 @@ impl Cells<'_> {
             email: self.text(Column::Email).to_owned(),
             lms_id: self.lms_number().to_owned(),
             lms_platform: self.columns.platform,
-            identifiers: [self.all_texts(Column::Id), self.all_texts(Column::OtherId)].concat(),
+            identifiers: [Column::Id, Column::OtherId, Column::Alias]
+                .map(|column| self.all_texts(column))
+                .concat(),
             on_roster: true,
             team: self.text(Column::Team).to_owned(),
             extension_days: self.extension_days()?,
@@ -193,6 +212,7 @@ impl Cells<'_> {
             self.lms_number(),
             student_number,
             self.text(Column::Email),
+            self.text(Column::Alias),
             &name,
         ];
         match by_preference.into_iter().find(|text| !text.is_empty()) {

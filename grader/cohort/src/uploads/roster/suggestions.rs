@@ -5,17 +5,17 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 
 use super::columns::{Column, Columns};
-use super::{RosterError, parse_lines};
+use super::{RosterError, count_headings, parse_lines};
 use crate::disk::sheet::Sheet;
 use crate::{Student, StudentId, escape_cell};
 
-/// Returns a copy of `roster`, the contents of a CSV file, with suggested uploads in its column
-/// `upload`. The column is added if need be.
+/// Returns a copy of `roster`, the contents of a file, with suggested uploads in its column
+/// `upload`. The column is added if need be, and formulas become text.
 ///
 /// The `suggestion` of each of `students` names the uploads that are probably theirs, but did not
 /// match with certainty. Returns `None` if no student of the roster has a suggestion.
 pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, RosterError> {
-    let mut sheet = Sheet::parse(roster)?;
+    let mut sheet = Sheet::parse(roster, count_headings)?;
 
     // Only the IDs of the lines are used, so the time zone does not matter.
     let lines = parse_lines(&sheet, &TimeZone::UTC)?;
@@ -34,14 +34,11 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
         if let Some(student) = students_by_id.get(&line.student.id)
             && !student.suggestion.is_empty()
         {
-            let names: Vec<String> = student
-                .suggestion
-                .iter()
-                .map(|name| escape_cell(name))
-                .collect();
+            let names = Vec::from_iter(student.suggestion.iter().map(|name| escape_cell(name)));
             sheet.lines[index][upload_column] = names.join(" | ");
             is_changed = true;
         }
     }
+    sheet.escape_formulas();
     Ok(is_changed.then_some(sheet))
 }

@@ -287,7 +287,7 @@ fn unknown_columns_are_named_in_every_layout() {
 
 #[test]
 fn french_headings_name_the_columns_and_put_the_day_first() {
-    let text = "Identifiant;NOM;Prenom;Équipe;Date de remise;Échéance;Prolongation\n\
+    let text = "Identifiant;NOM;Prenom;Équipe;Date de dépôt;Échéance;Prolongation\n\
                 zoe;Exemple;Zoé;rouge;05/03/2027 18:00;06/03/27 18:00;2";
 
     let roster = read(Some(text), None, None, None);
@@ -411,7 +411,7 @@ fn a_near_miss_of_a_heading_is_refused() {
         ("handed in", "2027-01-02 12:00", "submitted_at"),
         ("Due date", "", "due"),
         ("tema", "red", "team"),
-        ("e-mail", "", "email"),
+        ("emails", "", "email"),
     ] {
         let error = parse(heading, cell).unwrap_err();
         assert!(

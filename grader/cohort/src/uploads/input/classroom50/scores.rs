@@ -5,6 +5,7 @@ use jiff::Timestamp;
 use crate::Author;
 use crate::disk::sheet::{Sheet, SheetError};
 use crate::disk::time;
+use crate::uploads::roster::count_headings;
 
 /// The least number of digits in an abbreviated commit ID.
 const MIN_COMMIT_DIGITS: usize = 7;
@@ -41,7 +42,7 @@ impl Score {
 /// Parses the `text` of Classroom 50's `scores.csv`. Returns a `Score` for each line, which is one
 /// submission of one student, in the order of the file.
 pub(super) fn parse(text: &str) -> Result<Vec<Score>, ScoresError> {
-    let sheet = Sheet::parse(text.as_bytes())?;
+    let sheet = Sheet::parse(text.as_bytes(), count_headings)?;
 
     let mut scores = Vec::new();
     for (line, &line_number) in sheet.lines.iter().zip(&sheet.line_numbers) {
