@@ -77,8 +77,21 @@ impl Role {
     fn words(self) -> &'static [&'static str] {
         match self {
             Self::Starter => &[
-                "starter", "start", "template", "skeleton", "stub", "handout", "exercise",
+                "starter",
+                "start",
+                "template",
+                "skeleton",
+                "stub",
+                "handout",
+                "exercise",
                 "problem",
+                "starters",
+                "templates",
+                "skeletons",
+                "stubs",
+                "handouts",
+                "exercises",
+                "problems",
             ],
             Self::Solution => &[
                 "ref",
