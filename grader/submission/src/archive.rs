@@ -1,4 +1,4 @@
-//! Extracts untrusted `.zip`, `.tar.gz` and `.tar` archives within limits.
+//! Extracts untrusted `.zip`, `.7z`, `.tar`, `.tar.gz` and `.tar.xz` archives within limits.
 //!
 //! Only regular files and their parent directories are created, so no entry can redirect a later
 //! one out of the destination. Declared sizes, owners and permissions are not trusted.
@@ -10,53 +10,29 @@ use std::path::{Component, Path, PathBuf};
 
 use flate2::bufread::MultiGzDecoder;
 use fs_err::{self as fs, File};
+use lzma_rust2::XzReader;
 
 use super::is_host_fault;
 use moulinette_model::clutter;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
+mod budget;
+mod format;
+mod seven_zip;
+
+pub use budget::{Budget, Limit};
+use format::Format;
+pub use format::{is_archive, starts_like_archive, strip_archive_extension};
+
 /// The maximum number of components in the path of an archive entry.
 const MAX_PATH_DEPTH: usize = 32;
 /// Maximum size of the headers of one tar entry, which are held in memory.
 const MAX_HEADER_BYTES: u64 = 1 << 20;
+/// The memory that a decompressor may ask for, in KiB. `xz -9` needs 65 MiB.
+const MAX_MEMORY_KIB: u32 = 300 << 10;
 /// Maximum length of the reason in [`ArchiveError::Damaged`], in characters.
 const MAX_REASON_CHARS: usize = 100;
-
-/// The extensions of archives. `.tar.gz` comes before `.gz`, so that the longer extension is found
-/// first.
-const EXTENSIONS: [&str; 19] = [
-    ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
-    ".txz", ".tbz", ".tbz2", ".tzst", ".xz", ".bz2", ".zst", ".zipx", ".bundle",
-];
-
-/// The remaining size limits for extracting archives. All archives of one upload, nested or not,
-/// share these limits.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Budget {
-    /// The number of files and directories that may still be created.
-    pub files: u64,
-    /// The number of bytes that may still be written.
-    pub written_bytes: u64,
-    /// The number of archive entries that may still be examined, including skipped entries such as
-    /// the contents of `target/`.
-    pub entries: u64,
-    /// The number of bytes that may still be read. The archive files count, and so does the
-    /// decompressed stream of a tar archive.
-    pub read_bytes: u64,
-}
-
-impl Default for Budget {
-    /// Returns the size limits for one student's upload.
-    fn default() -> Self {
-        Self {
-            files: 20_000,
-            written_bytes: 256 << 20,
-            entries: 200_000,
-            read_bytes: 1 << 30,
-        }
-    }
-}
 
 /// A failure to extract an archive. Only [`ArchiveError::Host`] is not the uploader's fault.
 #[derive(Debug, thiserror::Error)]
@@ -64,12 +40,20 @@ pub enum ArchiveError {
     /// The content is in no supported format.
     #[error("{}", self.describe())]
     Unsupported,
+    /// The content is in a known format that is not supported, such as `rar`.
+    #[error("{}", self.describe())]
+    OtherFormat(&'static str),
     /// The archive is truncated, corrupt or encrypted.
     #[error("{}", self.describe())]
     Damaged(String),
     /// The archive exceeds a size limit of the [`Budget`].
     #[error("{}", self.describe())]
-    TooLarge,
+    TooLarge {
+        /// The limit that was exceeded.
+        limit: Limit,
+        /// The file that has used the most of that limit, or at which it was exceeded.
+        file: String,
+    },
     /// The archive could not be read, or the destination could not be written.
     #[error(transparent)]
     Host(#[from] io::Error),
@@ -81,7 +65,8 @@ impl ArchiveError {
         match self {
             Self::Unsupported => msg!("archive-unsupported"),
             Self::Damaged(reason) => msg!("archive-damaged", reason = reason.as_str()),
-            Self::TooLarge => msg!("archive-too-large"),
+            Self::OtherFormat(format) => msg!("archive-other-format", format = *format),
+            Self::TooLarge { limit, file } => limit.describe_excess(file),
             Self::Host(error) => Message::from(error.to_string()),
         }
     }
@@ -94,36 +79,6 @@ pub enum Selection {
     Work,
     /// The entries of `.git` folders, and no others.
     History,
-}
-
-/// Returns whether the file at `path` is a supported archive that has no extension, or whose
-/// extension is not the end of its name, as in `work.zip (1)`.
-pub fn is_misnamed_archive(path: &Path) -> bool {
-    let extension = path.extension().unwrap_or_default().to_string_lossy();
-    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let is_suspect = !extension.starts_with(char::is_alphabetic)
-        || extension.contains(' ')
-        || strip_archive_extension(&stem).is_some();
-
-    let has_known_format = |file| {
-        let mut reader = BufReader::new(file);
-        reader
-            .fill_buf()
-            .is_ok_and(|start| Format::detect(start).is_some())
-    };
-    is_suspect && File::open(path).is_ok_and(has_known_format)
-}
-
-/// Returns `name` without its archive extension, or `None` if it has none.
-///
-/// Common unsupported formats, such as `.rar`, count too, so that such archives are reported
-/// instead of overlooked.
-pub fn strip_archive_extension(name: &str) -> Option<&str> {
-    let lowercase = name.to_ascii_lowercase();
-    let extension = EXTENSIONS
-        .iter()
-        .find(|extension| lowercase.ends_with(*extension))?;
-    Some(&name[..name.len() - extension.len()])
 }
 
 /// Extracts `archive` into the empty directory `destination`, detecting the format by content.
@@ -153,15 +108,24 @@ pub fn extract_selection(
     // Use a plain `std` file, whose errors keep their OS error codes. These codes tell a fault of
     // the host from a damaged archive.
     let (file, _) = File::open(archive)?.into_parts();
-    deduct_from_limit(&mut budget.read_bytes, file.metadata()?.len())?;
+    let name = Path::new(archive.file_name().unwrap_or_default());
+    budget.spend(Limit::ReadBytes, file.metadata()?.len(), name)?;
 
     let mut reader = BufReader::new(file);
     let mut extractor = Extractor::new(destination, selection, budget);
     match Format::detect(reader.fill_buf()?) {
-        Some(Format::TarGz) => extractor.extract_tar(MultiGzDecoder::new(reader))?,
+        Some(Format::TarGz) => extractor.extract_tar(&mut MultiGzDecoder::new(reader))?,
+        Some(Format::TarXz) => {
+            let allows_several_streams = true;
+            let mut stream =
+                XzReader::new_mem_limit(reader, allows_several_streams, MAX_MEMORY_KIB);
+            extractor.extract_tar(&mut stream)?;
+        }
+        Some(Format::Tar) => extractor.extract_tar(&mut reader)?,
         Some(Format::Zip) => extractor.extract_zip(reader)?,
-        Some(Format::Tar) => extractor.extract_tar(reader)?,
-        None => return Err(ArchiveError::Unsupported),
+        Some(Format::SevenZip) => extractor.extract_seven_zip(reader)?,
+        Some(Format::Other(format)) => return Err(ArchiveError::OtherFormat(format)),
+        Some(Format::Document) | None => return Err(ArchiveError::Unsupported),
     }
 
     Ok(extractor.rejected)
@@ -179,32 +143,13 @@ pub fn extract_entries(
 ) -> Result<usize, ArchiveError> {
     let mut extractor = Extractor::new(destination, selection, budget);
     for (index, name) in entries {
-        deduct_from_limit(&mut extractor.budget.entries, 1)?;
+        extractor.budget.spend(Limit::Entries, 1, &name)?;
         let mut entry = archive.by_index(index).map_err(damaged)?;
         if !entry.is_dir() {
             extractor.write(&name, entry.is_file(), &mut entry)?;
         }
     }
     Ok(extractor.rejected)
-}
-
-/// A supported format of archives.
-enum Format {
-    TarGz,
-    Zip,
-    Tar,
-}
-
-impl Format {
-    /// Recognises a format by the magic number in the `start` of a file.
-    fn detect(start: &[u8]) -> Option<Self> {
-        match start {
-            [0x1f, 0x8b, ..] => Some(Self::TarGz),
-            [b'P', b'K', 3 | 5 | 7, ..] => Some(Self::Zip),
-            _ if start.get(257..262) == Some(b"ustar") => Some(Self::Tar),
-            _ => None,
-        }
-    }
 }
 
 /// Writes the files of one archive, and counts them against the upload's size limits.
@@ -214,6 +159,8 @@ struct Extractor<'a> {
     budget: &'a mut Budget,
     /// The number of archive entries that were not written because of their type or their path.
     rejected: usize,
+    /// The size and the name of the largest file so far.
+    largest: (u64, PathBuf),
 }
 
 impl<'a> Extractor<'a> {
@@ -223,19 +170,19 @@ impl<'a> Extractor<'a> {
             selection,
             budget,
             rejected: 0,
+            largest: (0, PathBuf::new()),
         }
     }
 
     fn extract_zip(&mut self, reader: impl Read + Seek) -> Result<(), ArchiveError> {
         let mut archive = zip::ZipArchive::new(reader).map_err(damaged)?;
-        deduct_from_limit(&mut self.budget.entries, archive.len() as u64)?;
 
         for index in 0..archive.len() {
             let mut entry = archive.by_index(index).map_err(damaged)?;
+            let name = PathBuf::from(zip_entry_name(entry.name().ok(), entry.name_raw()));
+            self.budget.spend(Limit::Entries, 1, &name)?;
             if !entry.is_dir() {
-                // Some Windows tools separate components with backslashes.
-                let name = entry.name().map_err(damaged)?.replace('\\', "/");
-                self.write(Path::new(&name), entry.is_file(), &mut entry)?;
+                self.write(&name, entry.is_file(), &mut entry)?;
             }
         }
         Ok(())
@@ -246,7 +193,7 @@ impl<'a> Extractor<'a> {
     ///
     /// The tar reader may take only as many bytes as `allowance` holds: [`MAX_HEADER_BYTES`] while
     /// it reads the headers of an entry, then the declared size while it reads the content.
-    fn extract_tar(&mut self, reader: impl Read) -> Result<(), ArchiveError> {
+    fn extract_tar(&mut self, reader: &mut dyn Read) -> Result<(), ArchiveError> {
         let allowance = Cell::new(MAX_HEADER_BYTES);
         let mut archive = tar::Archive::new(Limited {
             reader,
@@ -256,16 +203,16 @@ impl<'a> Extractor<'a> {
         for entry in archive.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
             let header_bytes = MAX_HEADER_BYTES - allowance.get();
-            deduct_from_limit(&mut self.budget.entries, 1)?;
-            deduct_from_limit(&mut self.budget.read_bytes, header_bytes)?;
-            deduct_from_limit(&mut self.budget.read_bytes, entry.size())?;
+            let name = entry.path().map_err(damaged)?.into_owned();
+            self.budget.spend(Limit::Entries, 1, &name)?;
+            self.budget.spend(Limit::ReadBytes, header_bytes, &name)?;
+            self.budget.spend(Limit::ReadBytes, entry.size(), &name)?;
 
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
 
             // A pax global header holds only metadata.
             if !kind.is_dir() && !kind.is_pax_global_extensions() {
-                let name = entry.path().map_err(damaged)?.into_owned();
                 self.write(&name, kind.is_file(), &mut entry)?;
             }
 
@@ -300,7 +247,7 @@ impl<'a> Extractor<'a> {
         &mut self,
         name: &Path,
         is_file: bool,
-        content: &mut impl Read,
+        content: &mut dyn Read,
     ) -> Result<(), ArchiveError> {
         let is_selected = match self.selection {
             Selection::Work => !is_generated(self.destination, name),
@@ -321,10 +268,10 @@ impl<'a> Extractor<'a> {
         // Subtract the file, and each folder that must be created for it, from the upload's limit
         // on files.
         let created = path.ancestors().take_while(|path| !path.exists()).count();
-        deduct_from_limit(&mut self.budget.files, created as u64)?;
+        self.budget.spend(Limit::Files, created as u64, name)?;
 
         match self.create_file(&path) {
-            Ok(file) => self.copy(content, file),
+            Ok(file) => self.copy(name, content, file),
             Err(error) if is_caused_by_name(&error) => {
                 self.rejected += 1;
                 Ok(())
@@ -339,20 +286,52 @@ impl<'a> Extractor<'a> {
         File::create(path)
     }
 
-    /// Writes the `content` of an archive entry to `file`, within the size limits. `io::copy` is
-    /// not used, because its error would not tell a damaged archive from a full disk.
-    fn copy(&mut self, content: &mut impl Read, mut file: File) -> Result<(), ArchiveError> {
+    /// Writes the `content` of the archive entry `name` to `file`, within the size limits.
+    /// `io::copy` is not used, because its error would not tell a damaged archive from a full disk.
+    fn copy(
+        &mut self,
+        name: &Path,
+        content: &mut dyn Read,
+        mut file: File,
+    ) -> Result<(), ArchiveError> {
         let mut buffer = [0; 16 << 10];
+        let mut size = 0;
         loop {
             let length = content.read(&mut buffer).map_err(damaged)?;
             if length == 0 {
                 return Ok(());
             }
 
-            deduct_from_limit(&mut self.budget.written_bytes, length as u64)?;
+            // A small file may exceed the limit that a large file has used up.
+            size += length as u64;
+            if size > self.largest.0 {
+                self.largest = (size, name.to_owned());
+            }
+            self.budget
+                .spend(Limit::WrittenBytes, length as u64, &self.largest.1)?;
             file.write_all(&buffer[..length])?;
         }
     }
+}
+
+/// Returns the name of a zip's entry with forward slashes, from its `decoded` name or else from its
+/// `raw` bytes. Some Windows tools separate components with backslashes.
+pub fn zip_entry_name(decoded: Option<impl AsRef<str>>, raw: &[u8]) -> String {
+    match decoded {
+        Some(name) => name.as_ref().replace('\\', "/"),
+        None => escape_name(raw).replace('\\', "/"),
+    }
+}
+
+/// Returns the bytes of a file's name as text, in which each byte that is not UTF-8 is written like
+/// `%E9`. Two such names thus stay apart.
+pub fn escape_name(bytes: &[u8]) -> String {
+    let mut text = String::new();
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|byte| format!("%{byte:02X}")));
+    }
+    text
 }
 
 /// Like [`io::Take`], but the limit can be changed while the tar reader owns the stream.
@@ -418,15 +397,6 @@ fn is_caused_by_name(error: &io::Error) -> bool {
         error.kind(),
         AlreadyExists | InvalidFilename | InvalidInput | IsADirectory | NotADirectory
     )
-}
-
-/// Subtracts `amount` from `remaining`, one of the size limits in a [`Budget`]. Fails if too little
-/// remains.
-fn deduct_from_limit(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
-    *remaining = remaining
-        .checked_sub(amount)
-        .ok_or(ArchiveError::TooLarge)?;
-    Ok(())
 }
 
 /// Converts an error of an archive reader into the error for a damaged archive. If the cause is a

@@ -3,18 +3,17 @@
 //! Problems with the submission's contents become findings and notes, never errors.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::env;
 use std::path::Path;
 
 use super::locate::{self, Folder, Layout};
 use super::sources::note;
-use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
+mod digest;
 mod file;
 mod gaps;
 mod misplaced;
@@ -22,10 +21,9 @@ mod other_files;
 mod partial;
 mod path_crates;
 mod read;
-mod single_file;
 mod versions;
 
-pub use super::locate::{LoadError, find_students, is_about_ungraded_work};
+pub use super::locate::{LoadError, find_students, is_about_ungraded_work, is_rust_file};
 pub use super::sources::Sources;
 pub use misplaced::is_untouched_starter;
 pub use other_files::{FileSet, OtherFiles};
@@ -87,11 +85,6 @@ impl Submission {
     }
 }
 
-/// Returns whether the submission at `path` is one Rust file.
-pub fn is_rust_file(path: &Path) -> bool {
-    path.is_file() && path.extension().is_some_and(|it| it == "rs")
-}
-
 /// Reads the submission at `path`: a folder or an archive with one or more exercises, or one Rust
 /// file. Such a file counts as a folder that has only that file.
 ///
@@ -108,13 +101,6 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    if is_rust_file(path) {
-        let scratch =
-            Workdir::create(&env::temp_dir()).map_err(|it| LoadError::Extract(it.into()))?;
-        let folder = single_file::copy_into_folder(path, scratch.path(), course, wanted)?;
-        return read(&folder, course, known, wanted, limits);
-    }
-
     // Find the folder of each exercise in the upload.
     let sought_exercises = locate::sought(course);
     let layout = locate::locate(path, &sought_exercises, known, wanted)?;
@@ -153,7 +139,7 @@ pub fn read(
 /// exercise, the folders that match the exercise best.
 ///
 /// The result is the crate in the best folder, or a partial upload if the files are no whole crate.
-/// An exercise with several equally good crates is malformed.
+/// An exercise with several equally good crates is malformed, unless they have the same sources.
 fn read_layout(
     layout: &Layout,
     course: &BTreeMap<ExerciseId, Exercise>,
@@ -168,12 +154,9 @@ fn read_layout(
     let mut notes = layout.notes.clone();
     let mut path_crates = BTreeSet::new();
     for (id, best_folders) in &layout.exercises {
-        let mut outcome = match best_folders.as_slice() {
-            [folder] => {
-                let outcome = read::exercise(&folder.path, &course[id], limits)?;
-                misplaced.annotate(outcome, folder, &course[id])
-            }
-            tied => LoadOutcome::Malformed(vec![report_tie(id, tied)]),
+        let mut outcome = match read_equal_copies(best_folders, &course[id], limits)? {
+            Some(outcome) => misplaced.annotate(outcome, &best_folders[0], &course[id]),
+            None => LoadOutcome::Malformed(vec![report_tie(id, best_folders)]),
         };
 
         // If the files are not a whole crate, the starter can complete them.
@@ -208,6 +191,23 @@ fn read_layout(
         is_empty: layout.is_empty,
         is_single_exercise: layout.is_single_exercise,
     })
+}
+
+/// Reads the crate of `exercise` that each of the `folders` holds. Returns `None` if several folders
+/// differ, or hold no crate.
+fn read_equal_copies(
+    folders: &[Folder],
+    exercise: &Exercise,
+    limits: &LoadLimits,
+) -> Result<Option<LoadOutcome>, LoadError> {
+    let first = read::exercise(&folders[0].path, exercise, limits)?;
+    for other in &folders[1..] {
+        let is_crate = matches!(first, LoadOutcome::Received(_));
+        if !is_crate || read::exercise(&other.path, exercise, limits)? != first {
+            return Ok(None);
+        }
+    }
+    Ok(Some(first))
 }
 
 /// Removes from `notes` each note that says which folder [`locate`] chose for the exercise `id`.

@@ -12,6 +12,7 @@
 //! A remaining tie is reported, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::path::Path;
 
 use super::archive;
@@ -85,8 +86,15 @@ pub fn find_students(
 ) -> Option<(ExerciseId, String)> {
     let course = sought(course);
     let layout = find(upload, &course, known, wanted, OpenArchives::Always).ok()?;
-    let (id, copies) = students::find(layout.with_code, &course)?;
+    let is_graded =
+        |id: &ExerciseId| course.contains_key(id) && (wanted.is_empty() || wanted.contains(id));
+    let (id, copies) = students::find(layout.with_code, &course, is_graded)?;
     Some((id, names(&copies)))
+}
+
+/// Returns whether the upload at `path` is one Rust file.
+pub fn is_rust_file(path: &Path) -> bool {
+    path.is_file() && path.extension().is_some_and(|it| it == "rs")
 }
 
 /// The condition for opening the archives inside an upload.
@@ -127,7 +135,7 @@ fn find(
 
     // The upload itself may be named after an exercise, as `ex03/` and `ex03.zip` are.
     let upload_exercise = exercise_of_upload(&path, course, &recognised);
-    let is_exercise_folder = upload_exercise.is_some() && path.is_dir();
+    let is_exercise_folder = upload_exercise.is_some() && (path.is_dir() || is_rust_file(&path));
 
     // List the folders, and assign them to exercises by their names. The course can set the name of
     // an exercise's folder, and that setting takes precedence.
@@ -138,6 +146,7 @@ fn find(
     // In a checkout of a whole course, other crates may resemble an exercise by name. Remove their
     // labels.
     checkout::release_other_packages(&mut search.folders, course);
+    label_by_lone_file(&mut search.folders, &recognised);
     // If only one exercise is wanted, code that no folder name identifies is taken to be that
     // exercise.
     if let [only_wanted] = wanted {
@@ -207,7 +216,8 @@ fn exercise_of_upload(
     }
 
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let stem = archive::strip_archive_extension(&name).unwrap_or(&name);
+    let stem = archive::strip_archive_extension(&name).or(name.strip_suffix(".rs"));
+    let stem = stem.unwrap_or(&name);
     let (id, quality) = identify::by_name(stem, recognised)?;
     (quality <= Match::Prefix).then_some(id)
 }
@@ -224,7 +234,9 @@ fn explore(
     open_archives: OpenArchives,
 ) -> Result<Search, LoadError> {
     let mut search = Search::new(recognised);
-    if root.path.is_file() {
+    if is_rust_file(&root.path) {
+        search.open_rust_file(root)?;
+    } else if root.path.is_file() {
         search.open(root)?;
     } else {
         search.walk(root)?;
@@ -282,6 +294,27 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
         if is_guess && found_by_setting.contains(&label.id) {
             folder.label = None;
         }
+    }
+}
+
+/// If the upload's only code is one Rust file that is named after one of the `recognised` exercises,
+/// labels the file's folder with that exercise.
+fn label_by_lone_file(folders: &mut [Folder], recognised: &[ExerciseId]) {
+    let mut with_code = folders.iter_mut().filter(|folder| folder.has_code());
+    let (Some(folder), None) = (with_code.next(), with_code.next()) else {
+        return;
+    };
+
+    let entries = fs::read_dir(&folder.path).into_iter().flatten().flatten();
+    let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+    let code = Vec::from_iter(names.filter(|name| name.ends_with(".rs") && !name.starts_with('.')));
+
+    let is_unknown = folder.label.is_none() && folder.contents == Contents::Partial;
+    if let ([name], true) = (&code[..], is_unknown)
+        && let Some((id, quality)) = identify::by_name(name.trim_end_matches(".rs"), recognised)
+        && quality <= Match::Prefix
+    {
+        folder.assign(id, Match::Inferred);
     }
 }
 

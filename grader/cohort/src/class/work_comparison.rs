@@ -1,7 +1,8 @@
 //! Reads the text files of an upload, and decides whether work has changed.
 //!
 //! Hand marks, comments and adjustments all follow the one rule in [`WorkComparer`]: the work on
-//! an exercise has changed if any of its text files has.
+//! an exercise has changed if any of its files has. A file that the class does not store is
+//! compared by its digest.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +24,8 @@ pub(crate) struct Files {
     pub(crate) graded: BTreeSet<String>,
     /// The paths of the files that the class does not keep, each with the reason.
     pub(crate) left_out: BTreeMap<String, String>,
+    /// The digests of the files that the class does not keep, by path.
+    digests: BTreeMap<String, String>,
     /// Whether the upload has files for the exercise, but the class has stored none of them.
     is_lost: bool,
 }
@@ -30,7 +33,7 @@ pub(crate) struct Files {
 /// The files of one version of an upload, by exercise.
 type FilesByExercise = BTreeMap<ExerciseId, Files>;
 
-/// Compares versions of uploads by their text files, and reads each version only once.
+/// Compares versions of uploads by their files, and reads each version only once.
 pub(crate) struct WorkComparer<'a> {
     class: &'a Class,
     /// The versions read so far. A version that the class does not have maps to `None`.
@@ -45,7 +48,7 @@ impl<'a> WorkComparer<'a> {
         }
     }
 
-    /// Returns whether any of the `judged` versions has the same text files for `exercise` as the
+    /// Returns whether any of the `judged` versions has the same files for `exercise` as the
     /// `current` version. The `judged` versions identify the uploads that a hand mark or an
     /// adjustment was given for. Without an `exercise`, all exercises of the class are compared.
     ///
@@ -74,11 +77,13 @@ impl<'a> WorkComparer<'a> {
             self.read(current)?;
 
             // Unknown files never count as the same.
-            let has_same_texts = |id: &ExerciseId| {
-                let judged_texts = self.texts(version, id);
-                judged_texts.is_some() && judged_texts == self.texts(current, id)
+            let has_same_files = |id: &ExerciseId| {
+                let both = self
+                    .known_files(version, id)
+                    .zip(self.known_files(current, id));
+                both.is_some_and(|(judged, current)| judged.is_same_work(current))
             };
-            if exercises.iter().all(has_same_texts) {
+            if exercises.iter().all(has_same_files) {
                 return Ok(true);
             }
         }
@@ -102,11 +107,11 @@ impl<'a> WorkComparer<'a> {
         Ok(())
     }
 
-    /// Returns the text files that this `version` of an upload has for `exercise`, or `None` if the
-    /// files are not known.
-    fn texts(&self, version: &str, exercise: &ExerciseId) -> Option<&Texts> {
+    /// Returns the files that this `version` of an upload has for `exercise`, or `None` if the files
+    /// are not known.
+    fn known_files(&self, version: &str, exercise: &ExerciseId) -> Option<&Files> {
         let files = self.files_by_version[version].as_ref()?.get(exercise)?;
-        (!files.is_lost).then_some(&files.texts)
+        (!files.is_lost).then_some(files)
     }
 }
 
@@ -121,6 +126,14 @@ impl Class {
         let other_files_key = self.find_other_files_key(version);
         let mut other_files = self.other_files(other_files_key)?;
         let lacks_other_files = other_files_key.is_empty() && sources_key != NO_UPLOAD;
+
+        // A version that was stored without digests gets them when its upload is read again.
+        let mut uploads = self.state.uploads.iter();
+        if let Some(upload) = uploads.find(|upload| upload.has_version(version))
+            && upload.other_files != other_files_key
+        {
+            other_files.complete_digests(self.other_files(&upload.other_files)?);
+        }
 
         let mut by_exercise = FilesByExercise::new();
         for id in self.exercises() {
@@ -176,10 +189,31 @@ impl Class {
 }
 
 impl Files {
+    /// Returns whether `other` has the same texts, and no other digest is known for any file.
+    fn is_same_work(&self, other: &Self) -> bool {
+        self.texts == other.texts && self.may_have_files_of(other) && other.may_have_files_of(self)
+    }
+
+    /// Returns whether each file that `other` has a digest of is here too, with that digest or with
+    /// none.
+    fn may_have_files_of(&self, other: &Self) -> bool {
+        other
+            .digests
+            .iter()
+            .all(|(path, digest)| match self.digests.get(path) {
+                Some(own_digest) => own_digest == digest,
+                None => self.left_out.contains_key(path) || self.left_out.contains_key("..."),
+            })
+    }
+
     /// Adds the files of `set`, with `prefix` before each path.
     fn add(&mut self, prefix: &str, set: &FileSet) {
         for (path, text) in &set.texts {
             self.texts.insert(format!("{prefix}{path}"), text.clone());
+        }
+        for (path, digest) in &set.digests {
+            self.digests
+                .insert(format!("{prefix}{path}"), digest.clone());
         }
         for (path, reason) in &set.left_out {
             self.left_out

@@ -24,6 +24,8 @@ mod entry_names;
 mod fingerprint;
 mod gradescope;
 #[cfg(test)]
+mod reading_tests;
+#[cfg(test)]
 mod tests;
 mod tree;
 
@@ -90,10 +92,13 @@ pub(crate) type Loaded = (Found, Result<Submission, UploadError>);
 pub(crate) enum UploadError {
     NoFiles,
     Damaged(String),
-    UnsupportedArchive,
-    TooLarge,
+    /// The archive is too large, or in a format that is not supported.
+    Closed(Message),
     Io(io::Error),
-    Read { path: PathBuf, source: io::Error },
+    Read {
+        path: PathBuf,
+        source: io::Error,
+    },
     Panicked,
 }
 
@@ -103,8 +108,7 @@ impl UploadError {
         match self {
             Self::NoFiles => msg!("remark-no-files"),
             Self::Damaged(reason) => msg!("remark-damaged-download", reason = reason.as_str()),
-            Self::UnsupportedArchive => msg!("remark-unsupported-archive"),
-            Self::TooLarge => msg!("remark-large-archive"),
+            Self::Closed(reason) => msg!("remark-closed-archive", reason = reason.clone()),
             Self::Io(source) => msg!("remark-unreadable-upload", reason = source.to_string()),
             Self::Read { path, source } => msg!(
                 "remark-unreadable-file",
@@ -121,8 +125,7 @@ impl From<ArchiveError> for UploadError {
         match error {
             ArchiveError::Host(source) => Self::Io(source),
             ArchiveError::Damaged(reason) => Self::Damaged(reason),
-            ArchiveError::Unsupported => Self::UnsupportedArchive,
-            ArchiveError::TooLarge => Self::TooLarge,
+            other => Self::Closed(other.describe()),
         }
     }
 }
@@ -191,7 +194,7 @@ impl Input {
 
         // A snapshot is the set of files that a Canvas upload had at one time. Each snapshot may
         // hold several copies of the work, each of which becomes an attempt.
-        for mut snapshot in attempts::snapshots(found) {
+        for mut snapshot in attempts::snapshots(found, |name| self.mentions(found, name)) {
             match self.read_versions(&mut snapshot, exercises, known) {
                 Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
                 // A full disk stops the run, so that it does not hide the marks of uploads graded
@@ -205,6 +208,17 @@ impl Input {
         let ids: Vec<ExerciseId> = exercises.keys().cloned().collect();
         attempts::number(&mut loaded, &ids);
         Ok(loaded)
+    }
+
+    /// Returns whether a Rust file of the upload `found` has `name` in its text.
+    fn mentions(&self, found: &Found, name: &str) -> bool {
+        let mut code = found.parts.iter().filter(|part| part.file.ends_with(".rs"));
+        code.any(|part| {
+            let start = self
+                .tree
+                .read_start(&part.entry, LoadLimits::default().file_bytes);
+            String::from_utf8_lossy(&start).contains(name)
+        })
     }
 
     /// Extracts the files of the upload `found`, and reads each copy of the work that they hold,

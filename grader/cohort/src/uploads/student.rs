@@ -237,6 +237,10 @@ pub struct Upload {
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) other_texts: OtherTexts,
+    /// The same for the files that the class does not store, such as a PDF. An empty map agrees with
+    /// any files.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) unstored_files: OtherTexts,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
@@ -301,10 +305,12 @@ impl Upload {
         self.key == key || earlier_versions.any(|it| work::split_version(it).0 == key)
     }
 
-    /// Returns whether `other` has the same graded sources and the same other text files, in each
+    /// Returns whether `other` has the same graded sources and the same other files, in each
     /// exercise that both uploads were read for.
     pub(crate) fn has_same_files(&self, other: &Self) -> bool {
-        self.has_same_sources(other) && work::agree(&self.other_texts, &other.other_texts)
+        self.has_same_sources(other)
+            && work::agree(&self.other_texts, &other.other_texts)
+            && work::agree(&self.unstored_files, &other.unstored_files)
     }
 
     fn has_same_sources(&self, other: &Self) -> bool {

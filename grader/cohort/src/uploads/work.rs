@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use crate::disk::storage;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
+use moulinette_submission::load::{FileSet, LoadOutcome, OtherFiles, Submission};
 
 /// The placeholder that stands for the version (the digests of the files) of a student who has no
 /// upload.
@@ -52,15 +52,26 @@ pub(crate) fn digest_sources(submission: &Submission, exercises: &[ExerciseId]) 
 
 /// Returns the digests of the text files in `other_files`, which were read for `exercises`.
 pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    let no_texts = BTreeMap::new();
+    digest_by_exercise(other_files, exercises, |files| &files.texts)
+}
+
+/// Like [`digest_other_texts`], for the files that are not stored, such as a PDF.
+pub(crate) fn digest_unstored(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
+    digest_by_exercise(other_files, exercises, |files| &files.digests)
+}
+
+fn digest_by_exercise(
+    other_files: &OtherFiles,
+    exercises: &[ExerciseId],
+    contents_of: fn(&FileSet) -> &BTreeMap<String, String>,
+) -> OtherTexts {
+    let no_files = FileSet::default();
 
     let mut digests = OtherTexts::new();
     for id in exercises {
-        let own_texts = match other_files.exercises.get(id) {
-            Some(files) => &files.texts,
-            None => &no_texts,
-        };
-        let bytes = serde_json::to_vec(&(own_texts, &other_files.outside.texts));
+        let own_files = other_files.exercises.get(id).unwrap_or(&no_files);
+        let bytes =
+            serde_json::to_vec(&(contents_of(own_files), contents_of(&other_files.outside)));
         let digest = storage::digest(&bytes.expect("all keys are strings"));
         digests.insert(id.clone(), digest);
     }
@@ -68,11 +79,13 @@ pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[Exercise
 }
 
 /// Returns whether two uploads that were read for `exercises` have the same graded sources and the
-/// same other text files.
+/// same other files.
 pub(crate) fn is_same(first: &Submission, second: &Submission, exercises: &[ExerciseId]) -> bool {
     let other_texts = |it: &Submission| digest_other_texts(&it.other_files, exercises);
+    let unstored = |it: &Submission| digest_unstored(&it.other_files, exercises);
     digest_sources(first, exercises) == digest_sources(second, exercises)
         && other_texts(first) == other_texts(second)
+        && unstored(first) == unstored(second)
 }
 
 /// Returns whether two uploads agree in each exercise that both were read for. `first` and `second`

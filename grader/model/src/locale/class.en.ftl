@@ -133,8 +133,7 @@ remark-several-attempts = the upload has several attempts, oldest first: { $text
 remark-no-attempt = `{ $name }` is not an attempt, and the mark is for other work: { $text }
 remark-no-files = the download has no files for this upload; look at it in the LMS
 remark-damaged-download = this part of the download is damaged ({ $reason }); download it again
-remark-unsupported-archive = cannot extract the upload: its contents are not a .zip, .tar.gz or .tar archive, whatever its name says; submit one of these, or a folder
-remark-large-archive = cannot extract the upload: it is too large or has too many files; submit the source code only, without `target/`
+remark-closed-archive = cannot extract the upload: { $reason }
 remark-unreadable-upload = cannot read the upload: { $reason }
 remark-unreadable-file = cannot read `{ $path }`: { $reason }; no mark is given, so check the disk and the permissions, and try again
 

@@ -133,8 +133,7 @@ remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus a
 remark-no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
 remark-no-files = le téléchargement ne contient aucun fichier pour ce dépôt ; consultez-le sur la plateforme
 remark-damaged-download = cette partie du téléchargement est endommagée ({ $reason }) ; téléchargez-la de nouveau
-remark-unsupported-archive = impossible d'extraire le dépôt : quel que soit son nom, ce n'est pas une archive .zip, .tar.gz ou .tar ; rendez une telle archive, ou un dossier
-remark-large-archive = impossible d'extraire le dépôt : il est trop gros ou contient trop de fichiers ; ne rendez que le code source, sans `target/`
+remark-closed-archive = impossible d'extraire le dépôt : { $reason }
 remark-unreadable-upload = impossible de lire le dépôt : { $reason }
 remark-unreadable-file = impossible de lire `{ $path }` : { $reason } ; aucune note n'est donnée ; vérifiez le disque et les droits, puis réessayez
 

@@ -66,9 +66,16 @@ impl<'a> Search<'a> {
             ancestors.any(|outer| other_packages.contains(outer))
         };
 
+        // The subfolders of an exercise that was found by its `folder` setting have no label.
+        let is_in_exercise = |folder: &Folder| {
+            let mut exercises = layout.exercises.values().flatten();
+            exercises.any(|it| it.depth > 0 && Path::new(&folder.name).starts_with(&it.name))
+        };
+
         let (package_folders, plain_folders): (Vec<&Folder>, Vec<&Folder>) = layout
             .unassigned
             .iter()
+            .filter(|folder| !is_in_exercise(folder))
             .partition(|folder| is_in_other_package(folder));
         let read_folders = |folders: Vec<&Folder>| -> Files {
             folders
@@ -126,8 +133,9 @@ impl<'a> Search<'a> {
             }
 
             // Find the graded file that the candidate resembles.
-            let original = if archive::strip_archive_extension(&path).is_some() {
-                self.find_original_in_archive(&folder.path.join(&path), &graded_texts, entry)
+            let on_disk = folder.path.join(&path);
+            let original = if text.is_empty() && !path.starts_with("../") {
+                self.find_original_in_archive(&on_disk, &graded_texts, entry)
             } else {
                 find_original(&path, &text, &graded_texts, entry)
             };
@@ -373,7 +381,7 @@ fn read_loose_files(
     limits: &LoadLimits,
 ) -> impl Iterator<Item = (String, String)> {
     read_files(&folder.path, 1, None, limits)
-        .filter(|(name, _)| archive::strip_archive_extension(name).is_none())
+        .filter(|(_, text)| !text.is_empty())
         .map(|(name, text)| {
             let path = Path::new(&folder.name).join(name);
             (path.display().to_string(), text)
@@ -426,7 +434,7 @@ fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(S
     if !entry.file_type().is_file() || path.contains(char::is_control) {
         return None;
     }
-    if archive::strip_archive_extension(path).is_some() {
+    if archive::is_archive(entry.path()) {
         return Some((path.to_owned(), String::new()));
     }
 

@@ -6,8 +6,10 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use walkdir::{DirEntry, WalkDir};
 
+use super::digest::Digester;
 use super::file::{normalize_text, read_inside};
 use super::{LoadOutcome, Submission};
+use crate::archive::escape_name;
 use crate::locate::{Folder, Layout};
 use crate::sources::Sources;
 use moulinette_model::clutter;
@@ -19,6 +21,8 @@ const MAX_FILE_BYTES: u64 = 256 << 10;
 const MAX_TOTAL_BYTES: usize = 2 << 20;
 /// The maximum number of files in a [`FileSet`], including the files that are only named.
 const MAX_FILES: usize = 300;
+/// The path that stands for all files after the first [`MAX_FILES`].
+const FURTHER_FILES: &str = "...";
 
 /// The files of an upload besides its graded Rust sources. They affect no verdict.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +33,22 @@ pub struct OtherFiles {
     pub outside: FileSet,
 }
 
+impl OtherFiles {
+    /// Takes the digests that these files lack from a `later` reading of the same upload.
+    pub fn complete_digests(&mut self, mut later: Self) {
+        let complete = |files: &mut FileSet, later: FileSet| {
+            if files.digests.is_empty() {
+                files.digests = later.digests;
+            }
+        };
+
+        for (id, files) in &mut self.exercises {
+            complete(files, later.exercises.remove(id).unwrap_or_default());
+        }
+        complete(&mut self.outside, later.outside);
+    }
+}
+
 /// Text files, and the names of the files that were not read.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileSet {
@@ -36,6 +56,10 @@ pub struct FileSet {
     pub texts: BTreeMap<String, String>,
     /// For each file or folder that was not read, the reason. The path of a folder ends with `/`.
     pub left_out: BTreeMap<String, String>,
+    /// A digest of each file of `left_out` that is the student's work, such as a PDF. Files that
+    /// were stored before 5.2 have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub digests: BTreeMap<String, String>,
 }
 
 /// Reads the files of an upload that are not among the graded Rust sources of `submission`, so that
@@ -78,6 +102,7 @@ pub(super) fn read(layout: &Layout, submission: &Submission, later_entries: &[&s
     // list, since its contents were read.
     for folder in layout.unassigned.iter().chain(exercise_folders) {
         other.outside.left_out.remove(&folder.name);
+        other.outside.digests.remove(&folder.name);
     }
     other
 }
@@ -88,9 +113,9 @@ pub(super) fn top_entry(path: &str) -> &str {
     path.split('/').next().unwrap_or_default()
 }
 
-/// The text files that come with one copy of an exercise, besides its graded sources.
+/// The files that come with one copy of an exercise, besides its graded sources.
 pub(super) struct TextsOfCopy {
-    /// The texts in the folder of the copy, by path.
+    /// The texts and the digests of the files in the folder of the copy, by path.
     inside: BTreeMap<String, String>,
     /// The texts that belong to no exercise in the archive or folder around the copy, such as
     /// `hw.zip/ANSWER.md` for `hw.zip/ex00`. `None` if the copy is at the top of the upload.
@@ -116,8 +141,8 @@ impl TextsOfCopy {
         }
 
         Self {
-            inside: inside.texts,
-            beside: (folder.depth > 1).then_some(beside.texts),
+            inside: inside.into_contents(),
+            beside: (folder.depth > 1).then_some(beside.into_contents()),
         }
     }
 
@@ -130,11 +155,18 @@ impl TextsOfCopy {
 }
 
 impl FileSet {
+    /// Returns the text of each file, or else its digest.
+    fn into_contents(mut self) -> BTreeMap<String, String> {
+        self.texts.extend(self.digests);
+        self.texts
+    }
+
     /// Removes the files that are graded as the Rust files of `sources`.
     fn remove_graded(&mut self, sources: &Sources) {
         let is_graded = |path: &String| sources.files.contains_key(path);
         self.texts.retain(|path, _| !is_graded(path));
         self.left_out.retain(|path, _| !is_graded(path));
+        self.digests.retain(|path, _| !is_graded(path));
 
         // A file of a partial upload may be graded under another path, so compare the texts.
         if sources.is_partial() {
@@ -160,10 +192,14 @@ impl FileSet {
 
         let walk = WalkDir::new(&real_folder).min_depth(1).max_depth(depth);
         let mut entries = walk.sort_by_file_name().into_iter();
+        let mut digester = Digester::new(&real_folder);
         while let Some(entry) = entries.next() {
             if self.texts.len() + self.left_out.len() >= MAX_FILES {
                 let reason = format!("only {MAX_FILES} files are listed");
-                self.left_out.insert("...".to_owned(), reason);
+                self.left_out.insert(FURTHER_FILES.to_owned(), reason);
+
+                let digest = self.digests.entry(FURTHER_FILES.to_owned()).or_default();
+                *digest = digester.of_remaining(digest, entry.ok(), entries);
                 return;
             }
 
@@ -173,7 +209,12 @@ impl FileSet {
                 Err(error) => error.path().unwrap_or(&real_folder),
             };
             let relative = found.strip_prefix(&real_folder).unwrap_or(found);
-            let mut path = Path::new(prefix).join(relative).display().to_string();
+            let mut path = escape_name(
+                Path::new(prefix)
+                    .join(relative)
+                    .as_os_str()
+                    .as_encoded_bytes(),
+            );
 
             let text = match &entry {
                 Err(_) => Err("it cannot be read".to_owned()),
@@ -189,7 +230,12 @@ impl FileSet {
             };
             match text {
                 Ok(text) => self.texts.insert(path, text),
-                Err(reason) => self.left_out.insert(path, reason),
+                Err(reason) => {
+                    let digest = entry.ok().and_then(|entry| digester.of_file(&entry));
+                    self.digests
+                        .extend(digest.map(|digest| (path.clone(), digest)));
+                    self.left_out.insert(path, reason)
+                }
             };
         }
     }
@@ -213,7 +259,7 @@ impl FileSet {
 }
 
 /// Returns whether a file or folder below `root` is hidden, or was created by a tool.
-fn is_generated(root: &Path, entry: &DirEntry) -> bool {
+pub(super) fn is_generated(root: &Path, entry: &DirEntry) -> bool {
     clutter::is_hidden_or_generated(root, entry.path()) || entry.file_name() == "Cargo.lock"
 }
 
@@ -244,5 +290,38 @@ mod tests {
             Vec::from_iter(files.left_out.keys()),
             ["link", "long.txt", "plot.png", "target/"]
         );
+        assert_eq!(
+            Vec::from_iter(files.digests.keys()),
+            ["long.txt", "plot.png"]
+        );
+    }
+
+    #[test]
+    fn only_a_change_of_the_students_work_changes_the_digests() {
+        let dir = tempfile::tempdir().unwrap();
+        let digests_with = |name: &str, contents: &[u8]| {
+            fs::write(dir.path().join(name), contents).unwrap();
+            let mut files = FileSet::default();
+            files.add_folder(dir.path(), "", usize::MAX);
+            files.digests
+        };
+
+        let draft = digests_with("report.pdf", b"\0draft");
+        for name in [
+            ".report.pdf",
+            "report.pdf.bak",
+            "~$report.docx",
+            "Thumbs.db",
+            "liblab.rlib",
+        ] {
+            assert_eq!(digests_with(name, b"\0"), draft, "{name}");
+        }
+        assert_eq!(digests_with("main", b"\x7fELF\0"), draft);
+        assert_ne!(digests_with("report.pdf", b"\0final"), draft);
+
+        for number in 0..MAX_FILES {
+            fs::write(dir.path().join(format!("{number}.txt")), "").unwrap();
+        }
+        assert_ne!(digests_with("z.png", b"\0a"), digests_with("z.png", b"\0b"));
     }
 }

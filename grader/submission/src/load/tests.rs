@@ -82,6 +82,10 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
     let root = TempDir::new().expect("a directory");
     write(&root, "ex00_a/src/lib.rs", b"");
     write(&root, "ex00_b/src/lib.rs", b"");
+    let of_equal_copies = &read_all(&root).exercises[&id("ex00")];
+    assert!(matches!(of_equal_copies, LoadOutcome::Received(_)));
+
+    write(&root, "ex00_b/src/lib.rs", b"// Another version.");
     let submission = read_all(&root);
     let LoadOutcome::Malformed(findings) = &submission.exercises[&id("ex00")] else {
         panic!("ambiguous")

@@ -46,7 +46,7 @@ pub struct Version {
 ///
 /// The last submission has the latest copy of each exercise of `course`. Each earlier submission
 /// goes back one copy, for the exercises that have an older copy. Copies with the same sources and
-/// the same other text files count once.
+/// the same other files count once.
 ///
 /// `times` maps the name of each file or folder at the top of the upload to its time; larger is
 /// later. `known` lists further exercises that are not graded. Their folders are recognised only so

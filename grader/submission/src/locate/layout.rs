@@ -249,6 +249,11 @@ impl Layout {
 
     /// Adds the note for an upload without any of the `graded` exercises.
     pub(super) fn explain_emptiness(&mut self, graded: &[ExerciseId]) {
+        // The exercises may be in what could not be read, and advice on folders would mislead.
+        if self.others.is_empty() && self.notes.iter().any(is_about_ungraded_work) {
+            return;
+        }
+
         let example = graded.first().map_or("exNN", ExerciseId::as_str);
         let others: Vec<&str> = self.others.iter().map(ExerciseId::as_str).collect();
 

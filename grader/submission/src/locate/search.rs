@@ -166,7 +166,7 @@ impl Search {
 
         let mut children = Vec::new();
         for entry in entries {
-            let name = entry.file_name().to_string_lossy().into_owned();
+            let name = archive::escape_name(entry.file_name().as_encoded_bytes());
             if clutter::is_hidden_or_generated(&parent.path, &entry.path()) {
                 continue;
             }
@@ -175,11 +175,9 @@ impl Search {
             if !entry.file_type()?.is_file() {
                 self.label_by_name(&mut child, &name, holds_modules);
                 children.push(child);
-            } else if let Some(stem) = archive::strip_archive_extension(&name) {
+            } else if archive::is_archive(&child.path) {
+                let stem = archive::strip_archive_extension(&name).unwrap_or(&name);
                 self.label_by_name(&mut child, stem, holds_modules);
-                self.archives.push_back(child);
-            } else if archive::is_misnamed_archive(&child.path) {
-                self.label_by_name(&mut child, &name, holds_modules);
                 self.archives.push_back(child);
             }
         }
@@ -241,6 +239,17 @@ impl Search {
             archived: true,
             ..archive
         })
+    }
+
+    /// Searches an upload that is one Rust `file` as a folder that has only that file.
+    pub(super) fn open_rust_file(&mut self, file: Folder) -> Result<(), LoadError> {
+        let path = self.create_destination().map_err(LoadError::Extract)?;
+        let copy = path.join(file.path.file_name().unwrap_or_default());
+        fs::copy(&file.path, copy).map_err(|source| LoadError::Unreadable {
+            path: file.path.clone(),
+            source,
+        })?;
+        self.walk(Folder { path, ..file })
     }
 
     /// Creates an empty folder, private to this user, for the archive that is being opened.

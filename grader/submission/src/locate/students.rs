@@ -12,10 +12,12 @@ use crate::archive;
 use moulinette_model::ids::ExerciseId;
 
 /// Returns an exercise that several students have among the folders `with_code`, and its copies.
-/// `settings` has the `folder` setting of each exercise.
+/// `settings` has the `folder` setting of each exercise. Only an exercise that `is_graded` is
+/// returned.
 pub(super) fn find(
     with_code: Vec<Folder>,
     settings: &BTreeMap<ExerciseId, Option<String>>,
+    is_graded: impl Fn(&ExerciseId) -> bool,
 ) -> Option<(ExerciseId, Vec<Folder>)> {
     let mut exercises: BTreeMap<ExerciseId, Vec<Folder>> = BTreeMap::new();
     for folder in with_code {
@@ -38,7 +40,7 @@ pub(super) fn find(
         }
     }
 
-    for (id, copies) in &exercises {
+    for (id, copies) in exercises.iter().filter(|(id, _)| is_graded(id)) {
         let Some(parent) = parent_of_owners(copies) else {
             continue;
         };

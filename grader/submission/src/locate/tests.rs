@@ -276,7 +276,7 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
             },
         ] {
             assert!(
-                matches!(extract(budget), Err(ArchiveError::TooLarge)),
+                matches!(extract(budget), Err(ArchiveError::TooLarge { .. })),
                 "{budget:?}"
             );
         }
@@ -440,7 +440,7 @@ fn a_class_is_told_from_a_student_with_copies() {
         }
 
         let layout = locate_copies(&upload, &course, &[]).unwrap();
-        let found = students::find(layout.with_code, &course);
+        let found = students::find(layout.with_code, &course, |_| true);
         assert_eq!(found.is_some(), is_class, "{crates}");
     }
 }

@@ -11,11 +11,15 @@ use crate::uploads::work;
 use crate::{Attention, Concern, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
+use moulinette_submission::archive;
 use moulinette_submission::load::Versions;
 
 /// The difference in [`Found::sequence`] between one Canvas file ID and the next. The gap leaves
 /// room for several attempts within one file.
 const SEQUENCE_STEP: u64 = 100;
+
+/// The numbers of digits in the groups of a UUID, from the last group to the first.
+const UUID_GROUPS: [usize; 5] = [12, 4, 4, 4, 8];
 
 /// Splits a Canvas upload, which holds every file that a student ever handed in, into attempts.
 /// Each attempt is a snapshot of the files. One snapshot is taken just before a file is replaced by
@@ -25,7 +29,9 @@ const SEQUENCE_STEP: u64 = 100;
 /// For example, `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two snapshots, which both have
 /// `Cargo.toml`. Archives with different names stay in one snapshot, since their names do not tell
 /// whether one replaces the other.
-pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
+///
+/// `is_used` says whether the upload's code mentions the name of a file.
+pub(super) fn snapshots(upload: &Found, is_used: impl Fn(&str) -> bool) -> Vec<Found> {
     if upload.platform != Platform::Canvas || upload.parts.is_empty() {
         return vec![upload.clone()];
     }
@@ -39,7 +45,9 @@ pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     let mut since_last_snapshot: Vec<Part> = Vec::new();
     for mut part in oldest_first {
         // Canvas renames a second `lib.rs` to `lib-1.rs`. Undo that.
-        if let Some(name) = original_name(&part.file) {
+        if let Some(name) = original_name(&part.file)
+            && !has_own_number(&part, &name, upload, &is_used)
+        {
             part.file = name;
         }
 
@@ -80,17 +88,57 @@ fn sequence(parts: &[Part]) -> u64 {
     latest_file_id.unwrap_or(0).saturating_mul(SEQUENCE_STEP)
 }
 
-/// Returns `lib.rs` for `lib-1.rs`, or `None` if `file` is no numbered copy of a source file.
+/// Returns `lib.rs` for `lib-1.rs`, or `None` if `file` is an archive or has no such suffix.
 ///
-/// Canvas renames a user's second file of the same name, and no compiler would find it.
+/// Canvas appends `-1` to `-7` to the stem of a name that the user has used before, and then a UUID
+/// (`make_unique_filename` in `app/models/attachment.rb`). No compiler would find such a file.
 fn original_name(file: &str) -> Option<String> {
-    let (numbered_stem, extension) = file.rsplit_once('.')?;
-    let (stem, copy_number) = numbered_stem.rsplit_once('-')?;
-    let is_source = matches!(extension, "rs" | "toml");
-    if !is_source || copy_number.parse::<u16>().is_err() {
+    if archive::strip_archive_extension(file).is_some() {
         return None;
     }
-    Some(format!("{stem}.{extension}"))
+
+    let (mut stem, extensions) = file.split_at(file.find('.').unwrap_or(file.len()));
+    // A student may hand in the renamed file again.
+    while let Some(shorter) = strip_copy_suffix(stem) {
+        stem = shorter;
+    }
+
+    let name = format!("{stem}{extensions}");
+    (name != file).then_some(name)
+}
+
+fn strip_copy_suffix(stem: &str) -> Option<&str> {
+    // The groups of a UUID come last first.
+    let parts = Vec::from_iter(stem.rsplitn(UUID_GROUPS.len() + 1, '-'));
+    let is_group = |(part, length): (&&str, usize)| {
+        part.len() == length && part.bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
+    if parts.len() > UUID_GROUPS.len() && parts.iter().zip(UUID_GROUPS).all(is_group) {
+        return parts.last().copied();
+    }
+
+    let (shorter, number) = stem.rsplit_once('-')?;
+    number.parse::<u8>().is_ok().then_some(shorter)
+}
+
+/// Returns whether the number in the name of `part`, a file of `upload`, is the student's own, as in
+/// `figure-1.png` beside `figure-2.png`. `original` is the name without the number.
+fn has_own_number(
+    part: &Part,
+    original: &str,
+    upload: &Found,
+    is_used: impl Fn(&str) -> bool,
+) -> bool {
+    let is_source = original.ends_with(".rs") || original.ends_with(".toml");
+    if is_source {
+        return false;
+    }
+
+    let others = || upload.parts.iter().filter(|other| other.file != part.file);
+    let has_original = others().any(|other| other.file == original);
+    let is_in_series =
+        others().any(|other| original_name(&other.file).as_deref() == Some(original));
+    (is_in_series && !has_original) || is_used(&part.file)
 }
 
 /// Returns one attempt for each copy of the work that `upload` holds, with remarks for the
@@ -162,7 +210,7 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
 /// An attempt with the same work as the previous attempt is dropped. If several attempts remain,
 /// each gets a higher `sequence` than the previous attempt, and a note for the instructor.
 pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
-    // Replacing a file that is not part of the work, such as an image, makes no new attempt.
+    // Handing in the same files again makes no new attempt.
     attempts.dedup_by(|(_, later), (_, earlier)| match (later, earlier) {
         (Ok(later), Ok(earlier)) => work::is_same(later, earlier, exercises),
         _ => false,

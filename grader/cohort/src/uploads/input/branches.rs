@@ -110,8 +110,7 @@ fn find_newer_in_archives(
         .sort_by_file_name()
     {
         let entry = entry?;
-        let name = entry.file_name().to_string_lossy();
-        if !entry.file_type().is_file() || archive::strip_archive_extension(&name).is_none() {
+        if !entry.file_type().is_file() || !archive::is_archive(entry.path()) {
             continue;
         }
 

@@ -13,13 +13,18 @@ use crate::{CohortError, Platform};
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::archive::ArchiveError;
+use moulinette_submission::archive::{self, ArchiveError, Budget};
+
+/// The number of bytes by which an archive is recognised.
+const START_BYTES: u64 = 8 << 10;
 
 /// The reason why no class can be read from a folder or an archive, with its remedy.
 #[derive(Debug, thiserror::Error)]
 pub enum LayoutError {
     #[error(transparent)]
     Archive(ArchiveError),
+    #[error("with `{file}`, it exceeds the limit of {limit}; extract it, and give the folder")]
+    TooLarge { file: String, limit: String },
     #[error("it looks like one submission; use `{0}`, or insist with `--from folders`")]
     OneSubmission(CommandLine),
     #[error(transparent)]
@@ -113,6 +118,10 @@ fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {
     match Tree::open(path, output) {
         Ok(tree) => Ok(tree),
         Err(ArchiveError::Host(error)) => Err(CohortError::Host(error)),
+        Err(ArchiveError::TooLarge { limit, file }) => {
+            let limit = limit.describe(Budget::CLASS).text;
+            Err(LayoutError::TooLarge { file, limit }.at(path))
+        }
         Err(error) => Err(LayoutError::Archive(error).at(path)),
     }
 }
@@ -253,7 +262,9 @@ fn add_entries(
     }
 
     for (entry, is_dir) in entries {
-        let Some(mut parsed) = entry_names::parse(platform, &entry, is_dir) else {
+        let parsed = entry_names::parse(platform, &entry, is_dir)
+            .or_else(|| parse_misnamed_archive(tree, platform, &entry));
+        let Some(mut parsed) = parsed else {
             ignored.push(entry);
             continue;
         };
@@ -267,4 +278,21 @@ fn add_entries(
         upload.late |= is_late;
     }
     Ok(ignored)
+}
+
+/// Returns the upload that the file `entry` is, if only its contents show that it is an archive, as
+/// for `ada` and `ada.zip (1)`.
+fn parse_misnamed_archive(tree: &Tree, platform: Platform, entry: &str) -> Option<Found> {
+    let is_archive = || archive::starts_like_archive(entry, &tree.read_start(entry, START_BYTES));
+    if platform != Platform::Folders || !is_archive() {
+        return None;
+    }
+
+    let is_extension = |at: &usize| archive::strip_archive_extension(&entry[..*at]).is_some();
+    let mut ends = (1..entry.len())
+        .rev()
+        .filter(|at| entry.is_char_boundary(*at));
+    let name = &entry[..ends.find(is_extension).unwrap_or(entry.len())];
+    let author = archive::strip_archive_extension(name).unwrap_or(name);
+    Some(entry_names::parse_file(entry, author))
 }

@@ -14,7 +14,10 @@ pub(crate) fn parse(platform: Platform, entry: &str, is_dir: bool) -> Option<Fou
         Platform::Moodle => parse_moodle(entry, is_dir),
         Platform::Canvas if !is_dir => parse_canvas(entry),
         Platform::Folders | Platform::Gradescope if is_dir => Some(parse_folder(entry)),
-        Platform::Folders => parse_archive(entry),
+        Platform::Folders => {
+            let stem = archive::strip_archive_extension(entry).or(entry.strip_suffix(".rs"));
+            Some(parse_file(entry, stem?))
+        }
         _ => None,
     }
 }
@@ -26,11 +29,12 @@ fn parse_folder(entry: &str) -> Found {
     upload
 }
 
-/// Parses the name of a student's archive: `ada.tar.gz` is an upload of the author `ada`.
-fn parse_archive(entry: &str) -> Option<Found> {
-    let mut upload = new_upload(entry, archive::strip_archive_extension(entry)?, "");
+/// Returns the upload that is the archive or Rust file `entry`. `author` is the name without its
+/// extension, as `ada` is for `ada.tar.gz`.
+pub(super) fn parse_file(entry: &str, author: &str) -> Found {
+    let mut upload = new_upload(entry, author, "");
     upload.parts.push(new_part(entry, entry));
-    Some(upload)
+    upload
 }
 
 /// Parses Moodle's `NAME_NUMBER_assignsubmission_PLUGIN[_][FILE]`.

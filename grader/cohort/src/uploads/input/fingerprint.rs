@@ -15,7 +15,7 @@ use crate::disk::storage;
 use moulinette_model::clutter;
 
 /// The endings of source files, and of archives that may hold some.
-const EXTENSIONS: [&str; 6] = ["rs", "toml", "zip", "tar", "gz", "tgz"];
+const EXTENSIONS: [&str; 8] = ["rs", "toml", "zip", "7z", "tar", "gz", "tgz", "xz"];
 /// The most files and folders that are visited in one upload.
 const MAX_ENTRIES: usize = 10_000;
 /// The most bytes that are read from one upload.

@@ -11,7 +11,7 @@ use crate::{Concern, Upload};
 use moulinette_submission::load::LoadOutcome;
 
 /// Returns a zip whose entries are each a minute later than the one before.
-fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(super) fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut writer = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for ((name, bytes), minute) in files.iter().zip(0..) {
         let time = zip::DateTime::from_date_and_time(2027, 1, 31, 12, minute, 0).unwrap();
@@ -23,12 +23,12 @@ fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     writer.finish().unwrap().into_inner()
 }
 
-fn work(exercise: &str, code: &str) -> Vec<u8> {
+pub(super) fn work(exercise: &str, code: &str) -> Vec<u8> {
     zip(&[(&format!("{exercise}/src/lib.rs"), code.as_bytes())])
 }
 
 /// Writes `files` into a folder and opens it, or its file `download.zip` if there is one.
-fn open(files: &[(&str, &[u8])]) -> (tempfile::TempDir, Input) {
+pub(super) fn open(files: &[(&str, &[u8])]) -> (tempfile::TempDir, Input) {
     let dir = tempfile::tempdir().unwrap();
     for (name, bytes) in files {
         let path = dir.path().join(name);
@@ -47,7 +47,7 @@ fn open(files: &[(&str, &[u8])]) -> (tempfile::TempDir, Input) {
 }
 
 /// Returns the attempts of the only upload, and the code of each with `+` between exercises.
-fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
+pub(super) fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
     let (_dir, input) = open(files);
     assert_eq!(input.uploads.len(), 1);
     let exercises = ["ex00", "ex01"].map(exercise).into();
@@ -68,13 +68,13 @@ fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
     (found, codes)
 }
 
-fn exercise(id: &str) -> (ExerciseId, Exercise) {
+pub(super) fn exercise(id: &str) -> (ExerciseId, Exercise) {
     let text =
         format!("id = '{id}'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []");
     (id.parse().unwrap(), toml::from_str(&text).unwrap())
 }
 
-fn code(outcome: &LoadOutcome) -> String {
+pub(super) fn code(outcome: &LoadOutcome) -> String {
     match outcome {
         LoadOutcome::Received(sources) => sources.files.values().cloned().collect(),
         LoadOutcome::Malformed(_) => "malformed".to_owned(),

@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::env;
-use std::io::{self, BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, Read};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
@@ -17,16 +17,7 @@ use zip::ZipArchive;
 use super::Part;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
-use moulinette_submission::archive::{self, ArchiveError, Budget, Selection};
-
-/// The limits for extracting a tar archive. They are for the whole class, because a tar archive
-/// cannot be extracted one upload at a time.
-const CLASS_BUDGET: Budget = Budget {
-    files: 2_000_000,
-    written_bytes: 16 << 30,
-    entries: 20_000_000,
-    read_bytes: 64 << 30,
-};
+use moulinette_submission::archive::{self, ArchiveError, Budget, Limit, Selection};
 
 /// The settings of a repository of uploads, which are no uploads themselves.
 const GIT_SETTINGS: [&str; 2] = [".github", ".gitignore"];
@@ -34,13 +25,15 @@ const GIT_SETTINGS: [&str; 2] = [".github", ".gitignore"];
 /// The entries of a folder. The key is a name, and the value is `true` for a subfolder.
 pub(super) type Entries = BTreeMap<String, bool>;
 
-/// The files of a class: a folder, a zip, or a temporary copy of a tar archive.
+/// The files of a class: a folder, a zip, or a temporary copy of another archive.
 pub(super) struct Tree {
     /// The class's folder, on disk or within the zip.
     root: PathBuf,
     zip: Option<Zip>,
     /// The canonical path of the class directory, which is left out of all listings.
     output: Option<PathBuf>,
+    /// The real path of each listed entry whose name is not UTF-8, by its path with the escaped name.
+    real_paths: RefCell<BTreeMap<PathBuf, PathBuf>>,
     _scratch: Option<Workdir>,
 }
 
@@ -63,6 +56,7 @@ impl Tree {
             root: path.to_owned(),
             zip: None,
             output: None,
+            real_paths: RefCell::default(),
             _scratch: None,
         }
     }
@@ -80,30 +74,32 @@ impl Tree {
         let is_zip = reader.fill_buf()?.starts_with(b"PK");
         if is_zip {
             return Ok(Self {
-                root: PathBuf::new(),
                 zip: Some(Zip::open(reader)?),
-                output: None,
-                _scratch: None,
+                ..Self::of_folder(Path::new(""))
             });
         }
 
         // Any other archive is extracted at once, within a size limit for the whole class.
         let (root, scratch) = create_private_folder()?;
-        let mut budget = CLASS_BUDGET;
+        let mut budget = Budget::CLASS;
         for selection in [Selection::Work, Selection::History] {
             archive::extract_selection(path, &root, selection, &mut budget)?;
         }
         Ok(Self {
-            root,
-            zip: None,
-            output: None,
             _scratch: Some(scratch),
+            ..Self::of_folder(&root)
         })
     }
 
     /// Makes a subfolder the root.
     pub(crate) fn enter(&mut self, folder: &str) {
-        self.root.push(folder);
+        self.root = self.path_of(folder);
+    }
+
+    /// Returns the path of `entry`, which is relative to the root, on disk or within the zip.
+    fn path_of(&self, entry: &str) -> PathBuf {
+        let path = self.root.join(entry);
+        self.real_paths.borrow().get(&path).cloned().unwrap_or(path)
     }
 
     /// Lists a folder, without hidden entries and the class directory.
@@ -122,7 +118,7 @@ impl Tree {
 
     /// Lists a folder, without the class directory and the entries that tools create.
     fn list_all(&self, folder: &str) -> io::Result<Entries> {
-        let folder = self.root.join(folder);
+        let folder = self.path_of(folder);
         let mut entries = match &self.zip {
             Some(zip) => zip.list(&folder),
             None => self.list_on_disk(&folder)?,
@@ -139,8 +135,14 @@ impl Tree {
             let entry = entry?;
             let path = entry.path();
             let is_output = self.output.is_some() && path.canonicalize().ok() == self.output;
-            if !is_output {
-                entries.insert(entry.file_name().to_string_lossy().into(), !path.is_file());
+            if is_output {
+                continue;
+            }
+
+            let name = archive::escape_name(entry.file_name().as_encoded_bytes());
+            entries.insert(name.clone(), !path.is_file());
+            if entry.file_name() != name.as_str() {
+                self.real_paths.borrow_mut().insert(folder.join(name), path);
             }
         }
         Ok(entries)
@@ -150,9 +152,9 @@ impl Tree {
     pub(super) fn read<T, E: From<io::Error>>(
         &self,
         file: &str,
-        parse: fn(&mut dyn BufRead) -> Result<T, E>,
+        parse: impl FnOnce(&mut dyn BufRead) -> Result<T, E>,
     ) -> Result<T, E> {
-        let path = self.root.join(file);
+        let path = self.path_of(file);
         let Some(zip) = &self.zip else {
             return parse(&mut BufReader::new(File::open(path)?));
         };
@@ -163,6 +165,14 @@ impl Tree {
         let mut archive = zip.archive.borrow_mut();
         let contents = archive.by_index(entry.index).map_err(io::Error::from)?;
         parse(&mut BufReader::new(contents))
+    }
+
+    /// Returns at most `limit` bytes from the start of a file, or fewer if it cannot be read.
+    pub(super) fn read_start(&self, file: &str, limit: u64) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        // A damaged file is reported when its upload is read.
+        let _ = self.read(file, |reader| reader.take(limit).read_to_end(&mut bytes));
+        bytes
     }
 
     /// Returns the order in which the top-level files and folders of an upload were handed in: for
@@ -216,13 +226,13 @@ impl Tree {
             && let [part] = parts
             && part.file.is_empty()
         {
-            return Ok((self.root.join(&part.entry), None));
+            return Ok((self.path_of(&part.entry), None));
         }
 
         let (folder, scratch) = create_private_folder()?;
         let mut budget = Budget::default();
         for part in parts {
-            let source = self.root.join(&part.entry);
+            let source = self.path_of(&part.entry);
             match &self.zip {
                 Some(zip) => zip.extract(&source, &part.file, &folder, &mut budget)?,
                 None => copy_within_budget(&source, &folder.join(&part.file), &mut budget)?,
@@ -235,11 +245,17 @@ impl Tree {
 impl Zip {
     /// Opens a zip, and lists its entries under relative paths with forward slashes.
     fn open(reader: BufReader<File>) -> Result<Self, ArchiveError> {
-        let archive = ZipArchive::new(reader).map_err(archive::damaged)?;
+        let mut archive = ZipArchive::new(reader).map_err(archive::damaged)?;
 
         let mut entries = BTreeMap::new();
-        for (index, name) in archive.file_names().enumerate() {
-            let name = name.map_err(archive::damaged)?.replace('\\', "/");
+        for index in 0..archive.len() {
+            let name = match archive.name_for_index(index) {
+                Some(Ok(name)) => archive::zip_entry_name(Some(name), &[]),
+                _ => {
+                    let entry = archive.by_index_raw(index).map_err(archive::damaged)?;
+                    archive::zip_entry_name(None::<&str>, entry.name_raw())
+                }
+            };
             let is_dir = name.ends_with('/');
             let path = name.trim_start_matches("./").trim_start_matches('/');
             entries.insert(path.into(), ZipEntry { index, is_dir });
@@ -308,11 +324,9 @@ fn copy_within_budget(
     target: &Path,
     budget: &mut Budget,
 ) -> Result<(), ArchiveError> {
-    if fs::metadata(source)?.len() > budget.written_bytes {
-        return Err(ArchiveError::TooLarge);
-    }
-    let copied_bytes = fs::copy(source, target)?;
-    budget.written_bytes = budget.written_bytes.saturating_sub(copied_bytes);
+    let name = Path::new(target.file_name().unwrap_or_default());
+    budget.spend(Limit::WrittenBytes, fs::metadata(source)?.len(), name)?;
+    fs::copy(source, target)?;
     Ok(())
 }
 

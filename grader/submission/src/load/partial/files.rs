@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use walkdir::{DirEntry, WalkDir};
 
 use super::Upload;
+use crate::completion::is_outside_build;
 use crate::is_host_fault;
 use crate::load::LoadLimits;
 use crate::load::file::{FileError, read_inside};
@@ -92,7 +93,26 @@ pub(super) fn read(
 
     // Treat `mod (1).rs`, as a browser names a repeated download, like `mod.rs`.
     remove_download_numbers(&mut files);
+    rename_lone_file(&mut files, exercise);
     Ok(files)
+}
+
+/// Gives the only Rust file among `files` the name of the exercise's only source file, unless the
+/// upload is laid out like a crate, or the starter has a file of that name.
+fn rename_lone_file(files: &mut [File], exercise: &Exercise) {
+    let starter = &exercise.starter.files;
+    let is_source = |path: &&String| path.ends_with(".rs") && !is_outside_build(path, exercise);
+    let has_one_source = starter.keys().filter(is_source).count() <= 1;
+
+    let mut code = files.iter_mut().filter(|file| file.is_rust());
+    let (Some(file), None) = (code.next(), code.next()) else {
+        return;
+    };
+    let mut known = starter.keys().chain(&exercise.tests.work_files);
+    let is_known = known.any(|path| file_name(path) == file_name(&file.path));
+    if has_one_source && !file.is_at_crate_path && !is_known {
+        file.path = file_name(&exercise.entry).to_owned();
+    }
 }
 
 /// A file of the upload that is not read yet.

@@ -1,0 +1,280 @@
+//! An upload has one reading, whatever its container, and whichever command reads it.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt;
+use std::sync::Arc;
+
+use flate2::{Compression, write::GzEncoder};
+use proptest::prelude::*;
+use proptest::sample::select;
+
+use super::tests::{attempts, code, exercise, open, work, zip};
+use super::*;
+use crate::uploads::work::digest_sources;
+use moulinette_course::testing::case_count;
+
+type Files = Vec<(String, Vec<u8>)>;
+
+const CODE: &str = "pub fn work() {}";
+const MANIFEST: &str = "[package]\nname = 'ex00'\nversion = '0.1.0'\nedition = '2024'\n";
+
+/// The paths of the student's code, each with whether a manifest is beside its `src/`.
+const LAYOUTS: [(&str, bool); 10] = [
+    ("ex00/src/lib.rs", true),
+    ("ex00/src/lib.rs", false),
+    ("Exercice 0/src/lib.rs", true),
+    ("dépôt/ex00-clock/src/lib.rs", true),
+    ("src/lib.rs", true),
+    ("ex00/lib.rs", false),
+    ("lib.rs", false),
+    ("lib (1).rs", false),
+    ("ex00.rs", false),
+    ("answer.rs", false),
+];
+
+#[derive(Debug, Clone, Copy)]
+enum Container {
+    Zip,
+    Tar,
+    TarGz,
+}
+
+fn borrowed(files: &Files) -> Vec<(&str, &[u8])> {
+    Vec::from_iter(
+        files
+            .iter()
+            .map(|(name, bytes)| (name.as_str(), &bytes[..])),
+    )
+}
+
+fn pack(files: &Files, container: Container) -> Vec<u8> {
+    let mut tar = tar::Builder::new(Vec::new());
+    for (name, bytes) in files {
+        let mut header = tar::Header::new_gnu();
+        header.set_size(bytes.len() as u64);
+        tar.append_data(&mut header, name, &bytes[..]).unwrap();
+    }
+    let tar = tar.into_inner().unwrap();
+
+    match container {
+        Container::Zip => zip(&borrowed(files)),
+        Container::Tar => tar,
+        Container::TarGz => {
+            let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+            io::Write::write_all(&mut encoder, &tar).unwrap();
+            encoder.finish().unwrap()
+        }
+    }
+}
+
+/// Generates the files of an upload: some layout, in up to two containers of any name, and perhaps
+/// with a report.
+fn uploads() -> impl Strategy<Value = Files> {
+    let kinds = select(&[Container::Zip, Container::Tar, Container::TarGz]);
+    let names = select(&[
+        "hw.zip",
+        "HW.TAR.GZ",
+        "hw.7z",
+        "hw",
+        "hw.zip (1)",
+        "hw.txt",
+        "ex00.zip",
+    ]);
+    let containers = prop::collection::vec((kinds, names), 0..3);
+
+    (select(&LAYOUTS), containers, any::<bool>()).prop_map(|(layout, containers, has_report)| {
+        let (path, has_manifest) = layout;
+        let mut files = vec![(path.to_owned(), Vec::from(CODE))];
+        if has_manifest {
+            files.push((path.replace("src/lib.rs", "Cargo.toml"), MANIFEST.into()));
+        }
+        for (container, name) in containers {
+            files = vec![(name.to_owned(), pack(&files, container))];
+        }
+        if has_report {
+            files.push(("report.docx".to_owned(), document()));
+        }
+        files
+    })
+}
+
+/// Returns an office document that has the code of another exercise inside.
+fn document() -> Vec<u8> {
+    zip(&[
+        ("[Content_Types].xml", b""),
+        ("ex01/src/lib.rs", b"listing"),
+    ])
+}
+
+fn course() -> BTreeMap<ExerciseId, Exercise> {
+    let (id, mut exercise) = exercise("ex00");
+    let starter = [("Cargo.toml", MANIFEST), ("src/lib.rs", "// To do.")];
+    exercise.starter.files = Arc::new(
+        starter
+            .map(|(path, text)| (path.into(), text.into()))
+            .into(),
+    );
+    [(id, exercise)].into()
+}
+
+fn read_latest(input: &Input) -> Submission {
+    let attempts = input.load(&input.uploads[0], &course(), &[]).unwrap();
+    attempts.into_iter().next_back().unwrap().1.unwrap()
+}
+
+fn renamed(files: &Files, rename: impl Fn(usize, &str) -> String) -> Files {
+    let mut files = files.clone();
+    for (index, (name, _)) in files.iter_mut().enumerate() {
+        *name = rename(index, name);
+    }
+    files
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(case_count(600)))]
+
+    #[test]
+    fn grade_cohort_and_sync_read_the_same_sources(files in uploads()) {
+        let ids = Vec::from_iter(course().into_keys());
+        let grade = |path: &Path| load::read(path, &course(), &[], &ids, &LoadLimits::default());
+
+        let (dir, folders) = open(&borrowed(&renamed(&files, |_, name| format!("ada/{name}"))));
+        let folder = dir.path().join("ada");
+        let synced = Input::of_one_upload(&folder, Found::default(), BTreeMap::new());
+        let in_moodle = renamed(&files, |_, name| format!("Ada_1_assignsubmission_file/{name}"));
+        let (_moodle_dir, moodle) = open(&[("download.zip", &zip(&borrowed(&in_moodle)))]);
+        let mut readings = Vec::from([&folders, &synced, &moodle].map(read_latest));
+
+        if files.iter().all(|(name, _)| !name.contains('/')) {
+            let in_canvas = renamed(&files, |id, name| format!("ada_101_900{id}_{name}"));
+            let (_dir, canvas) = open(&borrowed(&in_canvas));
+            readings.push(read_latest(&canvas));
+            readings.push(grade(&folder.join(&files[0].0)).unwrap());
+        }
+
+        let graded = grade(&folder).unwrap();
+        prop_assert_eq!(code(&graded.exercises[&ids[0]]), CODE);
+        for reading in readings {
+            prop_assert_eq!(digest_sources(&reading, &ids), digest_sources(&graded, &ids));
+        }
+    }
+}
+
+/// p7zip and xz have made these archives. The first two also have a link.
+#[test]
+fn further_containers_are_opened_under_any_name() {
+    let containers: [&[u8]; 3] = [
+        include_bytes!("containers/work.7z"),
+        include_bytes!("containers/work.tar.xz"),
+        include_bytes!("containers/deflate64.zip"),
+    ];
+    for bytes in containers {
+        for name in ["ada/work.zip", "ada/work", "ada", "ada.7z (1)"] {
+            let (found, codes) = attempts(&[(name, bytes)]);
+
+            assert_eq!(found[0].authors[0].name, "ada");
+            assert_eq!(codes, ["// An example.\n".repeat(40) + CODE], "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_document_is_no_archive() {
+    for name in ["ada/report.docx", "ada/report.zip", "ada/report"] {
+        let (_, codes) = attempts(&[("ada/hw.zip", &work("ex00", CODE)), (name, &document())]);
+        assert_eq!(codes, [CODE], "{name}");
+    }
+}
+
+#[test]
+fn a_container_that_is_not_opened_is_named_without_advice_on_folders() {
+    let mut header = tar::Header::new_gnu();
+    header.set_path("ex00/perf.data").unwrap();
+    header.set_size(2 << 30);
+    header.set_cksum();
+
+    for (bytes, cause) in [
+        (&b"Rar!\x1a\x07\x00"[..], "the format rar is not supported"),
+        (
+            header.as_bytes(),
+            "with `ex00/perf.data`, the upload exceeds the limit of 1024 MiB",
+        ),
+    ] {
+        let (_dir, input) = open(&[("ada/work", bytes)]);
+
+        let [note] = &read_latest(&input).notes[..] else {
+            panic!("{cause}");
+        };
+        assert!(
+            load::is_about_ungraded_work(note) && note.text.contains(cause),
+            "{note}"
+        );
+    }
+}
+
+#[test]
+fn names_that_are_not_utf8_stay_two_students() {
+    let dir = tempfile::tempdir().unwrap();
+    for name in [b"Ren\xe8", b"Ren\xe9"] {
+        let folder = dir.path().join(OsStr::from_bytes(name));
+        fs::create_dir(&folder).unwrap();
+        fs::write(folder.join("lib.rs"), format!("// {}", name[3])).unwrap();
+    }
+
+    let input = Input::open(dir.path(), None, &[], Path::new("class")).unwrap();
+
+    let mut read = Vec::new();
+    for upload in &input.uploads {
+        let (_, submission) = input.load(upload, &course(), &[]).unwrap().remove(0);
+        let sources = submission.unwrap().exercises.into_values().next().unwrap();
+        read.push(format!("{} {}", upload.name, code(&sources)));
+    }
+    assert_eq!(read, ["Ren%E8 // 232", "Ren%E9 // 233"]);
+}
+
+#[test]
+fn canvas_renamings_are_undone_unless_the_number_is_the_students() {
+    let staged = |names: &[&str]| {
+        let files = names
+            .iter()
+            .map(|name| (name.to_string(), Vec::from("level-1.txt")));
+        let files = renamed(&files.collect(), |id, name| {
+            format!("ada_101_900{id}_{name}")
+        });
+        let (_dir, input) = open(&borrowed(&files));
+
+        let upload = &input.uploads[0];
+        let latest = attempts::snapshots(upload, |name| input.mentions(upload, name)).pop();
+        Vec::from_iter(latest.unwrap().parts.into_iter().map(|part| part.file))
+    };
+
+    let ninth = "lib-0f0e0d0c-0b0a-4908-8706-050403020100.rs";
+    assert_eq!(staged(&[ninth, "Cargo-7.toml"]), ["Cargo.toml", "lib.rs"]);
+    assert_eq!(
+        staged(&["lib-1-1.rs", "report-2.pdf"]),
+        ["lib.rs", "report.pdf"]
+    );
+    assert_eq!(
+        staged(&["plot-1.png", "plot-2.png"]),
+        ["plot-1.png", "plot-2.png"]
+    );
+    assert_eq!(
+        staged(&["lib.rs", "level-1.txt"]),
+        ["level-1.txt", "lib.rs"]
+    );
+}
+
+#[test]
+fn a_revised_pdf_is_a_new_attempt() {
+    let count = |second_report: &[u8]| {
+        let (found, _) = attempts(&[
+            ("ada_101_9001_hw.zip", &work("ex00", CODE)),
+            ("ada_101_9002_report.pdf", b"\0draft"),
+            ("ada_101_9003_report-1.pdf", second_report),
+        ]);
+        found.len()
+    };
+
+    assert_eq!((count(b"\0draft"), count(b"\0final")), (1, 2));
+}
