@@ -1,7 +1,7 @@
 //! Executes protocol steps on the submission.
 
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
-use ex00_protocol::{Clocks, Decoded, IfBuilt, LARGE_NODE, Order, Refusal, Slot, variable};
+use ex00_protocol::{Accepted, Clocks, Decoded, IfBuilt, LARGE_NODE, Order, Refusal, Slot, variable};
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
@@ -75,10 +75,10 @@ fn order(order: CausalOrder) -> Order {
 }
 
 /// Builds a clock in which [`LARGE_NODE`] has `count` events, by editing the JSON of a smaller
-/// clock. Returns `None` if the submission cannot write or read that JSON.
+/// clock. Returns `None` if that JSON does not have the counter in decimal, or is not read back.
 fn with_counter(count: u64) -> Option<VectorClock> {
-    /// A counter whose digits are unlikely to occur elsewhere in the JSON.
-    const PLACEHOLDER: u64 = 137;
+    /// A counter that needs two bytes, and whose digits are unlikely to occur elsewhere in the JSON.
+    const PLACEHOLDER: u64 = 317;
 
     let node = LARGE_NODE.to_owned();
     let mut clock = VectorClock::new();
@@ -87,8 +87,20 @@ fn with_counter(count: u64) -> Option<VectorClock> {
     }
 
     let json = serde_json::to_string(&clock).ok()?;
-    let edited = json.replace(&PLACEHOLDER.to_string(), &count.to_string());
-    serde_json::from_str(&edited).ok()
+    let edit = |count: u64| json.replace(&PLACEHOLDER.to_string(), &count.to_string());
+
+    // The edit is valid only if it does to the JSON what a tick does.
+    clock.tick(&node);
+    if serde_json::to_string(&clock).ok()? != edit(PLACEHOLDER + 1) {
+        return None;
+    }
+    serde_json::from_str(&edit(count)).ok()
+}
+
+/// Returns the sum of the counters of the first `nodes` nodes of `n0`, `n1` and so on.
+fn sum_of_counters(clock: &VectorClock, nodes: u16) -> u64 {
+    let counters = (0..nodes).map(|node| clock.get(&format!("n{node}")));
+    counters.fold(0, u64::saturating_add)
 }
 
 /// Returns the first `keep` bytes. `keep` wraps around at the length of `bytes`, so the result is
@@ -147,6 +159,10 @@ impl Clocks for Driver {
         self.clock(slot).get(&node)
     }
 
+    fn get_sum(&mut self, slot: Slot, nodes: u16) -> u64 {
+        sum_of_counters(self.clock(slot), nodes)
+    }
+
     fn compare(&mut self, slot: Slot, other: Slot) -> Order {
         let (left, right) = self.pair(slot, other);
         order(left.compare(right))
@@ -200,10 +216,10 @@ impl Clocks for Driver {
         Ok(Decoded)
     }
 
-    fn transport_cut(&mut self, slot: Slot, keep: u8) -> Result<Decoded, Refusal> {
-        let bytes = self.clock(slot).to_bytes();
-        VectorClock::from_bytes(strict_prefix(&bytes, keep)).map_err(refusal)?;
-        Ok(Decoded)
+    fn transport_cut(&mut self, slot: Slot, keep: u8) -> Result<Accepted, Refusal> {
+        let read = strict_prefix(&self.clock(slot).to_bytes(), keep).to_vec();
+        let written = VectorClock::from_bytes(&read).map_err(refusal)?.to_bytes();
+        Ok(Accepted { read, written })
     }
 
     fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<Decoded, Refusal> {
@@ -226,6 +242,11 @@ impl Clocks for Driver {
 
     fn get_stamped(&mut self, event_slot: Slot, node: String) -> IfBuilt<u64> {
         IfBuilt(self.events.get(&event_slot).map(|event| event.clock.get(&node)))
+    }
+
+    fn get_stamped_sum(&mut self, event_slot: Slot, nodes: u16) -> IfBuilt<u64> {
+        let event = self.events.get(&event_slot);
+        IfBuilt(event.map(|event| sum_of_counters(&event.clock, nodes)))
     }
 
     fn origin_of(&mut self, event_slot: Slot) -> IfBuilt<String> {
@@ -254,16 +275,11 @@ impl Clocks for Driver {
         VectorClock::from_bytes(&bytes).is_ok()
     }
 
-    fn transport_large(&mut self, count: u64) -> IfBuilt<[Order; 2]> {
+    fn load_counter(&mut self, slot: Slot, count: u64) -> bool {
         let Some(clock) = with_counter(count) else {
-            return IfBuilt(None);
+            return false;
         };
-        let Ok(copy) = VectorClock::from_bytes(&clock.to_bytes()) else {
-            return IfBuilt(None);
-        };
-
-        let with_itself = order(clock.compare(&clock));
-        let with_copy = order(clock.compare(&copy));
-        IfBuilt(Some([with_itself, with_copy]))
+        self.clocks.insert(slot, clock);
+        true
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! Most checks compare with the reference, first on random scripts and then on the fixed ones of
 //! [`scenarios`]. Scripts build clocks with `tick` where possible, so that one faulty method fails
-//! few checks. The checks in [`causality`] compare with a causal history instead.
+//! few checks. The checks in [`causality`] compare with a causal history instead. Unusual names and
+//! sizes have checks of their own, in [`corners`].
 //!
 //! # Designs that must pass
 //!
@@ -12,15 +13,15 @@
 //! - A persistent map whose clones share storage.
 //! - An encoding without a length, of which a prefix or no bytes at all are a smaller clock.
 //! - A `TimestampedEvent::new` that ticks before it copies the clock, afterwards, or not at all.
-//! - A `caused` that reads only the counters of the two origins.
 
 mod bytes;
 mod causality;
+mod corner_scripts;
+mod corners;
 mod decoded_order;
 mod events;
 mod generators;
 mod histories;
-mod large_histories;
 mod model;
 mod order;
 mod scenarios;
@@ -30,7 +31,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
 use self::generators::{any_clock, any_get, any_merge, any_merge_at, any_node, ticks_with};
-use self::scenarios::{after_every_node_ticked, for_similar_names, small_pairs};
+use self::scenarios::{after_every_node_ticked, small_pairs};
 
 judge::main!(crate::driver::Driver);
 
@@ -48,32 +49,10 @@ const EVENT_B: Slot = 1;
 const RECEIVER: &str = "R";
 /// A payload that does not matter.
 const PAYLOAD: u32 = 0;
-/// The nodes of a clock that is small beside the clock that it is merged with.
-const FEW_NODES: u16 = 20;
-/// More nodes than a buffer of 1024 holds.
-const MANY_NODES: u16 = 1030;
-/// More events than two bytes can count.
-const PAST_U16: u32 = 66_000;
 
 /// R1: `tick` adds 1 to its node's counter only, and `get` returns 0 for an unknown node.
 fn tick_increments_only_its_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let confuses_names = for_similar_names(|name, similar| {
-        vec![
-            tick(FIRST, name.into()),
-            get(FIRST, similar.into()),
-            tick(FIRST, similar.into()),
-            tick(FIRST, name.into()),
-            get(FIRST, name.into()),
-            get(FIRST, similar.into()),
-        ]
-    });
-    let counts_in_16_bits = vec![tick_all(FIRST, 1, PAST_U16), get(FIRST, "n0".into())];
-
-    property
-        .cases(CASES)
-        .forall(ticks_with(any_get()), matches_reference)
-        .and_then(|| property.every(confuses_names, matches_reference))
-        .and_then(|| property.burst(&counts_in_16_bits, matches_reference))
+    property.cases(CASES).forall(ticks_with(any_get()), matches_reference)
 }
 
 /// R2: `merge` keeps the larger counter of each node, then adds 1 to the local node's counter.
@@ -106,36 +85,16 @@ fn merge_handles_nodes_missing_from_one_clock(property: &mut PropertyRunner<Scri
 /// R4: `known_nodes` lists exactly the nodes that ticked, each once.
 fn known_nodes_lists_the_nodes_that_ticked(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(any_clock().prop_map(known_nodes));
-    let confuses_names = for_similar_names(|name, similar| {
-        vec![
-            tick(FIRST, name.into()),
-            tick(FIRST, similar.into()),
-            tick(FIRST, name.into()),
-            known_nodes(FIRST),
-        ]
-    });
 
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(confuses_names, matches_reference))
+    property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// R4: `known_nodes` lists, once each, exactly the nodes with an event known through `tick` or
 /// `merge`.
 fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ticks_with(prop_oneof![any_merge(), any_clock().prop_map(known_nodes)]).prop_map(tick_before_merges);
-    let limits_its_nodes = vec![
-        tick_all(FIRST, FEW_NODES, 1),
-        tick_all(SECOND, MANY_NODES, 1),
-        merge(FIRST, SECOND, "n0".into()),
-        known_nodes(FIRST),
-    ];
 
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.burst(&limits_its_nodes, matches_reference))
+    property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// Returns `script` with a tick of the local node before each merge, so that the known nodes do not

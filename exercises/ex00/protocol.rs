@@ -10,7 +10,7 @@ pub type Slot = u8;
 /// The slot of the first timestamp. The clocks of processes have lower slots.
 pub const FIRST_TIMESTAMP: Slot = 100;
 
-/// The node whose counter is set by the step `transport_large`.
+/// The node whose counter is set by the step `load_counter`.
 pub const LARGE_NODE: &str = "A";
 
 /// How two clocks relate: the four cases of the contract.
@@ -55,6 +55,21 @@ impl fmt::Debug for Refusal {
 pub struct Decoded;
 
 impl fmt::Debug for Decoded {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
+
+/// Bytes that were accepted as a clock.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Accepted {
+    /// The argument of `from_bytes`.
+    pub read: Vec<u8>,
+    /// What `to_bytes` returns for the resulting clock.
+    pub written: Vec<u8>,
+}
+
+impl fmt::Debug for Accepted {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("..")
     }
@@ -109,6 +124,10 @@ runner::protocol! {
         fn get(clock: Slot, node: String) -> u64 => {
             format!("{}.get(&{node:?}.into())", variable(*clock))
         };
+        /// The sum of the counters of the nodes `n0`, `n1`..
+        fn get_sum(clock: Slot, nodes: u16) -> u64 => {
+            format!("(0..{nodes}).map(|i| {}.get(&format!(\"n{{i}}\"))).sum::<u64>()", variable(*clock))
+        };
         /// How two clocks relate.
         fn compare(clock: Slot, other: Slot) -> Order => {
             format!("{}.compare(&{})", variable(*clock), variable(*other))
@@ -148,7 +167,7 @@ runner::protocol! {
             format!("let {} = VectorClock::from_bytes(&{}.to_bytes())?;", binding(*copy), variable(*clock))
         };
         /// Reads the bytes of a clock, cut short: a strict prefix, or nothing.
-        fn transport_cut(clock: Slot, keep: u8) -> Result<Decoded, Refusal> => {
+        fn transport_cut(clock: Slot, keep: u8) -> Result<Accepted, Refusal> => {
             format!("let bytes = {}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])", variable(*clock))
         };
         /// Decodes arbitrary bytes.
@@ -164,6 +183,9 @@ runner::protocol! {
         fn caused(event: Slot, other: Slot) -> bool => "event{event}.caused(&event{other})";
         /// The counter of a node in the clock of an event.
         fn get_stamped(event: Slot, node: String) -> IfBuilt<u64> => "event{event}.clock.get(&{node:?}.into())";
+        /// The sum of the counters of the nodes `n0`, `n1`.. in the clock of an event.
+        fn get_stamped_sum(event: Slot, nodes: u16) -> IfBuilt<u64> =>
+            "(0..{nodes}).map(|i| event{event}.clock.get(&format!(\"n{{i}}\"))).sum::<u64>()";
         /// The node of an event.
         fn origin_of(event: Slot) -> IfBuilt<String> => "event{event}.origin";
         /// The payload of an event.
@@ -177,10 +199,11 @@ runner::protocol! {
         fn decode_overwritten(clock: Slot, at: usize, byte: u8) -> bool => {
             format!("let mut bytes = {}.to_bytes(); if let Some(byte) = bytes.get_mut({at}) {{ *byte = {byte}; }}; VectorClock::from_bytes(&bytes).is_ok()", variable(*clock))
         };
-        /// Sends a counter that is too large for `tick` through bytes. Returns how the clock
-        /// compares with itself and with its copy, or `None` if either cannot be built.
-        fn transport_large(count: u64) -> IfBuilt<[Order; 2]> =>
-            "let c: VectorClock = serde_json::from_str(/* one counter of {count} */)?; let copy = VectorClock::from_bytes(&c.to_bytes())?; [c.compare(&c), c.compare(&copy)]";
+        /// Builds a clock whose only counter is too large for `tick`, by editing the JSON of a smaller
+        /// clock. Returns whether the submission's JSON allows that.
+        fn load_counter(clock: Slot, count: u64) -> bool => {
+            format!("let {}: VectorClock = serde_json::from_str(/* one counter of {count} */)?;", binding(*clock))
+        };
     }
     setup = new_clocks;
 }

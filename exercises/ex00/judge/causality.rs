@@ -2,25 +2,24 @@
 //!
 //! Counters are never read, so a clock may count differently as long as the order is right.
 
-use ex00_protocol::{Order, Response, Script, Step, steps::*};
+use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
-use crate::judge::histories::{exchange, histories};
-use crate::judge::large_histories::{counter_outgrows_small_types, growing_histories, nodes_outgrow_small_buffers};
+use crate::judge::corner_scripts::{Reads, check_merges, check_order_of_names, check_order_of_sizes};
+use crate::judge::histories::histories;
 use crate::judge::model::Model;
 use crate::judge::order::Query;
-use crate::judge::scenarios::{Size, check_order_cases, diverging, for_similar_names};
-use crate::judge::{CASES, FIRST, MANY_NODES, SECOND};
-
-/// The number of scripts that a check takes from a generator of long scripts.
-const FEW_CASES: u32 = 6;
+use crate::judge::scenarios::small_pairs;
+use crate::judge::{CASES, FIRST, SECOND};
 
 /// R8: `compare` gives the causal order of the events that `tick` and `merge` have recorded.
 pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
-    let queries = [compare(FIRST, SECOND), compare(SECOND, FIRST)];
-    let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
-    let confuses_names = for_similar_names(exchange);
+    let queries = compare_both_ways(FIRST, SECOND);
+    let comparisons = Reads {
+        of_node: |receiver, message, _| compare_both_ways(receiver, message),
+        of_nodes: |receiver, message, _| compare_both_ways(receiver, message),
+    };
 
     // The node receives its own last timestamp into a new clock.
     let mut ticks_before_the_maximum = vec![tick(FIRST, "A".into()), merge(SECOND, FIRST, "A".into())];
@@ -29,13 +28,15 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
     property
         .cases(96)
         .forall(histories(), is_causal)
-        .and_then(|| check_order_cases(property, &queries, is_causal))
-        .and_then(|| property.every(confuses_names, is_causal))
+        .and_then(|| property.every(small_pairs(&queries), is_causal))
         .and_then(|| property.every([ticks_before_the_maximum], is_causal))
-        .and_then(|| property.cases(FEW_CASES).forall(growing_histories(), is_causal))
-        .and_then(|| property.burst(&stops_after_1024_nodes, is_causal))
-        .and_then(|| property.burst(&counter_outgrows_small_types(), is_causal))
-        .and_then(|| property.burst(&nodes_outgrow_small_buffers(), is_causal))
+        .and_then(|| check_order_of_names(property, &compare_both_ways, is_causal))
+        .and_then(|| check_order_of_sizes(property, &compare_both_ways, is_causal))
+        .and_then(|| check_merges(property, comparisons, is_causal))
+}
+
+fn compare_both_ways(left: Slot, right: Slot) -> Vec<Step> {
+    vec![compare(left, right), compare(right, left)]
 }
 
 /// R8: `a.happened_before(&b)` is true exactly when calls of `tick` and `merge` lead from `a` to
@@ -58,7 +59,7 @@ fn check_predicate(property: &mut PropertyRunner<Script>, predicate: Query) -> V
     property
         .cases(CASES)
         .forall(scripts, is_causal)
-        .and_then(|| check_order_cases(property, &both_directions, is_causal))
+        .and_then(|| property.every(small_pairs(&both_directions), is_causal))
 }
 
 /// Returns `script` with `predicate` in place of each `compare`.

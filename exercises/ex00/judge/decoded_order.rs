@@ -3,17 +3,14 @@
 //! Two clocks get the same events, and only one goes through bytes. They must stay `Equal`, which
 //! depends little on the mistakes that `merge` or `compare` may have.
 
-use std::ops::RangeInclusive;
-
-use ex00_protocol::{IfBuilt, Order, Response, Script, Slot, Step, steps::*};
-use judge::generators::boundary_values;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
+use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{any_node, unusual_node};
+use crate::judge::generators::any_node;
 use crate::judge::model::Model;
-use crate::judge::scenarios::{Size, for_similar_names};
-use crate::judge::{FIRST, MANY_NODES, SECOND, THIRD};
+use crate::judge::scenarios::Size;
+use crate::judge::{FIRST, SECOND, THIRD};
 
 /// The clock that never goes through bytes.
 const ORIGINAL: Slot = FIRST;
@@ -21,9 +18,6 @@ const ORIGINAL: Slot = FIRST;
 const DECODED: Slot = SECOND;
 /// The clock that both other clocks receive.
 const MESSAGE: Slot = THIRD;
-
-/// Counters that are loaded from JSON, because most are too large to reach with `tick`.
-const LARGE_COUNTERS: RangeInclusive<u64> = 1 << 14..=1 << 40;
 
 /// An event that both clocks get.
 #[derive(Debug, Clone)]
@@ -41,30 +35,15 @@ enum Event {
 pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(any_event(), 1..10).prop_map(script_of);
 
-    let mut fixed =
-        for_similar_names(|name, similar| script_of([name, similar, name].map(|node| Event::Tick(node.into()))));
-    let truncates_counters = boundary_values(LARGE_COUNTERS).into_iter().map(transport_large);
-    fixed.push(truncates_counters.collect());
-
-    // The counter reaches 255, 256, 65,535 and 65,536.
-    let counter_outgrows_small_types = script_of([255, 1, 65_279, 1].map(Size::with_ticks).map(Event::Grow));
-    let nodes_outgrow_small_buffers = script_of([60, 256, MANY_NODES].map(Size::with_nodes).map(Event::Grow));
-
-    let verdict = property
-        .cases(48)
-        .forall(scripts, decoded_clocks_are_equal)
-        .and_then(|| property.every(fixed, decoded_clocks_are_equal))
-        .and_then(|| property.burst(&counter_outgrows_small_types, decoded_clocks_are_equal))
-        .and_then(|| property.burst(&nodes_outgrow_small_buffers, decoded_clocks_are_equal));
+    let verdict = property.cases(48).forall(scripts, decoded_clocks_are_equal);
     property.require_progress(verdict, some_difference())
 }
 
 fn any_event() -> impl Strategy<Value = Event> {
-    let any_name = || prop_oneof![any_node(), unusual_node()];
     prop_oneof![
-        4 => any_name().prop_map(Event::Tick),
-        3 => (any_name(), any_name()).prop_map(|(node, sender)| Event::Receive { node, sender }),
-        1 => (1..40_u16, 1..12_u32).prop_map(|(nodes, ticks)| Event::Grow(Size { nodes, ticks })),
+        4 => any_node().prop_map(Event::Tick),
+        3 => (any_node(), any_node()).prop_map(|(node, sender)| Event::Receive { node, sender }),
+        1 => (1..12_u16, 1..12_u32).prop_map(|(nodes, ticks)| Event::Grow(Size { nodes, ticks })),
     ]
 }
 
@@ -121,11 +100,6 @@ fn decoded_clocks_are_equal(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             (_, Response::transport(refusal @ Err(_))) => {
                 return Err(Violation::new(at, "Ok(..)", format!("{refusal:?}")));
-            }
-            (_, Response::transport_large(IfBuilt(Some([with_itself, with_copy])))) => {
-                let expected = format!("[{with_itself:?}, {with_itself:?}]");
-                let actual = format!("[{with_itself:?}, {with_copy:?}]");
-                ensure!(with_copy == with_itself, Violation::new(at, expected, actual));
             }
             _ => {}
         }

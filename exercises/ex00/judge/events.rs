@@ -4,9 +4,8 @@ use ex00_protocol::{IfBuilt, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{NODES, any_clock, any_node, any_tick, unusual_node, updates_with};
-use crate::judge::scenarios::for_similar_names;
-use crate::judge::{CASES, EVENT_A, EVENT_B, FIRST, PAYLOAD};
+use crate::judge::generators::{NODES, any_clock, any_node, any_tick, updates_with};
+use crate::judge::{CASES, EVENT_A, EVENT_B, FIRST, PAYLOAD, RECEIVER};
 
 /// Generates the slot of an event.
 fn any_event() -> impl Strategy<Value = Slot> {
@@ -14,8 +13,8 @@ fn any_event() -> impl Strategy<Value = Slot> {
 }
 
 /// Generates a call of `TimestampedEvent::new`, with a random payload that distinguishes the event.
-fn any_stamp(origin: impl Strategy<Value = String>) -> impl Strategy<Value = Step> {
-    (any_event(), any_clock(), origin, any::<u32>())
+fn any_stamp() -> impl Strategy<Value = Step> {
+    (any_event(), any_clock(), any_node(), any::<u32>())
         .prop_map(|(event, clock, origin, payload)| stamp(event, clock, origin, payload))
 }
 
@@ -69,21 +68,9 @@ fn require_either(at: usize, [first, second]: [u64; 2], actual: u64) -> Result<(
 /// R6: `TimestampedEvent::new` keeps `origin` and `payload` unchanged.
 pub fn an_event_keeps_its_origin_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let any_field = prop_oneof![any_event().prop_map(origin_of), any_event().prop_map(payload_of)];
-    let scripts = updates_with(any_stamp(unusual_node()), any_field);
+    let scripts = updates_with(any_stamp(), any_field);
 
-    let confuses_names = for_similar_names(|name, similar| {
-        vec![
-            stamp(EVENT_A, FIRST, name.into(), PAYLOAD),
-            stamp(EVENT_B, FIRST, similar.into(), u32::MAX),
-            origin_of(EVENT_B),
-            payload_of(EVENT_B),
-        ]
-    });
-
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(confuses_names, matches_reference))
+    property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// R6: `a.caused(&b)` is true exactly when the clock of `a` happened before that of `b`.
@@ -135,15 +122,15 @@ fn events_after(messages: &[(Slot, Slot)]) -> Vec<Step> {
 
 /// R7: a round trip through `serde_json` preserves an event's clock, origin and payload.
 pub fn json_round_trip_preserves_an_event(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (vec(unusual_node(), 0..6), any_node(), any::<u32>())
-        .prop_map(|(names, origin, payload)| json_round_trip(&names, origin, payload));
+    let scripts = (vec(any_node(), 0..6), any::<u32>())
+        .prop_map(|(names, payload)| json_round_trip(&names, RECEIVER.into(), payload));
     property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// Returns a script that builds an event in whose clock each of `names` ticked, copies the event
 /// through JSON, and reads every field of the copy. `origin` must not be among `names`, because
 /// its counter depends on whether `new` ticks.
-fn json_round_trip(names: &[String], origin: String, payload: u32) -> Vec<Step> {
+pub fn json_round_trip(names: &[String], origin: String, payload: u32) -> Vec<Step> {
     let mut script = Vec::new();
     for name in names {
         script.push(tick(FIRST, name.clone()));

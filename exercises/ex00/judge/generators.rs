@@ -22,12 +22,6 @@ pub fn any_node() -> impl Strategy<Value = String> {
     select(NODES.to_vec()).prop_map(str::to_owned)
 }
 
-/// Generates a name that an encoding may split, truncate or fail to escape.
-pub fn unusual_node() -> impl Strategy<Value = String> {
-    let names = ["a", "a:1", "a=1,b=2;", "\"a\\", "a b", "été", "é", "{}", "0"];
-    select(names.map(str::to_owned).to_vec())
-}
-
 /// Generates a tick of any node in any clock.
 pub fn any_tick() -> impl Strategy<Value = Step> {
     (any_clock(), any_node()).prop_map(|(clock, node)| tick(clock, node))

@@ -3,8 +3,6 @@
 use ex00_protocol::{FIRST_TIMESTAMP, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
-use crate::judge::{FIRST, SECOND};
-
 /// The largest number of processes in a history.
 const MAX_PROCESSES: Slot = 8;
 
@@ -14,7 +12,7 @@ const PLAIN_NAMES: [&str; MAX_PROCESSES as usize] = ["A", "B", "C", "D", "E", "F
 const CONFUSABLE_NAMES: [&str; MAX_PROCESSES as usize] = ["n1", "n10", "N1", "1", "n1 ", "é", "a:1,b", "n2"];
 
 /// Returns a `compare` step for each ordered pair of `clocks`, including each clock with itself.
-pub fn compare_all_pairs(clocks: &[Slot]) -> Vec<Step> {
+fn compare_all_pairs(clocks: &[Slot]) -> Vec<Step> {
     let mut steps = Vec::new();
     for &left in clocks {
         for &right in clocks {
@@ -133,31 +131,6 @@ fn history_script(names: &[&'static str], events: &[Event]) -> Vec<Step> {
 
 /// Returns the step in which `node` receives an empty clock. The protocol writes that step as a
 /// merge of `clock` with itself.
-pub fn receive_empty_clock(clock: Slot, node: &str) -> Step {
+fn receive_empty_clock(clock: Slot, node: &str) -> Step {
     merge(clock, clock, node.into())
-}
-
-/// Returns a history in which two nodes have concurrent events, and then hear from each other. The
-/// first node then restarts from a copy of its clock, and all clocks are compared.
-pub fn exchange(first_node: &str, second_node: &str) -> Vec<Step> {
-    const FROM_FIRST: Slot = FIRST_TIMESTAMP;
-    const FROM_SECOND: Slot = FIRST_TIMESTAMP + 1;
-    const REPLY: Slot = FIRST_TIMESTAMP + 2;
-
-    let mut script = vec![
-        // The concurrent events.
-        tick(FIRST, first_node.into()),
-        tick(SECOND, second_node.into()),
-        clone_to(FIRST, FROM_FIRST),
-        clone_to(SECOND, FROM_SECOND),
-        // A message and its reply.
-        merge(FIRST, FROM_SECOND, first_node.into()),
-        clone_to(FIRST, REPLY),
-        merge(SECOND, REPLY, second_node.into()),
-        // The restart.
-        clone_to(FIRST, FIRST),
-        tick(FIRST, first_node.into()),
-    ];
-    script.extend(compare_all_pairs(&[FIRST, SECOND, FROM_FIRST, FROM_SECOND, REPLY]));
-    script
 }

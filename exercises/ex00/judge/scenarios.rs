@@ -1,40 +1,9 @@
-//! Fixed scripts for inputs that the random scripts lack: similar names, many nodes and large
-//! counters.
+//! Fixed scripts, and the parts from which they are built.
 
-use ex00_protocol::{Script, Slot, Step, steps::*};
-use judge::generators::related_names;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use ex00_protocol::{Slot, Step, steps::*};
 
 use crate::judge::generators::{CLOCKS, NODES};
 use crate::judge::{FIRST, SECOND};
-
-/// Pairs of distinct names that are easily confused, or ordered inconsistently.
-const SIMILAR_NAMES: [(&str, &str); 6] = [
-    ("a", "B"),
-    ("n2", "n10"),
-    ("1", "01"),
-    ("a:1", "a:2"),
-    ("é", "è"),
-    ("Aa", "BB"),
-];
-
-/// Calls `script` with each pair of similar names, in both orders, and returns the scripts.
-pub fn for_similar_names(script: impl Fn(&str, &str) -> Vec<Step>) -> Vec<Vec<Step>> {
-    let mut pairs = SIMILAR_NAMES.to_vec();
-
-    // The first of the related names is `n1` itself.
-    let related = related_names("n1");
-    for name in &related[1..] {
-        pairs.push(("n1", name));
-    }
-
-    let mut scripts = Vec::new();
-    for (name, similar) in pairs {
-        scripts.push(script(name, similar));
-        scripts.push(script(similar, name));
-    }
-    scripts
-}
 
 /// Returns `script`, preceded by ticks after which every clock knows every node.
 pub fn after_every_node_ticked(script: Vec<Step>) -> Vec<Step> {
@@ -119,29 +88,4 @@ pub fn diverging(size: Size, node: &str, other_node: &str, queries: &[Step]) -> 
         script.extend_from_slice(queries);
     }
     script
-}
-
-/// Checks `holds` on scripts that run `queries` about the clocks `FIRST` and `SECOND`, for small
-/// clocks, large clocks and clocks with similar names.
-pub fn check_order_cases(
-    property: &mut PropertyRunner<Script>,
-    queries: &[Step],
-    holds: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    let compares_in_8_bits = diverging(Size { nodes: 2, ticks: 255 }, "n0", "n1", queries);
-    let stops_after_256_nodes = diverging(Size::with_nodes(260), "n99", "z", queries);
-
-    // One clock has more nodes, and the other clock has more events.
-    let unequal_sizes = [Size::with_nodes(70).add_to(FIRST), Size::with_ticks(300).add_to(SECOND)];
-    let orders_by_size = [&unequal_sizes, queries].concat();
-
-    let confuses_names = for_similar_names(|name, similar| diverging(Size::with_nodes(1), name, similar, queries));
-
-    let mut scripts = small_pairs(queries);
-    scripts.extend([compares_in_8_bits, orders_by_size]);
-    scripts.extend(confuses_names);
-
-    property
-        .every(scripts, holds)
-        .and_then(|| property.burst(&stops_after_256_nodes, holds))
 }
