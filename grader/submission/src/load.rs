@@ -147,7 +147,7 @@ fn read_layout(
 ) -> Result<Submission, LoadError> {
     // This search adds a finding for each file that is not graded but may hold the student's
     // solution, such as `src/lib (1).rs`.
-    let misplaced = misplaced::Search::new(layout, limits);
+    let misplaced = misplaced::Search::new(layout, course, limits);
 
     let mut exercises = BTreeMap::new();
     let mut folders = BTreeMap::new();

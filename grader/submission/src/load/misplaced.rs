@@ -24,6 +24,7 @@ use crate::targets::Targets;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::MISPLACED_ENTRY;
@@ -53,8 +54,12 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     /// Prepares the search of one upload, by reading the Rust files that belong to no exercise.
-    /// `layout` says which folders of the upload hold exercises.
-    pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
+    /// `layout` says which folders of the upload hold the exercises of `course`.
+    pub(super) fn new(
+        layout: &Layout,
+        course: &BTreeMap<ExerciseId, Exercise>,
+        limits: &'a LoadLimits,
+    ) -> Self {
         let mut other_packages = BTreeSet::new();
         for folder in &layout.unassigned {
             if folder.label.is_none() && package_name(&folder.path).is_some() {
@@ -72,10 +77,20 @@ impl<'a> Search<'a> {
             exercises.any(|it| it.depth > 0 && Path::new(&folder.name).starts_with(&it.name))
         };
 
+        // A checkout of the course may come with the course's own solutions.
+        let is_checkout = layout.exercises.iter().any(|(id, folders)| {
+            let path = course[id].folder.as_ref().filter(|path| path.contains('/'));
+            path.is_some_and(|path| Path::new(&folders[0].name).ends_with(path))
+        });
+        let is_published = |folder: &Folder| {
+            let is_solution = |name: &str| matches!(name, "solution" | "solutions");
+            is_checkout && is_in_other_package(folder) && folder.name.split('/').any(is_solution)
+        };
+
         let (package_folders, plain_folders): (Vec<&Folder>, Vec<&Folder>) = layout
             .unassigned
             .iter()
-            .filter(|folder| !is_in_exercise(folder))
+            .filter(|folder| !is_in_exercise(folder) && !is_published(folder))
             .partition(|folder| is_in_other_package(folder));
         let read_folders = |folders: Vec<&Folder>| -> Files {
             folders

@@ -162,6 +162,49 @@ fn archive_of(text: &str) -> Vec<u8> {
     builder.into_inner().expect("finished")
 }
 
+#[test]
+fn other_exercises_and_published_solutions_of_a_checkout_are_not_misplaced() {
+    let code = b"pub fn grow() {}";
+    let mut course = course();
+    let root = TempDir::new().expect("a directory");
+    for (id, exercise) in &mut course {
+        let topic = if id.as_str() == "ex00" {
+            "sums"
+        } else {
+            "lists"
+        };
+        exercise.folder = Some(format!("{topic}/exercise"));
+        exercise.starter.files = BTreeMap::from([("src/lib.rs".to_owned(), code.into())]).into();
+
+        let manifest = format!("[package]\nname = '{topic}'");
+        for kind in ["exercise", "solutions"] {
+            write(
+                &root,
+                &format!("{topic}/{kind}/Cargo.toml"),
+                manifest.as_bytes(),
+            );
+        }
+        write(&root, &format!("{topic}/exercise/src/lib.rs"), code);
+        write(
+            &root,
+            &format!("{topic}/solutions/src/lib.rs"),
+            b"pub fn grow() { done() }",
+        );
+    }
+    write(
+        &root,
+        "lists/exercise/src/lib.rs",
+        b"pub fn grow() { mine() }",
+    );
+
+    let submission = read(root.path(), &course, &[], &[], &LoadLimits::default()).expect("read");
+
+    let LoadOutcome::Received(sources) = &submission.exercises[&id("ex00")] else {
+        panic!("ex00 is received")
+    };
+    assert_eq!(sources.findings, []);
+}
+
 /// Returns the files that are reported as misplaced in ex00, whose entry file has this text.
 fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
     let root = TempDir::new().expect("a folder");

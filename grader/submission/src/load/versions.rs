@@ -98,7 +98,7 @@ pub fn read_versions(
     let version_count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
     // This search reports files that are not graded but may hold the solution, such as `src/lib
     // (1).rs`.
-    let misplaced = misplaced::Search::new(&layout, limits);
+    let misplaced = misplaced::Search::new(&layout, course, limits);
 
     let mut versions = Vec::new();
     // Age 0 is the latest submission, so the oldest comes first.
