@@ -8,8 +8,8 @@ mod messages;
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{
-    AcceptorSet, Decision, Events, Named, Number, Offer, Paxos, Prepared, Reply, RivalVote, RoleIndex, ValueId, Vote,
-    cluster_size, proposal_under,
+    AcceptorSet, Decision, Events, Named, Number, Offer, Paxos, Prepared, Proposal, Reply, RivalVote, RoleIndex,
+    ValueId, Vote, cluster_size, proposal_under,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -43,6 +43,13 @@ impl Driver {
         self.acceptors.entry(id).or_insert_with(|| Acceptor::new(id))
     }
 
+    /// Hands `proposal` to the acceptor `id` in phase 2.
+    fn vote(&mut self, id: u64, proposal: Proposal) -> Vote {
+        let (number, value) = decode::proposal(proposal);
+        let vote: Phase2Message = self.acceptor(id).receive_accept(number, value);
+        encode::vote(&vote)
+    }
+
     fn proposer(&mut self, id: u64) -> &mut Proposer {
         self.proposers.entry(id).or_insert_with(|| Proposer::new(id))
     }
@@ -59,7 +66,8 @@ impl Driver {
 }
 
 /// The fallback for an instance without the text's field `acceptors`. The compiler prefers the
-/// inherent method from `shims.rs`, which exists only if it compiles.
+/// inherent method from `shims.rs`, which exists only if it compiles. The checks that need the
+/// field are otherwise inconclusive.
 #[allow(dead_code, reason = "only one of the two methods applies to a submission")]
 trait WithoutAcceptors {
     fn acceptor_for_checks(&mut self, _index: usize) -> Option<&mut Acceptor> {
@@ -108,9 +116,11 @@ impl Paxos for Driver {
     }
 
     fn receive_accept(&mut self, id: u64, number: Number) -> Vote {
-        let value = decode::value(proposal_under(number).value_id);
-        let vote: Phase2Message = self.acceptor(id).receive_accept(decode::number(number), value);
-        encode::vote(&vote)
+        self.vote(id, proposal_under(number))
+    }
+
+    fn receive_value(&mut self, id: u64, number: Number, value_id: ValueId) -> Vote {
+        self.vote(id, Proposal { number, value_id })
     }
 
     fn prepare(&mut self, id: u64) -> Prepared {
@@ -126,6 +136,17 @@ impl Paxos for Driver {
 
         let accepted = accepted.map(proposal_under).map(decode::proposal);
         let message = Phase1Message::Promise { proposal, accepted };
+        self.proposer(id).receive_promise(from as u64, message);
+    }
+
+    fn foreign_promise(&mut self, id: u64, from: RoleIndex, other: u64) {
+        let Some(mut proposal) = self.issued(id, 0) else { return };
+
+        proposal.proposer_id = other;
+        let message = Phase1Message::Promise {
+            proposal,
+            accepted: None,
+        };
         self.proposer(id).receive_promise(from as u64, message);
     }
 

@@ -8,6 +8,7 @@
 
 mod acceptor;
 mod cluster;
+mod corners;
 mod histories;
 mod instance;
 mod leader;

@@ -23,7 +23,8 @@ pub type RoleIndex = usize;
 /// A set of acceptors of the cluster: bit `k` is acceptor `k`.
 pub type AcceptorSet = u8;
 
-/// Identifies a value. Apart from [`EMPTY`], a value is the decimal digits of its ID.
+/// Identifies a value. Apart from [`EMPTY`] and each [`RawValue`], a value is the decimal digits of
+/// its ID.
 pub type ValueId = u64;
 
 /// The value without any bytes.
@@ -31,6 +32,36 @@ pub const EMPTY: ValueId = 0;
 
 /// Stands for bytes that the script never proposed.
 pub const UNKNOWN: ValueId = u64::MAX;
+
+/// A value of any length whose bytes need not be text: `repeats` times `fill`, and then `last`.
+#[derive(Clone, Copy)]
+pub struct RawValue {
+    /// The repeated byte, which is not a digit.
+    pub fill: u8,
+    /// The number of bytes before the last byte, at least 1.
+    pub repeats: u32,
+    /// The last byte.
+    pub last: u8,
+}
+
+impl RawValue {
+    /// The first two bytes of the ID of every raw value.
+    const TAG: [u8; 2] = [0, 1];
+
+    /// Returns the ID that stands for this value.
+    pub fn id(self) -> ValueId {
+        let bytes = [&Self::TAG[..], &self.repeats.to_be_bytes(), &[self.fill, self.last]].concat();
+        bytes.into_iter().fold(0, |id, byte| id << 8 | ValueId::from(byte))
+    }
+
+    /// Returns the raw value that `value_id` stands for, if any.
+    pub fn from_id(value_id: ValueId) -> Option<Self> {
+        let [.., fill, last] = value_id.to_be_bytes();
+        let repeats = (value_id >> 16) as u32;
+        let value = Self { fill, repeats, last };
+        (value.id() == value_id).then_some(value)
+    }
+}
 
 /// The number of proposers in a cluster.
 pub const PROPOSERS: usize = 3;
@@ -235,6 +266,10 @@ runner::protocol! {
             let value = lines::value(proposal_under(*number).value_id);
             format!("acceptor{id}.receive_accept({number:?}, {value})")
         };
+        /// Hands `value_id` under `number` to the acceptor `id`.
+        fn receive_value(id: u64, number: Number, value_id: ValueId) -> Vote => {
+            format!("acceptor{id}.receive_accept({number:?}, {})", lines::value(*value_id))
+        };
 
         /// Begins a proposal of the proposer `id`. Returns `None` if the message is no `Prepare`.
         fn prepare(id: u64) -> Prepared => "proposer{id}.prepare()";
@@ -242,6 +277,11 @@ runner::protocol! {
         /// The promise reports the [proposal under](proposal_under) `accepted`.
         fn promise(id: u64, from: RoleIndex, age: usize, accepted: Option<Number>) => {
             format!("proposer{id}.receive_promise({from}, {});", lines::promise(*age, *accepted))
+        };
+        /// Delivers a promise for the number that the proposer `other` has in the current round.
+        fn foreign_promise(id: u64, from: RoleIndex, other: u64) => {
+            let message = format!("Promise {{ proposal: number(current.round, {other}), accepted: None }}");
+            format!("proposer{id}.receive_promise({from}, {message});")
         };
         /// Delivers a `Nack` of the proposal `age` before the current proposal, if `seen` is higher
         /// than the refused number.
@@ -300,7 +340,7 @@ runner::protocol! {
 
 /// Returns whether the last step is refused, or is ignored as stale or repeated.
 fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
-    // The statement does not say that an instance works without learners.
+    // A panic for lack of learners chooses no wrong value.
     if let Step::instance { learners: 0, .. } = script.first()? {
         return Some(true);
     }

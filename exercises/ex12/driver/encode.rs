@@ -1,7 +1,7 @@
 //! Converts the results of the API to the types of the protocol.
 
 use ex12::{ConsensusResult, Phase1Message, Phase2Message, ProposalNumber, Value};
-use ex12_protocol::{Decision, EMPTY, Number, Proposal, Reply, UNKNOWN, ValueId, Vote};
+use ex12_protocol::{Decision, EMPTY, Number, Proposal, RawValue, Reply, UNKNOWN, ValueId, Vote};
 
 pub(super) fn number(number: ProposalNumber) -> Number {
     Number {
@@ -16,10 +16,20 @@ pub(super) fn value(value: &Value) -> ValueId {
     if bytes.is_empty() {
         return EMPTY;
     }
-    match std::str::from_utf8(bytes) {
-        Ok(digits) => digits.parse().unwrap_or(UNKNOWN),
-        Err(_) => UNKNOWN,
-    }
+    decimal_id(bytes).or_else(|| raw_id(bytes)).unwrap_or(UNKNOWN)
+}
+
+fn decimal_id(bytes: &[u8]) -> Option<ValueId> {
+    std::str::from_utf8(bytes).ok()?.parse().ok()
+}
+
+fn raw_id(bytes: &[u8]) -> Option<ValueId> {
+    let (&last, filling) = bytes.split_last()?;
+    let fill = *filling.first()?;
+    let repeats = u32::try_from(filling.len()).ok()?;
+
+    let is_uniform = filling == vec![fill; filling.len()];
+    is_uniform.then(|| RawValue { fill, repeats, last }.id())
 }
 
 pub(super) fn proposal(proposal_number: ProposalNumber, proposed: &Value) -> Proposal {

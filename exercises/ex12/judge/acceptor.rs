@@ -1,9 +1,10 @@
 //! Checks of a single acceptor.
 
 use ex12_protocol::{Number, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::corners::acceptor_corners;
 use crate::judge::histories::{SMALL_ROUNDS, role_ids, small_numbers};
 use crate::judge::model::acceptor::{Rule, obeys};
 use crate::judge::progress;
@@ -11,24 +12,37 @@ use crate::judge::progress;
 /// R2: `receive_prepare` promises only the number that it gets, and never a number below an earlier
 /// promise.
 pub fn acceptor_never_promises_a_lower_number(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, Rule::SafePromise, only_prepares()).and_then(|| check(property, Rule::SafePromise, both_phases()))
+    check(property, Rule::SafePromise, only_prepares())
+        .and_then(|| check(property, Rule::SafePromise, both_phases()))
+        .and_then(|| acceptor_corners(property, Rule::SafePromise))
 }
 
 /// R2: `receive_prepare` answers a lower number with a `Nack` that has the highest promised number.
 pub fn nack_reports_the_highest_promised_number(property: &mut PropertyRunner<Script>) -> Verdict {
+    let [late, accepted, promised] = [1, 2, 3].map(|round| Number { round, proposer: 0 });
+    let nack_reports_the_acceptance = vec![
+        receive_prepare(0, accepted),
+        receive_accept(0, accepted),
+        receive_prepare(0, promised),
+        receive_accept(0, late),
+        receive_prepare(0, late),
+    ];
+
     check(property, Rule::Nack, only_prepares())
+        .and_then(|| property.every(shrink::never([nack_reports_the_acceptance]), obeys(Rule::Nack)))
 }
 
 /// R3: `receive_accept` accepts only the number that it gets, and never a number below the promise.
 pub fn acceptor_rejects_proposals_below_its_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property, Rule::SafeAcceptance, both_phases());
+    let verdict = check(property, Rule::SafeAcceptance, both_phases())
+        .and_then(|| acceptor_corners(property, Rule::SafeAcceptance));
     property.require_progress(verdict, progress::acceptor_accepts())
 }
 
 /// R4: `receive_prepare` reports the highest-numbered proposal that `receive_accept` has accepted,
 /// if any.
 pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property, Rule::Report, both_phases());
+    let verdict = check(property, Rule::Report, both_phases()).and_then(|| acceptor_corners(property, Rule::Report));
     property.require_progress(verdict, progress::acceptor_accepts())
 }
 

@@ -19,9 +19,7 @@ pub fn role_ids() -> impl Strategy<Value = u64> {
 
 /// Generates proposal numbers from a small range, so that rounds and proposers are often equal.
 pub fn small_numbers() -> impl Strategy<Value = Number> {
-    // The large ID overflows into the round if both are packed into one integer.
-    let proposers = prop::sample::select(vec![0, 1, 1000]);
-    (0..SMALL_ROUNDS, proposers).prop_map(|(round, proposer)| Number { round, proposer })
+    (0..SMALL_ROUNDS, role_ids()).prop_map(|(round, proposer)| Number { round, proposer })
 }
 
 /// Generates a subset of `total` acceptors in ascending order, with one of these `sizes`.

@@ -6,8 +6,9 @@ use ex12_protocol::{EMPTY, Number, Response, RivalVote, Script, Step, Vote, step
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
+use crate::judge::corners::{adoption_corners, instance_corners, majority_corners};
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
-use crate::judge::model::instance::{Rule, obeys};
+use crate::judge::model::instance::{NO_ACCEPTORS, Rule, obeys};
 use crate::judge::progress;
 
 /// The ID of an instance that has rivals. Rivals have lower IDs, so their numbers of round 0 are
@@ -57,6 +58,7 @@ fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
             // The acceptor is at fault, which the checks of R3 report.
             Response::receive_accept(Vote::Accepted(_)) => return Ok(()),
             Response::rival(RivalVote(Some(Vote::Accepted(_)))) => acceptances += 1,
+            Response::rival(RivalVote(None)) => return Err(Violation::undecided(at, NO_ACCEPTORS)),
             _ => {}
         }
         ensure!(
@@ -81,20 +83,21 @@ pub fn propose_adopts_the_highest_reported_value(property: &mut PropertyRunner<S
 
     let verdict = property
         .every(older_reports_win(), obeys(Rule::Agreement))
-        .and_then(|| property.cases(576).forall(scripts, obeys(Rule::Agreement)));
+        .and_then(|| property.cases(384).forall(scripts, obeys(Rule::Agreement)))
+        .and_then(|| adoption_corners(property));
     property.require_progress(verdict, progress::instance_chooses())
 }
 
-/// R7: the chosen value also stays if it is empty, or if there are few acceptors or no learners.
+/// R7: the chosen value also stays if it is empty or long, without learners, and with few or many
+/// acceptors and proposals.
 pub fn chosen_value_never_changes_in_edge_cases(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(|total| edge_histories(total, 0..=3, 0..=total - 1));
     let empty_choice_is_forgotten = vec![instance(OWN_ID, FIXED_TOTAL, 1), propose(EMPTY), propose(1)];
-    let only_learners_remember = vec![instance(OWN_ID, FIXED_TOTAL, 0), propose(1), propose(2)];
-    let fixed = [empty_choice_is_forgotten, only_learners_remember];
 
     let verdict = property
-        .every(fixed, obeys(Rule::Agreement))
-        .and_then(|| property.cases(128).forall(scripts, obeys(Rule::Agreement)));
+        .every([empty_choice_is_forgotten], obeys(Rule::Agreement))
+        .and_then(|| property.cases(128).forall(scripts, obeys(Rule::Agreement)))
+        .and_then(|| instance_corners(property, Rule::Agreement));
     property.require_progress(verdict, progress::instance_chooses())
 }
 
@@ -124,7 +127,10 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
     });
 
-    let verdict = property.cases(128).forall(scripts, obeys(Rule::Majority));
+    let verdict = property
+        .cases(128)
+        .forall(scripts, obeys(Rule::Majority))
+        .and_then(|| majority_corners(property, Rule::Majority));
     property.require_progress(verdict, progress::instance_survives_a_failure())
 }
 

@@ -1,8 +1,10 @@
 //! Checks of the way in which a single proposer counts promises.
 
-use ex12_protocol::Script;
+use ex12_protocol::{Script, steps::*};
+use judge::generators::interleavings;
 use judge::{PropertyRunner, Verdict};
 
+use crate::judge::corners::quorum_corners;
 use crate::judge::histories::proposer::{PROMISES, Shape, histories};
 use crate::judge::model::proposer::{Rule, obeys};
 use crate::judge::progress;
@@ -40,6 +42,7 @@ pub fn quorum_needs_a_majority_of_current_promises(property: &mut PropertyRunner
     for shape in [REPEATED_PROMISES, LATE_PROMISES, REFUSALS] {
         verdict = verdict.and_then(|| property.cases(192).forall(histories(shape), obeys(Rule::SafeQuorum)));
     }
+    let verdict = verdict.and_then(|| quorum_corners(property, Rule::SafeQuorum));
     property.require_progress(verdict, progress::proposer_finds_a_quorum())
 }
 
@@ -50,5 +53,13 @@ pub fn majority_of_promises_is_a_quorum(property: &mut PropertyRunner<Script>) -
         proposals: 1..=3,
         ..REPEATED_PROMISES
     };
-    property.forall(histories(shape), obeys(Rule::FoundQuorum))
+
+    let promises_of_age = |age| [0, 1].map(|from| promise(0, from, age, None));
+    let late_promises_displace_current_ones = interleavings(&promises_of_age(0), &promises_of_age(1))
+        .into_iter()
+        .map(|promises| [vec![prepare(0); 2], promises, vec![quorum(0, 3)]].concat());
+
+    property
+        .forall(histories(shape), obeys(Rule::FoundQuorum))
+        .and_then(|| property.every(late_promises_displace_current_ones, obeys(Rule::FoundQuorum)))
 }

@@ -82,10 +82,12 @@ pub fn setup(script: &[Step]) -> Vec<String> {
         lines.push("let number = |round, proposer_id| ProposalNumber { round, proposer_id };".to_owned());
     }
 
-    if script
-        .iter()
-        .any(|step| matches!(step, Step::promise { .. } | Step::nack { .. }))
-    {
+    if script.iter().any(|step| {
+        matches!(
+            step,
+            Step::promise { .. } | Step::foreign_promise { .. } | Step::nack { .. }
+        )
+    }) {
         lines.push("// `current` is the number of the latest prepare()".to_owned());
     }
 
@@ -98,7 +100,7 @@ fn created_roles(script: &[Step]) -> Vec<String> {
     let mut declarations = BTreeSet::new();
     for step in script {
         let declaration = match step {
-            Step::receive_prepare { id, .. } | Step::receive_accept { id, .. } => {
+            Step::receive_prepare { id, .. } | Step::receive_accept { id, .. } | Step::receive_value { id, .. } => {
                 format!("let mut acceptor{id} = Acceptor::new({id});")
             }
             Step::prepare { id } | Step::quorum { id, .. } | Step::accept { id, .. } => {

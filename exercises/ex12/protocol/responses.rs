@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::{
-    Decision, EMPTY, Event, Events, Named, Number, Offer, Prepared, Proposal, Reply, RivalVote, UNKNOWN, Vote,
+    Decision, EMPTY, Event, Events, Named, Number, Offer, Prepared, Proposal, RawValue, Reply, RivalVote, UNKNOWN, Vote,
 };
 
 const WRONG_KIND: &str = "/* another kind of message */";
@@ -17,6 +17,10 @@ impl fmt::Debug for Number {
 
 impl fmt::Debug for Named {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(RawValue { fill, repeats, last }) = RawValue::from_id(self.0) {
+            return write!(f, "Value([vec![{fill}; {repeats}], vec![{last}]].concat())");
+        }
+
         match self.0 {
             EMPTY => f.write_str("Value(vec![])"),
             UNKNOWN => f.write_str("Value(/* never proposed */)"),

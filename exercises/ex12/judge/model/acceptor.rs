@@ -30,19 +30,25 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
 fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let mut models = BTreeMap::<u64, Model>::new();
     for (at, step, response) in case.steps() {
-        match (step, response) {
+        let (id, offered, vote) = match (step, response) {
             (&Step::receive_prepare { id, number }, &Response::receive_prepare(reply)) => {
                 let model = models.entry(id).or_default();
                 model.check_reply(rule, number, reply).map_err(|wrong| wrong.at(at))?;
                 model.record_reply(number, reply);
+                continue;
             }
             (&Step::receive_accept { id, number }, &Response::receive_accept(vote)) => {
-                let model = models.entry(id).or_default();
-                model.check_vote(rule, number, vote).map_err(|wrong| wrong.at(at))?;
-                model.record_vote(proposal_under(number), vote);
+                (id, proposal_under(number), vote)
             }
-            _ => {}
-        }
+            (&Step::receive_value { id, number, value_id }, &Response::receive_value(vote)) => {
+                (id, Proposal { number, value_id }, vote)
+            }
+            _ => continue,
+        };
+
+        let model = models.entry(id).or_default();
+        model.check_vote(rule, offered, vote).map_err(|wrong| wrong.at(at))?;
+        model.record_vote(offered, vote);
     }
     Ok(())
 }
@@ -61,12 +67,12 @@ impl Model {
     /// Checks the reply to a `Prepare` for `asked`. A repeated `Prepare` may get either reply.
     fn check_reply(&self, rule: Rule, asked: Number, reply: Reply) -> Result<(), Mismatch> {
         let is_lower = Some(asked) < self.promised;
-        // A design may count rounds from 1.
+        // Round 0 is a corner, which has a script of its own.
         let must_promise = Some(asked) > self.seen && asked.round > 0;
 
         let expected = match (rule, reply) {
             (Rule::Report, Reply::Promise { accepted, .. }) => return self.check_report(asked, accepted),
-            (Rule::Nack, Reply::Nack { seen, .. }) if Some(seen) == self.promised => return Ok(()),
+            (Rule::Nack, Reply::Nack { seen, .. }) if self.is_binding(seen) => return Ok(()),
             (Rule::SafePromise, Reply::Promise { .. }) | (Rule::Nack, _) if is_lower => {
                 let promised = self.promised.unwrap_or(asked);
                 format!("Nack {{ highest_seen: {promised:?}, .. }}")
@@ -78,6 +84,12 @@ impl Model {
             _ => return Ok(()),
         };
         mismatch(expected, format!("{reply:?}"))
+    }
+
+    /// Returns whether a `Nack` may report `number`. An acceptance above the promise may raise it.
+    fn is_binding(&self, number: Number) -> bool {
+        let last_accepted = self.accepted.last().map(|proposal| proposal.number);
+        [self.promised, self.promised.max(last_accepted)].contains(&Some(number))
     }
 
     /// Checks the `report` in a promise for `asked`. "Paxos Made Simple" (section 2.2) asks for
@@ -95,9 +107,10 @@ impl Model {
         )
     }
 
-    /// Checks the answer to an `Accept` under the number `offered`.
-    fn check_vote(&self, rule: Rule, offered: Number, vote: Vote) -> Result<(), Mismatch> {
-        let is_repeated = self.accepted.contains(&proposal_under(offered));
+    /// Checks the answer to an `Accept` of `proposal`.
+    fn check_vote(&self, rule: Rule, proposal: Proposal, vote: Vote) -> Result<(), Mismatch> {
+        let offered = proposal.number;
+        let is_repeated = self.accepted.contains(&proposal);
         let must_accept = Some(offered) == self.promised && self.promised == self.seen && !is_repeated;
         let must_reject = Some(offered) < self.promised && !is_repeated;
 

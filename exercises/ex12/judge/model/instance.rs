@@ -7,6 +7,10 @@ use judge::{Case, Violation};
 
 use super::{Acceptors, is_majority};
 
+/// The reason why a check that needs the acceptors of an instance is inconclusive.
+pub const NO_ACCEPTORS: &str = "the check cannot reach the acceptors of `PaxosInstance`: keep the field \
+    `acceptors: Vec<Acceptor>`, as the statement asks";
+
 /// The rule that a check enforces.
 #[derive(Clone, Copy)]
 pub enum Rule {
@@ -43,6 +47,7 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
             (&Step::rival { acceptor, number }, Response::rival(RivalVote(Some(Vote::Accepted(_))))) => {
                 model.accept_from_rival(acceptor, proposal_under(number));
             }
+            (_, Response::rival(RivalVote(None))) => return Err(Violation::undecided(at, NO_ACCEPTORS)),
             (&Step::fail { acceptor }, _) => model.acceptors.stop(acceptor),
             // Shrinking can leave a rival without the promises of a majority, which Paxos forbids.
             (Step::propose { .. }, _) if !model.from_rivals.is_empty() && model.chosen.is_none() => break,
@@ -100,7 +105,7 @@ impl Model {
             },
             (Rule::Majority, Decision::Chosen(_)) => is_majority_up || self.chosen.is_some(),
             (Rule::Termination, Decision::NoQuorum) => !is_majority_up,
-            (Rule::Termination, Decision::Conflict(_)) => !is_majority_up || self.chosen.is_some(),
+            (Rule::Termination, Decision::Conflict(_)) => self.chosen.is_some(),
             _ => true,
         }
     }
