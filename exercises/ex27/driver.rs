@@ -11,13 +11,11 @@ use ex27::{
 };
 use ex27_protocol::{
     AppendRequest, AppendResponse, Change, Components, Entries, Entry, History, KeptSnapshot, OWN_TERM, Part, Position,
-    Role, Slot, TERMS, VoteRequest, VoteResponse,
+    REPEATED_COMMAND, Role, Slot, TERMS, VoteRequest, VoteResponse,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
 
-/// The ID of the node that owns the single election.
-const NODE_ID: u64 = 1;
 /// The state in the snapshots of the step `compact`.
 const STATE: [u8; 1] = [7];
 
@@ -80,8 +78,8 @@ impl Driver {
 }
 
 impl Components for Driver {
-    fn new_node(&mut self, size: u16) {
-        self.election = Some(RaftElection::new(NODE_ID, usize::from(size.max(1))));
+    fn new_node(&mut self, id: u64, size: u16) {
+        self.election = Some(RaftElection::new(id, usize::from(size.max(1))));
     }
 
     fn update_log(&mut self, last: Position) {
@@ -179,8 +177,19 @@ impl Components for Driver {
         self.log(slot).append(term, vec![value; len as usize])
     }
 
-    fn new_manager(&mut self, slot: Slot, threshold: u16) {
-        self.managers.insert(slot, SnapshotManager::new(usize::from(threshold)));
+    fn append_many(&mut self, slot: Slot, term: u64, count: u16) -> u64 {
+        self.raise_term(slot, term);
+        let log = self.log(slot);
+
+        let mut last_index = 0;
+        for _ in 0..count {
+            last_index = log.append(term, vec![REPEATED_COMMAND]);
+        }
+        last_index
+    }
+
+    fn new_manager(&mut self, slot: Slot, threshold: u64) {
+        self.managers.insert(slot, SnapshotManager::new(threshold as usize));
     }
 
     fn create_snapshot(&mut self, slot: Slot, value: u8, len: u32) {

@@ -6,6 +6,7 @@
 
 mod candidacy;
 mod compare;
+mod corners;
 mod election_histories;
 mod election_model;
 mod election_safety;

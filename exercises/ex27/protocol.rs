@@ -1,9 +1,9 @@
 //! The protocol of EX27: calls to single components.
 //!
 //! The components are independent, so a missing method affects only the checks that call the
-//! method. The single election belongs to node 1. Generated requests to a log come from a
-//! [`History`], which keeps any sequence of requests consistent with Raft. Steps on an election or
-//! a membership do nothing until the component is created, so shrinking keeps the set-up.
+//! method. Generated requests to a log come from a [`History`], which keeps any sequence of
+//! requests consistent with Raft. Steps on an election or a membership do nothing until
+//! the component is created, so shrinking keeps the set-up.
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
@@ -18,15 +18,18 @@ pub use protocol::messages::{
     AppendRequest, AppendResponse, Change, Entries, Entry, KeptSnapshot, Position, Role, VoteRequest, VoteResponse,
 };
 
+/// The byte that is each command of the step `append_many`.
+pub const REPEATED_COMMAND: u8 = 1;
+
 runner::protocol! {
     /// Elections, logs, snapshots and memberships.
     pub trait Components {
-        /// Creates the election of node 1 in a cluster of `size` nodes.
-        fn new_node(size: u16) => "let mut node1 = RaftElection::new(1, {size});";
+        /// Creates the election of the node `id` in a cluster of `size` nodes.
+        fn new_node(id: u64, size: u16) => "let mut node = RaftElection::new({id}, {size});";
         /// Tells the election the last entry of the log.
-        fn update_log(last: Position) => { format!("node1.update_log({}, {});", last.index, last.term) };
+        fn update_log(last: Position) => { format!("node.update_log({}, {});", last.index, last.term) };
         /// Starts an election.
-        fn start_election() -> VoteRequest => "node1.start_election()";
+        fn start_election() -> VoteRequest => "node.start_election()";
         /// Delivers the vote request of the candidate `from`, whose log ends at `last`.
         fn request_vote(from: u64, term: u64, last: Position) -> VoteResponse => {
             lines::request_vote(*from, *term, *last)
@@ -36,9 +39,9 @@ runner::protocol! {
             lines::vote_response(*from, *term, *granted)
         };
         /// Returns the node's role.
-        fn role() -> Role => "node1.state()";
+        fn role() -> Role => "node.state()";
         /// Returns the node's term.
-        fn current_term() -> u64 => "node1.current_term()";
+        fn current_term() -> u64 => "node.current_term()";
 
         /// Delivers part of a leader's log in the slot's [`History`].
         fn replicate(slot: Slot, part: Part) -> AppendResponse => {
@@ -65,8 +68,12 @@ runner::protocol! {
         fn append(slot: Slot, term: u64, value: u8, len: u32) -> u64 => {
             format!("log{slot}.append({term}, vec!{})", lines::bytes(*value, *len))
         };
+        /// Appends `count` commands of one byte as the leader of `term`. Returns the last index.
+        fn append_many(slot: Slot, term: u64, count: u16) -> u64 => {
+            format!("(0..{count}).map(|_| log{slot}.append({term}, vec![{REPEATED_COMMAND}])).last().unwrap()")
+        };
         /// Creates a snapshot manager. Without this step the threshold is 1.
-        fn new_manager(slot: Slot, threshold: u16) => "let mut snapshots{slot} = SnapshotManager::new({threshold});";
+        fn new_manager(slot: Slot, threshold: u64) => "let mut snapshots{slot} = SnapshotManager::new({threshold});";
         /// Compacts the log, whatever its commit index, with a state of `len` bytes.
         fn create_snapshot(slot: Slot, value: u8, len: u32) => {
             format!("snapshots{slot}.create_snapshot(&mut log{slot}, vec!{});", lines::bytes(*value, *len))

@@ -6,7 +6,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::election_histories::agrees_if_possible;
-use crate::judge::election_scripts::{ask_for_vote, unanimous_election};
+use crate::judge::election_scripts::{OWN_ID, ask_for_vote, unanimous_election};
 
 /// The effects of `start_election`.
 const CANDIDACY: &[Aspect] = &[Aspect::VoteRequest, Aspect::Role, Aspect::CurrentTerm];
@@ -16,7 +16,7 @@ const VICTORY: &[Aspect] = &[Aspect::Victory, Aspect::Role];
 /// term.
 pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (2..8_u16, 1..5_usize).prop_map(|(size, elections)| {
-        let mut script = vec![new_node(size), role(), current_term()];
+        let mut script = vec![new_node(OWN_ID, size), role(), current_term()];
         for _ in 0..elections {
             script.extend([start_election(), role(), current_term()]);
         }
@@ -29,7 +29,7 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
 /// `update_log`.
 pub fn vote_request_carries_the_last_log_index_and_term(property: &mut PropertyRunner<Script>) -> Verdict {
     let growing_logs = vec((1..9_u64, 1..5_u64), 1..4).prop_map(|rounds| {
-        let mut script = vec![new_node(3)];
+        let mut script = vec![new_node(OWN_ID, 3)];
         let mut last = Position::START;
         let mut own_term = 0;
 
@@ -43,7 +43,7 @@ pub fn vote_request_carries_the_last_log_index_and_term(property: &mut PropertyR
     });
 
     // Conflicts can lower both the last index and the last term.
-    let mut log_end_never_decreases = vec![new_node(5), ask_for_vote(2, 5)];
+    let mut log_end_never_decreases = vec![new_node(OWN_ID, 5), ask_for_vote(2, 5)];
     for (index, term) in [(9, 3), (4, 5), (2, 5), (7, 1)] {
         log_end_never_decreases.extend([update_log(Position { index, term }), start_election(), start_election()]);
     }
@@ -58,7 +58,7 @@ pub fn vote_request_carries_the_last_log_index_and_term(property: &mut PropertyR
 /// the strategy `response`. The role is read after each response.
 fn counting_votes(size: u16, response: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     vec(response, 1..10).prop_map(move |responses| {
-        let mut script = vec![new_node(size), start_election()];
+        let mut script = vec![new_node(OWN_ID, size), start_election()];
         for response in responses {
             script.extend([response, role()]);
         }
@@ -78,6 +78,7 @@ pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Scri
     let majority_is_miscounted = (2..9).map(unanimous_election);
 
     property
+        .cases(128)
         .forall(scripts, agrees_if_possible(VICTORY))
         .and_then(|| property.every(majority_is_miscounted, agrees_if_possible(VICTORY)))
 }

@@ -28,6 +28,8 @@ pub enum Aspect {
     FollowerTerm,
     /// Whether the `match_index` of a success covers the request. The model gives the upper bound.
     MatchIndex,
+    /// The `match_index` of a success.
+    ExactMatchIndex,
     /// The index that `append` returns.
     NewIndex,
     Entries,
@@ -46,6 +48,9 @@ impl Aspect {
                 Self::Success => actual.success != expected.success,
                 Self::FollowerTerm => actual.term != expected.term,
                 Self::MatchIndex => actual.success && expected.success && actual.match_index < expected.match_index,
+                Self::ExactMatchIndex => {
+                    actual.success && expected.success && actual.match_index != expected.match_index
+                }
                 _ => false,
             };
         }
@@ -69,7 +74,10 @@ impl Aspect {
                 | (Self::Role, Response::role(_))
                 | (Self::CurrentTerm, Response::current_term(_))
                 | (Self::Victory, Response::vote_response(_))
-                | (Self::NewIndex, Response::write(_) | Response::append(_))
+                | (
+                    Self::NewIndex,
+                    Response::write(_) | Response::append(_) | Response::append_many(_)
+                )
                 | (Self::Entries, Response::entries(_))
                 | (Self::CommitIndex, Response::commit_index(_))
                 | (Self::KeptSnapshot, Response::kept_snapshot(_))

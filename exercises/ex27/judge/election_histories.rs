@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::Case;
 use crate::judge::compare::{Aspect, agrees_on};
-use crate::judge::election_scripts::{ask_for_vote, grant, refuse};
+use crate::judge::election_scripts::{OWN_ID, ask_for_vote, grant, refuse};
 
 /// The size of the cluster in a generated history.
 const CLUSTER_SIZE: u16 = 5;
@@ -27,6 +27,7 @@ struct Peer {
 /// The facts that the calls so far have established about the cluster.
 #[derive(Default)]
 struct Context {
+    own_id: u64,
     cluster_size: usize,
     /// The term of a correct node.
     term: u64,
@@ -53,7 +54,7 @@ impl Context {
     /// Returns whether `step` can happen next, and the statement determines the step's result.
     fn allows(&self, step: &Step) -> bool {
         match *step {
-            Step::new_node { size } => size > 0,
+            Step::new_node { size, .. } => size > 0,
             Step::start_election {} => !self.has_won(self.term),
             Step::request_vote { from, term, last } => self.allows_request(Peer { id: from, term }, last),
             Step::vote_response { from, term, granted } => self.allows_response(Peer { id: from, term }, granted),
@@ -67,7 +68,7 @@ impl Context {
         let predates_candidacy = last.term < candidate.term;
         let is_same_log = self.logs.get(&candidate).is_none_or(|earlier| *earlier == last);
 
-        candidate.id != 1 && is_possible_log(last) && predates_candidacy && is_same_log
+        candidate.id != self.own_id && is_possible_log(last) && predates_candidacy && is_same_log
     }
 
     /// Returns whether `voter` can send this answer. A voter never changes its answer in a term.
@@ -75,13 +76,16 @@ impl Context {
         let is_unasked_vote = granted && !self.candidacies.contains(&voter.term);
         let is_same_answer = self.votes.get(&voter).is_none_or(|earlier| *earlier == granted);
 
-        voter.id > 1 && voter.term > 0 && !is_unasked_vote && is_same_answer
+        voter.id != self.own_id && voter.term > 0 && !is_unasked_vote && is_same_answer
     }
 
     /// Records the facts that `step` establishes.
     fn record(&mut self, step: &Step) {
         match *step {
-            Step::new_node { size } => self.cluster_size = usize::from(size),
+            Step::new_node { id, size } => {
+                self.own_id = id;
+                self.cluster_size = usize::from(size);
+            }
             Step::start_election {} => {
                 self.term += 1;
                 self.candidacies.insert(self.term);
@@ -186,7 +190,7 @@ pub fn histories() -> impl Strategy<Value = Vec<Step>> {
 /// Returns a script that brings a new node to `first_term`, and then makes each of the `calls` that
 /// is possible. The role is read after each call.
 fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
-    let mut script = vec![new_node(CLUSTER_SIZE)];
+    let mut script = vec![new_node(OWN_ID, CLUSTER_SIZE)];
     if first_term > 0 {
         script.push(ask_for_vote(2, first_term));
     }

@@ -8,12 +8,10 @@ use judge::Violation;
 
 use crate::judge::{Case, Mismatch};
 
-/// The ID of the node under test.
-const OWN_ID: u64 = 1;
-
 /// The term and votes that the node has reported, and the votes that the node has received.
 #[derive(Default)]
 struct Model {
+    own_id: u64,
     cluster_size: u64,
     /// The highest term that the node has reported or voted in.
     term: u64,
@@ -30,8 +28,9 @@ struct Model {
 pub fn election_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let mut model = None;
     for (at, step, response) in case.steps() {
-        if let Step::new_node { size } = step {
+        if let Step::new_node { id, size } = step {
             model = Some(Model {
+                own_id: *id,
                 cluster_size: u64::from(*size),
                 ..Model::default()
             });
@@ -83,18 +82,18 @@ impl Model {
     /// Records that the node stands for election. Fails if the request has another ID than the
     /// node's.
     fn record_candidacy(&mut self, request: &VoteRequest) -> Result<(), Mismatch> {
-        self.record_vote(request.term, OWN_ID)?;
+        self.record_vote(request.term, self.own_id)?;
 
-        if request.candidate != OWN_ID {
+        if request.candidate != self.own_id {
             return Err(Mismatch::new(
-                "candidate_id: 1",
+                format!("candidate_id: {}", self.own_id),
                 format!("candidate_id: {}", request.candidate),
             ));
         }
 
         if self.candidacy_term != request.term {
             self.candidacy_term = request.term;
-            self.supporters = BTreeSet::from([OWN_ID]);
+            self.supporters = BTreeSet::from([self.own_id]);
         }
         Ok(())
     }

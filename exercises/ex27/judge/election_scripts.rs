@@ -1,7 +1,10 @@
-//! Steps and fixed scripts that several checks of elections share. The node under test is node 1.
+//! Steps and fixed scripts that several checks of elections share.
 
 use ex27_protocol::{Position, Step, steps::*};
 use proptest::prelude::*;
+
+/// The ID of the node under test, except at corners.
+pub const OWN_ID: u64 = 1;
 
 /// Returns the step in which `candidate`, whose log is empty, asks for a vote in `term`.
 pub fn ask_for_vote(candidate: u64, term: u64) -> Step {
@@ -23,10 +26,10 @@ pub fn refuse(voter: u64, term: u64) -> Step {
 /// change its role.
 pub fn in_any_role() -> impl Strategy<Value = Vec<Step>> {
     prop_oneof![
-        Just(vec![new_node(5)]),
-        Just(vec![new_node(5), start_election()]),
+        Just(vec![new_node(OWN_ID, 5)]),
+        Just(vec![new_node(OWN_ID, 5), start_election()]),
         Just(vec![
-            new_node(5),
+            new_node(OWN_ID, 5),
             start_election(),
             grant(3, 1),
             grant(4, 1),
@@ -37,7 +40,7 @@ pub fn in_any_role() -> impl Strategy<Value = Vec<Step>> {
 
 /// Returns an election in which every vote arrives twice. The role is read after each voter.
 pub fn unanimous_election(size: u16) -> Vec<Step> {
-    let mut script = vec![new_node(size), start_election()];
+    let mut script = vec![new_node(OWN_ID, size), start_election()];
     for voter in (2..=u64::from(size)).rev() {
         script.extend([grant(voter, 1), grant(voter, 1), role()]);
     }

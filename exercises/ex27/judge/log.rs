@@ -1,13 +1,13 @@
 //! Checks of a single log without snapshots.
 
-use ex27_protocol::{LONG_ENTRIES, Part, Response, Script, Step, TERMS, steps::*};
+use ex27_protocol::{Part, Response, Script, Step, TERMS, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::log_generators::{NO_COMMIT, READ_COMMIT, READ_ENTRIES, WHOLE, any_slot, requests};
 use crate::judge::log_refusals::{is_mismatch, prev_index};
-use crate::judge::log_scripts::{SLOT, conflict_is_overlooked, long_request_is_cut_short};
+use crate::judge::log_scripts::{SLOT, conflict_is_overlooked};
 use crate::judge::{Case, append_response};
 
 fn is_success(response: &Response) -> bool {
@@ -42,7 +42,6 @@ pub fn follower_truncates_only_from_the_first_conflict(property: &mut PropertyRu
     let predicate = agrees_on(&[Aspect::Success, Aspect::Entries]);
     property
         .forall(requests(NO_COMMIT, READ_ENTRIES), predicate)
-        .and_then(|| property.every(long_request_is_cut_short(NO_COMMIT, READ_ENTRIES), predicate))
         .and_then(|| property.every(shrink::never(conflicts), predicate))
 }
 
@@ -68,9 +67,7 @@ pub fn append_response_carries_the_higher_term(property: &mut PropertyRunner<Scr
 /// R6: after a success, `match_index` is at least `prev_log_index` plus the number of entries.
 pub fn successful_append_returns_the_match_index(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = agrees_on(&[Aspect::MatchIndex]);
-    let verdict = property
-        .forall(requests(NO_COMMIT, READ_ENTRIES), predicate)
-        .and_then(|| property.every(long_request_is_cut_short(NO_COMMIT, READ_ENTRIES), predicate));
+    let verdict = property.cases(128).forall(requests(NO_COMMIT, READ_ENTRIES), predicate);
 
     // The same request in a new term and in a known term, then a heartbeat to another log.
     let whole_log = replicate(SLOT, Part::of_term(1).sending(WHOLE));
@@ -82,6 +79,7 @@ pub fn successful_append_returns_the_match_index(property: &mut PropertyRunner<S
 /// R7: `handle_append_entries` refuses a mismatch, with a `match_index` below `prev_log_index`.
 pub fn rejected_append_returns_a_lower_match_index(property: &mut PropertyRunner<Script>) -> Verdict {
     property
+        .cases(128)
         .forall(requests(NO_COMMIT, READ_ENTRIES), hints_go_back)
         .and_then(|| property.every(shrink::never(conflict_is_overlooked(READ_ENTRIES)), hints_go_back))
 }
@@ -106,7 +104,5 @@ pub fn hints_go_back(case: &Case<'_>) -> Result<(), Violation> {
 /// last index.
 pub fn follower_commits_only_up_to_the_last_new_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = agrees_on(&[Aspect::CommitIndex]);
-    property
-        .forall(requests(WHOLE, READ_COMMIT), predicate)
-        .and_then(|| property.every(long_request_is_cut_short(LONG_ENTRIES, READ_COMMIT), predicate))
+    property.forall(requests(WHOLE, READ_COMMIT), predicate)
 }

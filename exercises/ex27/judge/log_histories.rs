@@ -40,7 +40,7 @@ enum Event {
 }
 
 /// Generates the histories. The node makes snapshots only if there is a `threshold`.
-pub fn histories(threshold: Option<u16>) -> impl Strategy<Value = Vec<Step>> {
+pub fn histories(threshold: Option<u64>) -> impl Strategy<Value = Vec<Step>> {
     let index = any::<Index>;
     let event = prop_oneof![
         4 => (index(), index()).prop_map(|(prev, count)| Event::Send { prev, count }),
@@ -84,7 +84,7 @@ struct History {
 }
 
 impl History {
-    fn new(command_len: u32, threshold: Option<u16>) -> Self {
+    fn new(command_len: u32, threshold: Option<u64>) -> Self {
         let manager = threshold.map(|threshold| new_manager(SLOT, threshold));
 
         Self {

@@ -1,7 +1,9 @@
 //! A model of a log, built from the submission's responses. The model rejects only changes that
 //! lose or corrupt entries.
 
-use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step};
+use ex27_protocol::{
+    AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, REPEATED_COMMAND, Response, Step,
+};
 use judge::Violation;
 
 use crate::judge::Mismatch;
@@ -80,7 +82,10 @@ impl<'a> Model<'a> {
         response: &Response,
         after: &Observation<'a>,
     ) -> Result<(), Violation> {
-        let is_append = matches!(step, Step::write { .. } | Step::append { .. });
+        let is_append = matches!(
+            step,
+            Step::write { .. } | Step::append { .. } | Step::append_many { .. }
+        );
         let rule = if is_append { APPENDING } else { RECEIVING };
 
         let allowed = self.record_call(step, response, after);
@@ -106,8 +111,9 @@ impl<'a> Model<'a> {
             (Step::deliver { request, .. }, Response::deliver(response)) => {
                 self.record_request(request, response, after.entries)
             }
-            (&Step::write { value, .. }, _) => Ok(self.record_append(self.term.max(OWN_TERM), value, 1)),
-            (&Step::append { term, value, len, .. }, _) => Ok(self.record_append(term, value, len)),
+            (&Step::write { value, .. }, _) => Ok(self.record_append(self.term.max(OWN_TERM), 1, value, 1)),
+            (&Step::append { term, value, len, .. }, _) => Ok(self.record_append(term, 1, value, len)),
+            (&Step::append_many { term, count, .. }, _) => Ok(self.record_append(term, count, REPEATED_COMMAND, 1)),
             (Step::create_snapshot { .. }, _) => {
                 self.record_compaction(after.entries);
                 Ok(Allowed::default())
@@ -196,14 +202,15 @@ impl<'a> Model<'a> {
         Ok(())
     }
 
-    /// Records that the leader of `term` may have appended a command of `len` times the byte `value`.
-    fn record_append(&mut self, term: u64, value: u8, len: u32) -> Allowed {
+    /// Records that the leader of `term` may have appended `count` commands of `len` times the byte
+    /// `value`.
+    fn record_append(&mut self, term: u64, count: u16, value: u8, len: u32) -> Allowed {
         self.raise_term(term);
 
-        let position = Position::new(self.last_index() + 1, term);
+        let new_entry = |offset| Entry::new(Position::new(self.last_index() + offset, term), value, len);
         Allowed {
             removable_from: None,
-            new_entries: vec![Entry::new(position, value, len)],
+            new_entries: (1..=u64::from(count)).map(new_entry).collect(),
         }
     }
 

@@ -18,6 +18,7 @@ fn changed_slot(step: &Step) -> Option<Slot> {
         | Step::deliver { slot, .. }
         | Step::write { slot, .. }
         | Step::append { slot, .. }
+        | Step::append_many { slot, .. }
         | Step::create_snapshot { slot, .. } => Some(slot),
         _ => None,
     }

@@ -1,37 +1,32 @@
 //! The critical check of a single log.
 
-use ex27_protocol::{LONG, LONG_ENTRIES, Part, Response, Script, steps::*};
+use ex27_protocol::{LONG, Part, Response, Script, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::log_generators::{NO_COMMIT, NO_QUERIES, WHOLE, requests};
+use crate::judge::corners::{compaction_corners, log_corners};
+use crate::judge::log_generators::{NO_QUERIES, WHOLE, requests};
 use crate::judge::log_histories::histories;
 use crate::judge::log_observations::{log_is_safe, observed};
-use crate::judge::log_scripts::{
-    conflict_is_overlooked, long_request_is_cut_short, second_snapshot_shifts_the_indices,
-};
+use crate::judge::log_scripts::conflict_is_overlooked;
 
 /// R6, R8, R5, R9: a log loses only conflicting entries, and acknowledges and commits only the
 /// leader's entries.
 pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
     let as_follower = requests(WHOLE, NO_QUERIES).prop_map(observed);
     let in_both_roles = histories(None).prop_map(observed);
-    let with_snapshots = (1..4_u16).prop_flat_map(|threshold| histories(Some(threshold)).prop_map(observed));
+    let with_snapshots = (1..4_u64).prop_flat_map(|threshold| histories(Some(threshold)).prop_map(observed));
 
-    let long_log_drops_entries = vec![write(LONG, 1); LONG_ENTRIES as usize];
-    let fixed = [
-        long_request_is_cut_short(NO_COMMIT, NO_QUERIES),
-        long_request_is_cut_short(LONG_ENTRIES, NO_QUERIES),
-        conflict_is_overlooked(NO_QUERIES),
-        vec![long_log_drops_entries, second_snapshot_shifts_the_indices()],
-    ];
-    let fixed = shrink::never(fixed.concat().into_iter().map(observed));
+    let fixed = shrink::never(conflict_is_overlooked(NO_QUERIES).into_iter().map(observed));
 
     let verdict = property
+        .cases(128)
         .forall(as_follower, log_is_safe)
-        .and_then(|| property.forall(in_both_roles, log_is_safe))
-        .and_then(|| property.forall(with_snapshots, log_is_safe))
-        .and_then(|| property.every(fixed, log_is_safe));
+        .and_then(|| property.cases(160).forall(in_both_roles, log_is_safe))
+        .and_then(|| property.cases(160).forall(with_snapshots, log_is_safe))
+        .and_then(|| property.every(fixed, log_is_safe))
+        .and_then(|| log_corners(property, &log_is_safe))
+        .and_then(|| compaction_corners(property, &log_is_safe));
     require_a_commit(property, verdict)
 }
 

@@ -1,5 +1,5 @@
-//! Fixed scripts for a log: long requests, conflicts and snapshots. Each script
-//! is named after the mistake that it catches.
+//! Fixed scripts for a log: conflicts and snapshots. Each script is named after the mistake that it
+//! catches.
 
 use ex27_protocol::{AppendRequest, Entry, LONG, LONG_ENTRIES, Part, Position, Slot, Step, steps::*};
 
@@ -45,6 +45,12 @@ impl Request {
         self
     }
 
+    /// Adds `entry`, which must have the next index.
+    pub fn with_entry(mut self, entry: Entry) -> Self {
+        self.0.entries.push(entry);
+        self
+    }
+
     /// Sets the leader's commit index.
     pub fn committing(mut self, commit: u64) -> Self {
         self.0.commit = commit;
@@ -69,23 +75,6 @@ pub fn own_snapshot(len: u32) -> Step {
 /// Returns a leader's snapshot that ends at `end`, with a state of `len` bytes.
 pub fn snapshot_at(end: Position, len: u32) -> Entry {
     Entry::new(end, COMMAND_BYTE, len)
-}
-
-/// Returns scripts with a long request, a second long request that conflicts with the first, and a
-/// late, short request. The second leader commits up to `max_commit`.
-pub fn long_request_is_cut_short(max_commit: u64, queries: Queries) -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for count in [20, LONG_ENTRIES] {
-        let second_leader = Part::of_term(2).committing(count.min(max_commit));
-
-        let parts = [
-            Part::of_term(1).sending(count + 1),
-            second_leader.sending(count),
-            second_leader.sending(1),
-        ];
-        scripts.push(with_queries(LONG, parts.map(|part| replicate(LONG, part)), queries));
-    }
-    scripts
 }
 
 /// Returns scripts in which a deposed leader's entries conflict with entries of a later term that

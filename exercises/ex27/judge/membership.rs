@@ -48,5 +48,5 @@ pub fn membership_changes_apply_one_at_a_time(property: &mut PropertyRunner<Scri
     let scripts = changes(kinds, |_| read_configuration());
 
     let predicate = assuming(has_valid_changes, matches_reference);
-    property.forall(scripts, &predicate)
+    property.cases(128).forall(scripts, &predicate)
 }

@@ -69,7 +69,6 @@ pub fn has_valid_changes(steps: &[&Step]) -> bool {
     let mut configurations = Configurations::default();
     for step in steps {
         match step {
-            Step::new_members { servers } if servers.is_empty() => return false,
             Step::new_members { servers } => configurations = Configurations::new(servers),
             Step::start_change { change } => {
                 let is_valid = configurations.try_start(*change);

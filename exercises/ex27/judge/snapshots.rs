@@ -15,7 +15,7 @@ use crate::judge::log_scripts::{
 
 /// Returns a script in which a leader appends and commits each of the `batches` of commands in a
 /// new term. After each batch, the leader asks a manager with this `threshold` for a snapshot.
-fn compact_own_commands(threshold: u16, batches: &[u64]) -> Vec<Step> {
+fn compact_own_commands(threshold: u64, batches: &[u64]) -> Vec<Step> {
     let mut script = vec![new_manager(SLOT, threshold)];
     let mut last = Position::START;
 
@@ -74,7 +74,7 @@ fn requests_after_compaction(slot: Slot, term: u64) -> impl Strategy<Value = Vec
 
 /// R10: `install_snapshot` keeps the snapshot with the greatest index.
 pub fn manager_keeps_the_newest_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..20_u16, vec(1..12_u64, 1..6)).prop_map(|(threshold, last_indices)| {
+    let scripts = (1..20_u64, vec(1..12_u64, 1..6)).prop_map(|(threshold, last_indices)| {
         let mut script = vec![new_manager(SLOT, threshold)];
         for index in last_indices {
             let end = Position::new(index, 1 + index / 4);

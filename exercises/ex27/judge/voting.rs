@@ -6,17 +6,16 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::compare::Aspect;
 use crate::judge::election_histories::agrees_if_possible;
-use crate::judge::election_scripts::{ask_for_vote, in_any_role, refuse};
+use crate::judge::election_scripts::{OWN_ID, ask_for_vote, in_any_role, refuse};
 
 /// R2: a node's vote goes only to the first candidate of its current term, itself included, even if
 /// asked again.
 pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
-    let candidate = prop::sample::select(vec![2, 3, 4, 0]);
-    let request = (candidate, 1..5_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term));
+    let request = (2..=5_u64, 1..5_u64).prop_map(|(candidate, term)| ask_for_vote(candidate, term));
     let event = prop_oneof![6 => request, 1 => Just(start_election())];
-    let scripts = vec(event, 1..16).prop_map(|events| [vec![new_node(5)], events].concat());
+    let scripts = vec(event, 1..16).prop_map(|events| [vec![new_node(OWN_ID, 5)], events].concat());
 
-    property.forall(scripts, agrees_if_possible(&[Aspect::Vote]))
+    property.cases(128).forall(scripts, agrees_if_possible(&[Aspect::Vote]))
 }
 
 /// R14: `handle_request_vote` votes for a term's first candidate whose log is at least as up to
@@ -31,7 +30,11 @@ pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> 
         .prop_map(|(candidate, term, last)| request_vote(candidate, term, last));
 
     let scripts = (log_end, vec(request, 1..8)).prop_map(|(own_log_end, requests)| {
-        let mut script = vec![new_node(5), ask_for_vote(2, FIRST_TERM), update_log(own_log_end)];
+        let mut script = vec![
+            new_node(OWN_ID, 5),
+            ask_for_vote(2, FIRST_TERM),
+            update_log(own_log_end),
+        ];
         script.extend(requests);
         script
     });
@@ -53,7 +56,7 @@ fn check_terms(property: &mut PropertyRunner<Script>, message: fn(u64, u64) -> S
     let scripts = (in_any_role(), messages).prop_map(|(start, messages)| [start, messages].concat());
 
     let aspects = &[Aspect::VoterTerm, Aspect::Role, Aspect::CurrentTerm];
-    property.forall(scripts, agrees_if_possible(aspects))
+    property.cases(128).forall(scripts, agrees_if_possible(aspects))
 }
 
 /// R4: a request of a higher term, and no other, makes the node a follower in that term, which its

@@ -5,12 +5,12 @@ use crate::{AppendRequest, Change, Entry, Position, Slot};
 /// Renders the call that delivers a vote request.
 pub fn request_vote(from: u64, term: u64, last: Position) -> String {
     let log = format!("last_log_index: {}, last_log_term: {}", last.index, last.term);
-    format!("node1.handle_request_vote(&RequestVote {{ term: {term}, candidate_id: {from}, {log} }})")
+    format!("node.handle_request_vote(&RequestVote {{ term: {term}, candidate_id: {from}, {log} }})")
 }
 
 /// Renders the call that delivers a vote response.
 pub fn vote_response(from: u64, term: u64, granted: bool) -> String {
-    format!("node1.handle_vote_response({from}, &RequestVoteResponse {{ term: {term}, vote_granted: {granted} }})")
+    format!("node.handle_vote_response({from}, &RequestVoteResponse {{ term: {term}, vote_granted: {granted} }})")
 }
 
 /// Renders the call that delivers `request` to the log in `slot`.
