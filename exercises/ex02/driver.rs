@@ -62,17 +62,6 @@ impl Driver {
         }
         Reply::Nothing
     }
-
-    /// Proposes `value` to a node `count` times. Returns the number of accepted proposals.
-    fn submit_many(&mut self, slot: Slot, value: u32, count: u32) -> u32 {
-        let mut accepted = 0;
-        for _ in 0..count {
-            if self.submit(slot, value).is_some() {
-                accepted += 1;
-            }
-        }
-        accepted
-    }
 }
 
 impl Nodes for Driver {
@@ -181,8 +170,19 @@ impl Nodes for Driver {
         self.on_node(slot, |node| {
             node.outputs.clear();
             node.proposals += 1;
-            node.core.propose(value)
+            node.last_proposed = node.core.propose(value);
+            node.last_proposed
         })
+    }
+
+    fn submit_many(&mut self, slot: Slot, value: u32, count: u32) -> u32 {
+        let mut accepted = 0;
+        for _ in 0..count {
+            if self.submit(slot, value).is_some() {
+                accepted += 1;
+            }
+        }
+        accepted
     }
 
     fn inspect(&mut self, slot: Slot, call: Call) -> Observation {

@@ -15,12 +15,16 @@
 //! - A node may refuse votes once it knows the leader, and give up when a majority refuses it.
 //! - Outputs may come in any order and include extra election timeouts within the range.
 //! - A node may panic on impossible messages, so generated and fixed scripts contain none.
+//!
+//! A script that is compared with the reference is judged up to the heartbeat at which a leader
+//! steps down for lack of answers.
 
 mod cluster;
 mod commit_rules;
 mod commit_safety;
 mod commitment;
 mod comparison;
+mod corners;
 mod determinism;
 mod election;
 mod election_rules;
@@ -33,6 +37,7 @@ mod leader;
 mod lifetimes;
 mod log_rules;
 mod model;
+mod outages;
 mod preconditions;
 mod progress;
 mod safety;
@@ -51,8 +56,6 @@ judge::main!(crate::driver::Driver);
 const NODE: Slot = 0;
 /// The command of a proposal whose value does not matter.
 const COMMAND: u32 = 7;
-/// More entries than a leader that limits its requests usually sends at once.
-const LONG_LOG: usize = 130;
 
 // The nodes of a cluster, named as in reports.
 const N1: NodeIndex = 0;

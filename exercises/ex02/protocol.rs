@@ -107,6 +107,10 @@ runner::protocol! {
         fn submit(slot: Slot, value: u32) -> Option<u64> => {
             lines::call(*slot, &Call::Propose { value: *value, count: 1 })
         };
+        /// Proposes a command `count` times. Returns the number of accepted proposals.
+        fn submit_many(slot: Slot, value: u32, count: u32) -> u32 => {
+            lines::call(*slot, &Call::Propose { value: *value, count: *count })
+        };
         /// Makes a call, and returns its outputs together with the node's new state.
         fn inspect(slot: Slot, call: Call) -> Observation => { lines::call(*slot, call) };
 

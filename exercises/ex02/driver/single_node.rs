@@ -14,6 +14,8 @@ pub(super) struct SingleNode {
     config: Config,
     /// The number of commands that were proposed to the node.
     pub(super) proposals: usize,
+    /// The index that the last proposal got.
+    pub(super) last_proposed: Option<u64>,
     /// Whether the node has received a response to a vote request, without which no node leads.
     may_lead: bool,
     /// The latest unanswered heartbeat or retry to each follower.
@@ -29,6 +31,7 @@ impl SingleNode {
         Self {
             config: config.clone(),
             proposals: 0,
+            last_proposed: None,
             may_lead: false,
             requests: VecMap::new(),
             core: RaftCore::new(convert::raft_config(config)),
@@ -146,16 +149,21 @@ impl SingleNode {
         (response.success == success).then_some(response)
     }
 
-    /// Fires the heartbeat timer and delivers the success of `follower`. Repeats both calls for each
-    /// proposal, and keeps all outputs.
+    /// Fires the heartbeat timer and delivers the success of `follower`. Keeps all outputs, and repeats
+    /// both calls until a request has carried the last proposal, at most once for each proposal.
     pub(super) fn replicate_to(&mut self, follower: Peer) {
         let mut outputs = Vec::new();
         for _ in 0..=self.proposals {
             self.fire_heartbeat_timer();
             outputs.append(&mut self.outputs);
 
+            let last_sent = self.requests.get(&follower).map(AppendRequest::last_index);
             self.receive_append_response(follower, self.core.current_term(), true);
             outputs.append(&mut self.outputs);
+
+            if last_sent.is_some() && last_sent == self.last_proposed {
+                break;
+            }
         }
         self.outputs = outputs;
     }

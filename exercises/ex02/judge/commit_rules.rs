@@ -4,6 +4,7 @@
 use ex02_protocol::{Entries, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
+use crate::judge::corners::{FEW, Probe, follower_corners, leader_corners};
 use crate::judge::getters::SKIP_NOTHING;
 use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
 use crate::judge::model::{Event, Model, term_at};
@@ -31,7 +32,11 @@ pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) ->
         backlogs(),
     ];
 
-    let verdict = check_rule(property, check_commit, SKIP_NOTHING, &fixed);
+    let probe = Probe::inspecting(check_commit, SKIP_NOTHING);
+    let verdict = check_rule(property, check_commit, SKIP_NOTHING, &fixed)
+        .and_then(|| follower_corners(property, &probe))
+        .and_then(|| leader_corners(property, &probe))
+        .and_then(|| probe.batches(property, replication::inheriting, FEW));
     let progress = progress_in(replication::following, SKIP_NOTHING, "nothing is committed", |node| {
         node.commit > 0
     });

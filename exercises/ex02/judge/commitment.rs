@@ -10,7 +10,7 @@ use crate::judge::generators::{
 };
 use crate::judge::preconditions::has_one_valid_election;
 use crate::judge::scenarios::{SMALL_SETUP, elections, observe, observed, replication};
-use crate::judge::{COMMAND, LONG_LOG, NODE};
+use crate::judge::{COMMAND, NODE};
 
 /// The number of generated scripts per check.
 const CASES: u32 = 192;
@@ -25,15 +25,13 @@ pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Scri
     let match_index_outlives_its_term = observed(replication::leading_twice, &queries);
 
     let majority_is_miscalculated = vec![acknowledgements_in_turn(6, 2), acknowledgements_in_turn(7, 2)];
-    let long_log_is_committed_in_part = vec![acknowledgements_in_turn(4, LONG_LOG)];
-    let large_scripts = [majority_is_miscalculated, long_log_is_committed_in_part].concat();
 
     property
         .cases(CASES)
         .forall(acknowledged_proposals(), matches_if_valid)
         .and_then(|| property.every(leader_never_commits, matches_reference))
         .and_then(|| check_fixed(property, match_index_outlives_its_term, matches_except_refusals))
-        .and_then(|| check_fixed(property, large_scripts, matches_reference))
+        .and_then(|| check_fixed(property, majority_is_miscalculated, matches_reference))
 }
 
 /// Returns a script in which the leader of `size` nodes gets some `proposals`. Each follower then
@@ -74,7 +72,7 @@ pub fn is_committed_agrees_with_the_commit_index(property: &mut PropertyRunner<S
     property.require_progress(verdict, progress)
 }
 
-fn follows_the_commit_index(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn follows_the_commit_index(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut commit_index = 0;
     for (at, step, response) in case.steps() {
         match (step, response) {

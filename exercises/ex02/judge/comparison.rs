@@ -14,18 +14,22 @@ pub fn check_fixed(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>
     property.every(shrink::never(scripts), unless_leader_steps_down(holds))
 }
 
-/// Returns `holds` as a property that skips a script in which a leader steps down on a heartbeat
+/// Returns `holds` as a property that judges a script only until a leader steps down on a heartbeat
 /// timeout. With etcd's CheckQuorum, a leader does so if no majority answers.
 pub fn unless_leader_steps_down(holds: Property) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
-        for (at, _, response) in case.steps() {
+        let Err(violation) = holds(case) else {
+            return Ok(());
+        };
+
+        for (at, _, response) in case.steps().take(violation.step + 1) {
             if let Response::heartbeat_timeout(Role::Follower) | Response::acknowledged(Role::Follower) = response
                 && *response != case.expected()[at]
             {
                 return Ok(());
             }
         }
-        holds(case)
+        Err(violation)
     }
 }
 

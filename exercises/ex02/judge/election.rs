@@ -79,7 +79,7 @@ pub fn vote_request_carries_last_log_index_and_term(property: &mut PropertyRunne
 }
 
 /// Requires the reference's vote requests after each call in which the reference sends any.
-fn sends_the_expected_vote_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn sends_the_expected_vote_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         let expected = &case.expected()[at];
         let has_requests = matches!(expected, Response::votes_sent(requests) if !requests.is_empty());
@@ -166,7 +166,7 @@ pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner
 
 /// Requires the reference's role. Also requires the reference's `leader_id` if the reference knows
 /// a leader, and the targets of the reference's `AppendEntries` if the reference sends any.
-fn announces_its_victory(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn announces_its_victory(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         let expected = &case.expected()[at];
         match (response, expected) {

@@ -4,6 +4,7 @@
 use ex02_protocol::{Call, Entry, Getter, Position, Reply, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
+use crate::judge::corners::{Probe, candidacy_corners, voter_corners};
 use crate::judge::getters::SKIP_COMMIT_INDEX;
 use crate::judge::inspected_calls::inspected;
 use crate::judge::inspection::{check_rule, inspected_scenario, progress_in};
@@ -39,7 +40,10 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         leader_stays,
         majority_is_miscalculated,
     ];
-    let verdict = check_rule(property, check_election, SKIP_COMMIT_INDEX, &fixed);
+    let probe = Probe::inspecting(check_election, SKIP_COMMIT_INDEX);
+    let verdict = check_rule(property, check_election, SKIP_COMMIT_INDEX, &fixed)
+        .and_then(|| voter_corners(property, &probe))
+        .and_then(|| candidacy_corners(property, &probe));
 
     let election = |_| vec![elections::unanimous_election(5)];
     let text = "the node does not lead, although every node has voted for it";

@@ -32,7 +32,7 @@ fn matching_request<'a>(event: &'a Event<'_>) -> Option<&'a AppendRequest> {
     (has_prev && request.term >= event.before.term).then_some(request)
 }
 
-fn check_acceptance(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
+pub fn check_acceptance(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let Some(request) = matching_request(event) else {
         return Ok(());
     };
@@ -58,7 +58,7 @@ pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunn
     )
 }
 
-fn check_due_commits(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+pub fn check_due_commits(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     let Some(request) = matching_request(event) else {
         return Ok(());
     };
@@ -95,7 +95,7 @@ pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut Pr
 
 /// Compares with the reference, but ignores refusals, and ignores `leader_id` while no leader is
 /// known.
-fn follows_the_expected_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn follows_the_expected_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut knows_a_leader = false;
     for (at, step, response) in case.steps() {
         let expected = &case.expected()[at];
@@ -110,7 +110,10 @@ fn follows_the_expected_leader(case: &Case<'_, Script>) -> Result<(), Violation>
 
         if is_current_append(step, expected) {
             knows_a_leader = true;
-        } else if matches!(step, Step::election_timeout { .. } | Step::start { .. }) {
+        } else if matches!(
+            step,
+            Step::election_timeout { .. } | Step::start { .. } | Step::configure { .. }
+        ) {
             knows_a_leader = false;
         }
     }

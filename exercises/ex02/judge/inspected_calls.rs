@@ -37,6 +37,7 @@ fn inspect_last_call(step: Step) -> Step {
         } => inspect(slot, Call::AppendResponse { from, term, success }),
         Step::acknowledged { slot, from } => inspect(slot, Call::Acknowledge { from }),
         Step::submit { slot, value } => inspect(slot, Call::Propose { value, count: 1 }),
+        Step::submit_many { slot, value, count } => inspect(slot, Call::Propose { value, count }),
         other => other,
     }
 }

@@ -9,7 +9,7 @@ use crate::judge::inspected_calls::inspected;
 use crate::judge::lifetimes::{TIMERS_FIRE, lifetime};
 use crate::judge::model::{Rule, enforce};
 use crate::judge::scenarios::{SMALL_SETUP, Scenario, USUAL_SETUPS, elections};
-use crate::judge::{COMMAND, LONG_LOG, NODE};
+use crate::judge::{COMMAND, NODE};
 
 /// The number of generated lifetimes per check.
 const LIFETIMES: u32 = 88;
@@ -51,12 +51,11 @@ pub fn inspected_scenario(scenario: Scenario) -> Vec<Vec<Step>> {
     USUAL_SETUPS.into_iter().flat_map(scenario).map(inspected).collect()
 }
 
-/// Returns backlogs in clusters of even size, and a long backlog.
+/// Returns backlogs in clusters of even size.
 pub fn backlogs() -> Vec<Vec<Step>> {
     let leader_of_two_commits_alone = backlog(2, 1);
     let half_is_a_majority = backlog(6, 2);
-    let long_batch_is_cut_short = backlog(3, LONG_LOG as u32);
-    vec![leader_of_two_commits_alone, half_is_a_majority, long_batch_is_cut_short]
+    vec![leader_of_two_commits_alone, half_is_a_majority]
 }
 
 /// Returns a script in which the leader of `size` nodes takes `count` commands at once, and then

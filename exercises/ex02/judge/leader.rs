@@ -84,7 +84,7 @@ fn heartbeat_outputs<'a>(case: &Case<'a, Script>) -> Vec<(usize, &'a Response)> 
     outputs
 }
 
-fn heartbeats_have_the_expected_targets(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn heartbeats_have_the_expected_targets(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, response) in heartbeat_outputs(case) {
         if let Response::appends_sent(actual) = response
             && let Response::appends_sent(expected) = &case.expected()[at]

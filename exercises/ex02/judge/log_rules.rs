@@ -6,6 +6,7 @@ use ex02_protocol::{
 };
 use judge::{PropertyRunner, Verdict, Violation};
 
+use crate::judge::corners::{Probe, backlog_corners, follower_corners, leader_corners};
 use crate::judge::election_rules::is_more_up_to_date;
 use crate::judge::getters::SKIP_COMMIT_INDEX;
 use crate::judge::inspection::{backlogs, check_rule, inspected_scenario, progress_in};
@@ -38,7 +39,10 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         index_ignores_a_truncation,
         backlogs(),
     ];
-    let verdict = check_rule(property, check_log, SKIP_COMMIT_INDEX, &fixed);
+    let probe = Probe::inspecting(check_log, SKIP_COMMIT_INDEX);
+    let verdict = check_rule(property, check_log, SKIP_COMMIT_INDEX, &fixed)
+        .and_then(|| follower_corners(property, &probe))
+        .and_then(|| backlog_corners(property, &probe));
     let progress = progress_in(
         replication::following,
         SKIP_COMMIT_INDEX,
@@ -158,7 +162,9 @@ pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Sc
         next_index_outlives_its_term,
         backlogs(),
     ];
-    let verdict = check_rule(property, check_requests, SKIP_COMMIT_INDEX, &fixed);
+    let probe = Probe::inspecting(check_requests, SKIP_COMMIT_INDEX);
+    let verdict =
+        check_rule(property, check_requests, SKIP_COMMIT_INDEX, &fixed).and_then(|| leader_corners(property, &probe));
     let progress = progress_in(
         replication::inheriting,
         SKIP_COMMIT_INDEX,

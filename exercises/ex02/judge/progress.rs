@@ -7,8 +7,9 @@ use proptest::prelude::*;
 use crate::judge::cluster::{Node, Transition, for_each_transition};
 use crate::judge::comparison::check_fixed;
 use crate::judge::getters::{SKIP_COMMIT_INDEX, SKIP_NOTHING, skipping};
+use crate::judge::outages::{recovery_corners, second_reign_trusts_the_first};
 use crate::judge::schedules::{LAST_COMMAND, schedule};
-use crate::judge::{LONG_LOG, N1, N2, N3, N5, reaching, reaching_all};
+use crate::judge::{N2, N3, N5, reaching, reaching_all};
 
 /// The number of schedules for each size of cluster.
 const SCHEDULES: u32 = 96;
@@ -18,7 +19,10 @@ const SCHEDULES: u32 = 96;
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     let recovery = [heal(reaching(&[N2, N3, N5]), LAST_COMMAND)];
     let scripts = with_suffix(schedule_of(Size::Five), &recovery);
-    property.cases(SCHEDULES).forall(scripts, recovers)
+    property
+        .cases(SCHEDULES)
+        .forall(scripts, recovers)
+        .and_then(|| check_fixed(property, second_reign_trusts_the_first(), recovers))
 }
 
 /// R10: once faults end, the nodes elect a leader, repair their logs and all apply a new command.
@@ -30,9 +34,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
         verdict = verdict.and_then(|| property.cases(SCHEDULES).forall(scripts, recovers));
     }
 
-    let mut long_repair_never_ends = third_node_misses(LONG_LOG);
-    long_repair_never_ends.extend([campaign(N2, reaching(&[N1])), heal(reaching_all(3), LAST_COMMAND)]);
-    verdict.and_then(|| check_fixed(property, vec![long_repair_never_ends], recovers))
+    verdict.and_then(|| recovery_corners(property))
 }
 
 /// Generates a schedule for a cluster of `size`. Progress shows in the applied commands, so the
@@ -41,17 +43,8 @@ fn schedule_of(size: Size) -> impl Strategy<Value = Vec<Step>> {
     schedule(Just(size)).prop_map(|script| skipping(SKIP_COMMIT_INDEX, script))
 }
 
-/// Returns a schedule of three nodes, in which n1 leads and replicates this many `commands` to n2
-/// alone.
-fn third_node_misses(commands: usize) -> Vec<Step> {
-    let mut steps = vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))];
-    steps.extend(vec![propose(N1); commands]);
-    steps.push(replicate(N1, reaching(&[N2])));
-    skipping(SKIP_COMMIT_INDEX, steps)
-}
-
 /// Requires that the connected nodes have applied the last command after `heal`.
-fn recovers(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn recovers(case: &Case<'_, Script>) -> Result<(), Violation> {
     for_each_transition(case, |transition| match transition.step {
         Step::heal { reach, .. } => check_recovery(transition, *reach),
         _ => Ok(()),

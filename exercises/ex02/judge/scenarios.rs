@@ -1,16 +1,16 @@
 //! Hand-written histories of one node in a cluster of five. Checks add their own queries.
 //!
-//! Each scenario runs with several [`Setup`]s. These have the unusual IDs, later terms and long
-//! batches that generated scripts lack.
+//! Each scenario runs with several [`Setup`]s. Those of the corner checks have the unusual IDs,
+//! later terms and long batches that generated scripts lack.
 
 pub mod elections;
 pub mod replication;
-mod setup;
+pub mod setup;
 
 use ex02_protocol::Step;
 
+use setup::Setup;
 pub use setup::{SMALL_SETUP, USUAL_SETUPS};
-use setup::{Setup, ZERO_ID_SETUPS};
 
 /// Returns scripts without queries.
 pub type Scenario = fn(Setup) -> Vec<Vec<Step>>;
@@ -25,10 +25,10 @@ pub fn observe(script: Vec<Step>, queries: &[Step]) -> Vec<Step> {
     steps
 }
 
-/// Returns the scripts of `scenario` for all setups, with `queries` after each step.
+/// Returns the scripts of `scenario` for the usual setups, with `queries` after each step.
 pub fn observed(scenario: Scenario, queries: &[Step]) -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
-    for setup in [USUAL_SETUPS, ZERO_ID_SETUPS].concat() {
+    for setup in USUAL_SETUPS {
         for script in scenario(setup) {
             scripts.push(observe(script, queries));
         }

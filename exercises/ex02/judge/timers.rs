@@ -14,8 +14,7 @@ use crate::judge::generators::{
 };
 use crate::judge::scenarios::{elections, observe, observed, replication};
 
-/// The shortest election timeout that is generated, in milliseconds. Heartbeats are 50 apart, and
-/// a node may insist on several heartbeats in a timeout (section 5.6 of the paper).
+/// The shortest election timeout that is generated, in milliseconds.
 const SHORTEST_MS: u16 = 150;
 /// The usual difference between the longest and the shortest election timeout.
 const USUAL_WIDTH_MS: u16 = 150;
@@ -56,7 +55,7 @@ struct Scheduled<'a> {
     starts_an_election: bool,
 }
 
-/// Returns the results of the steps `election_timers` on nodes that `start_timed` has created.
+/// Returns the results of the steps `election_timers` on nodes whose timers the script has chosen.
 fn scheduled_timeouts<'a>(case: &Case<'a, Script>) -> Vec<Scheduled<'a>> {
     let mut scheduled = Vec::new();
     let mut timers_of_slot = BTreeMap::<Slot, Timers>::new();
@@ -65,6 +64,9 @@ fn scheduled_timeouts<'a>(case: &Case<'a, Script>) -> Vec<Scheduled<'a>> {
     for (at, step, response) in case.steps() {
         if let Step::start_timed { slot, id, min, width } = *step {
             timers_of_slot.insert(slot, Config::with_timeouts(id, min, width).timers);
+        }
+        if let Step::configure { slot, config } = step {
+            timers_of_slot.insert(*slot, config.timers);
         }
 
         if let (Step::election_timers { slot }, Response::election_timers(timeouts)) = (step, response)
@@ -84,7 +86,7 @@ fn scheduled_timeouts<'a>(case: &Case<'a, Script>) -> Vec<Scheduled<'a>> {
 
 /// Requires that each election timeout is in the configured range, and that each new candidate
 /// schedules a timeout.
-fn timeouts_are_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn timeouts_are_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
     for call in scheduled_timeouts(case) {
         for timeout in call.timeouts {
             if !call.allowed.contains(timeout) {
@@ -163,7 +165,7 @@ pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyR
 }
 
 /// Requires an election timeout in the outputs of a granted vote and of a request from the leader.
-fn resets_the_timer(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn resets_the_timer(case: &Case<'_, Script>) -> Result<(), Violation> {
     // The rule by which the previous step had to reset the timer, if any.
     let mut rule = None;
 
@@ -195,7 +197,7 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
     });
 
     let second_victory_has_no_timer = observed(replication::leading_twice, &[heartbeat_timers(NODE)]);
-    let interval_ignores_the_config = [20, 75, 1500].map(victory_and_heartbeat);
+    let interval_ignores_the_config = [20, 75].map(victory_and_heartbeat);
     let fixed = [second_victory_has_no_timer, interval_ignores_the_config.into()].concat();
 
     property
@@ -229,7 +231,7 @@ fn victory_and_heartbeat(interval_ms: u64) -> Vec<Step> {
 }
 
 /// Wherever the reference schedules a heartbeat, requires one or more heartbeats of the same delay.
-fn schedules_the_expected_heartbeats(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn schedules_the_expected_heartbeats(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::heartbeat_timers(actual) = response
             && let Response::heartbeat_timers(expected) = &case.expected()[at]

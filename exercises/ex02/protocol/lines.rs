@@ -97,7 +97,7 @@ pub fn call(slot: Slot, call: &Call) -> String {
 /// Renders heartbeats, and the positive responses of the follower `from`.
 pub fn acknowledged(slot: Slot, from: Peer) -> String {
     let response = call(slot, &Call::Acknowledge { from });
-    format!("{response} // after on_heartbeat_timeout(), repeated for each propose()")
+    format!("{response} // after on_heartbeat_timeout(), repeated until all is sent")
 }
 
 /// Renders the delivery of an `AppendEntries`.

@@ -5,7 +5,7 @@
 use ex02_protocol::{AppendRequest, Config, Entry, Position, Step, Timers, steps::*};
 
 use crate::judge::generators::{accepted_append, granted_vote, refused_vote, rejected_append};
-use crate::judge::{COMMAND, LONG_LOG, NODE};
+use crate::judge::{COMMAND, NODE};
 
 /// The parameters of a scenario.
 #[derive(Clone, Copy)]
@@ -25,30 +25,54 @@ pub const SMALL_SETUP: Setup = Setup {
     batch: 3,
 };
 
-/// Includes IDs that are not consecutive, and long batches.
+/// Includes IDs that are not consecutive, and later terms.
 pub const USUAL_SETUPS: [Setup; 2] = [
     SMALL_SETUP,
     Setup {
         own_id: 7,
-        peer_ids: [257, 1, 65, 10],
+        peer_ids: [12, 1, 4, 10],
         term_offset: 40,
-        batch: LONG_LOG as u64,
+        batch: 5,
     },
 ];
 
-/// Setups with the ID 0, which is a boundary value and so stays out of critical checks.
-pub const ZERO_ID_SETUPS: [Setup; 2] = [
+/// Setups whose terms outgrow the integers of 32 bits or fewer, with and without a sign.
+pub const LATE_SETUPS: [Setup; 2] = [
     Setup {
-        own_id: 0,
+        term_offset: (1 << 31) - 2,
         ..SMALL_SETUP
     },
     Setup {
-        peer_ids: [0, 256, 64, 3],
+        term_offset: (1 << 32) - 2,
         ..SMALL_SETUP
     },
 ];
+
+/// A setup in which Ann has the highest of all IDs.
+pub const HIGHEST_ID_SETUP: Setup = Setup {
+    peer_ids: [u64::MAX, 3, 4, 5],
+    ..SMALL_SETUP
+};
 
 impl Setup {
+    /// Returns setups in which the node or Ann has the ID 0, and other IDs are `distance` apart.
+    pub fn with_ids_apart(distance: u64) -> [Self; 2] {
+        let with_ids = |own_id, peer_ids| Self {
+            own_id,
+            peer_ids,
+            ..SMALL_SETUP
+        };
+        [
+            with_ids(0, [1, distance + 1, distance, 2]),
+            with_ids(distance + 1, [0, 1, 2, distance + 2]),
+        ]
+    }
+
+    /// Sets the number of entries in a batch.
+    pub fn with_batch(self, batch: u64) -> Self {
+        Self { batch, ..self }
+    }
+
     /// Returns an index beyond the end of every log of a scenario.
     pub fn far_index(self) -> u64 {
         10 * self.batch
