@@ -1,17 +1,19 @@
 //! Executes protocol steps on the submission.
 
 mod slots;
+mod values;
 
 use ex17::automerge::{AutoCommit, Automerge, Value};
 use ex17::{
     CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use ex17_protocol::{Library, Literal, MAIN_ACTOR, Slot, WasPresent, actor, counts_of, written_value};
+use ex17_protocol::{Library, Literal, MAIN_ACTOR, Place, Slot, WasPresent, actor, counts_of, crowd, written_value};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
 use std::hash::{Hash, Hasher};
+use values::{count_and_sum, to_literal, to_value};
 
 /// The clocks and replicas of one script.
 #[derive(Default)]
@@ -55,6 +57,15 @@ fn auto_commit_constructor(slot: Slot) -> fn() -> AutoCommit {
         AutoCommit::new
     } else {
         || AutoCommit::with_actor("somebody")
+    }
+}
+
+/// Makes `call` `times` times for each of `actors` actors of the slot `owner`.
+fn for_crowd(owner: Slot, actors: u32, times: u32, mut call: impl FnMut(u64)) {
+    for actor in crowd(owner, actors) {
+        for _ in 0..times {
+            call(actor);
+        }
     }
 }
 
@@ -372,34 +383,164 @@ impl Library for Driver {
     }
 
     fn document_merge_values(&mut self, values: [Literal; 2]) -> bool {
-        let [mut first, mut second] = values.map(|literal| {
-            let value = match literal {
-                Literal::Null => Value::Null,
-                Literal::Float(text) => Value::Float(text.parse().unwrap_or_default()),
-                Literal::List(number) => Value::List(vec![Value::Int(number)]),
-            };
-
+        let [mut first, mut second] = values.each_ref().map(|literal| {
             let mut document = Automerge::new();
-            document.put("x", value);
+            document.put("x", to_value(literal));
             document
         });
 
         let message = first.clone();
         first.merge(&second);
         second.merge(&message);
-        match (first.get("x"), second.get("x")) {
-            (Some(Value::Float(one)), Some(Value::Float(other))) => one.to_bits() == other.to_bits(),
-            (Some(Value::List(one)), Some(Value::List(other))) => {
-                matches!((&one[..], &other[..]), ([Value::Int(one)], [Value::Int(other)]) if one == other)
-            }
-            (Some(Value::Null), Some(Value::Null)) => true,
-            _ => false,
-        }
+        let [one, other] = [first, second].map(|document| document.get("x").map(to_literal));
+        one == other && one.is_some_and(|winner| values.contains(&winner))
     }
 
     fn document_copy(&mut self, slot: Slot, copy: Slot) {
         let state = self.documents.get_or_create(slot, Automerge::new).clone();
         self.documents.store_copy(copy, slot, state);
+    }
+
+    fn clock_equals(&mut self, slot: Slot, other: Slot) -> bool {
+        let other = self.clocks.get_or_create(other, VectorClock::new).clone();
+        *self.clocks.get_or_create(slot, VectorClock::new) == other
+    }
+
+    fn clock_inc_many(&mut self, slot: Slot, owner: Slot, actors: u32, times: u32) {
+        let clock = self.clocks.get_or_create(slot, VectorClock::new);
+        for_crowd(owner, actors, times, |actor| {
+            clock.inc(actor);
+        });
+    }
+
+    fn clock_sum(&mut self, slot: Slot, owner: Slot, actors: u32) -> u64 {
+        let clock = self.clocks.get_or_create(slot, VectorClock::new);
+        crowd(owner, actors)
+            .map(|actor| clock.get(&actor))
+            .fold(0, u64::wrapping_add)
+    }
+
+    fn gcounter_inc_many(&mut self, slot: Slot, actors: u32, times: u32) {
+        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
+            for_crowd(slot, actors, times, |actor| {
+                counter.inc(actor);
+            });
+        }
+    }
+
+    fn pncounter_inc_many(&mut self, slot: Slot, actors: u32, times: u32) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            for_crowd(slot, actors, times, |actor| {
+                counter.inc(actor);
+            });
+        }
+    }
+
+    fn pncounter_dec_many(&mut self, slot: Slot, actors: u32, times: u32) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            for_crowd(slot, actors, times, |actor| {
+                counter.dec(actor);
+            });
+        }
+    }
+
+    fn gset_add_many(&mut self, slot: Slot, start: u32, end: u32) {
+        for number in start..end {
+            self.gset_add(slot, number.to_string());
+        }
+    }
+
+    fn gset_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter(|number| self.gset_contains(slot, number.to_string()))
+            .count()
+    }
+
+    fn map_insert_many(&mut self, slot: Slot, count: u32, note: u32) {
+        for number in 0..count {
+            self.map_insert(slot, number.to_string(), note);
+        }
+    }
+
+    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter_map(|number| self.map_get(slot, number.to_string()))
+            .flatten()
+            .count()
+    }
+
+    fn list_insert_many(&mut self, slot: Slot, count: u32, place: Place) {
+        for number in 0..count {
+            self.list_insert(slot, place.index(number as usize), number, MAIN_ACTOR);
+        }
+    }
+
+    fn list_delete_many(&mut self, slot: Slot, start: usize, end: usize) {
+        for index in (start..end).rev() {
+            self.list_delete(slot, index);
+        }
+    }
+
+    fn commit_with_actor(&mut self, slot: Slot, name: String) {
+        self.auto_commits.replace(slot, AutoCommit::with_actor(&name));
+    }
+
+    fn commit_put_value(&mut self, slot: Slot, key: String, value: Literal) -> bool {
+        let document = self.auto_commits.get_or_create(slot, auto_commit_constructor(slot));
+        document.put(&key, to_value(&value)).is_ok()
+    }
+
+    fn commit_get_value(&mut self, slot: Slot, key: String) -> Option<Literal> {
+        let document = self.auto_commits.get_or_create(slot, auto_commit_constructor(slot));
+        document.get(&key).map(to_literal)
+    }
+
+    fn commit_put_many(&mut self, slot: Slot, count: u32, keys: u32) -> usize {
+        (0..count)
+            .filter(|number| self.commit_put(slot, (number % keys).to_string(), i64::from(*number)))
+            .count()
+    }
+
+    fn commit_get_many(&mut self, slot: Slot, keys: u32) -> (usize, i64) {
+        let document = &*self.auto_commits.get_or_create(slot, auto_commit_constructor(slot));
+        count_and_sum((0..keys).filter_map(|key| document.get(&key.to_string())))
+    }
+
+    fn document_default(&mut self, slot: Slot) {
+        self.documents.replace(slot, Automerge::default());
+    }
+
+    fn document_put_value(&mut self, slot: Slot, key: String, value: Literal) {
+        if let Some(document) = self.documents.writable(slot, Automerge::new) {
+            document.put(&key, to_value(&value));
+        }
+    }
+
+    fn document_get_value(&mut self, slot: Slot, key: String) -> Option<Literal> {
+        self.documents
+            .get_or_create(slot, Automerge::new)
+            .get(&key)
+            .map(to_literal)
+    }
+
+    fn document_put_many(&mut self, slot: Slot, count: u32, keys: u32) {
+        for number in 0..count {
+            self.document_put(slot, (number % keys).to_string(), number);
+        }
+    }
+
+    fn document_get_many(&mut self, slot: Slot, keys: u32) -> (usize, i64) {
+        let document = &*self.documents.get_or_create(slot, Automerge::new);
+        count_and_sum((0..keys).filter_map(|key| document.get(&key.to_string())))
+    }
+
+    fn orswot_merge_many(&mut self, slot: Slot, start: u32, end: u32) {
+        let set = self.orswots.get_or_create(slot, Orswot::new);
+        for actor in crowd(0, end).skip(start as usize) {
+            let mut other = Orswot::new();
+            other.add(Key("x".to_owned()), actor);
+            set.merge(&other);
+        }
     }
 
     fn orswot_add_many(&mut self, slot: Slot, count: u32) {

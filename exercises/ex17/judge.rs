@@ -8,7 +8,9 @@
 //! `notes.md` lists the designs that must pass.
 
 mod clocks;
+mod corners;
 mod counters;
+mod document_corners;
 mod documents;
 mod gset;
 mod list;
@@ -46,7 +48,9 @@ const TWO_REPLICAS: Range<Slot> = 0..2;
 const ACTOR_INDICES: Range<u8> = 0..2;
 
 /// More elements than a table of 1,024 entries holds.
-const MANY: u32 = 1030;
+const MANY: u32 = 1025;
+/// The largest size that is quick in a design that searches a list in each call.
+const FEW: u32 = 257;
 
 /// Returns whether the script copies states only into the slots of messages, and writes only to the
 /// slots of replicas. Shrinking can break this rule, on which the models rely.

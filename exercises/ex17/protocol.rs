@@ -46,24 +46,73 @@ impl fmt::Debug for WasPresent {
 }
 
 /// A `Value` of a document.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Literal {
     /// `Value::Null`.
     Null,
-    /// A float, as text so that the float can be NaN.
+    /// `Value::Bool`.
+    Bool(bool),
+    /// `Value::Int`.
+    Int(i64),
+    /// `Value::Float`, in the text of `{:?}` so that the float can be NaN.
     Float(String),
-    /// A list of one integer.
-    List(i64),
+    /// `Value::String`.
+    String(String),
+    /// `Value::List`.
+    List(Vec<Literal>),
+    /// `Value::Map`, sorted by key.
+    Map(Vec<(String, Literal)>),
 }
 
-impl fmt::Display for Literal {
+impl fmt::Debug for Literal {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Null => write!(formatter, "Value::Null"),
+            Self::Bool(value) => write!(formatter, "Value::Bool({value})"),
+            Self::Int(value) => write!(formatter, "Value::Int({value})"),
             Self::Float(text) => write!(formatter, "Value::Float({text})"),
-            Self::List(number) => write!(formatter, "Value::List(vec![Value::Int({number})])"),
+            Self::String(text) => write!(formatter, "Value::String({text:?})"),
+            Self::List(values) => write!(formatter, "Value::List(vec!{values:?})"),
+            Self::Map(entries) => write!(formatter, "Value::Map({entries:?}.into())"),
         }
     }
+}
+
+/// Where each of many insertions goes in a list.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum Place {
+    /// Always to this index.
+    At(usize),
+    /// Between the two halves.
+    Middle,
+    /// After the last element.
+    End,
+}
+
+impl Place {
+    /// Returns the index of the insertion into a list of `length` elements.
+    pub fn index(self, length: usize) -> usize {
+        match self {
+            Self::At(index) => index,
+            Self::Middle => length / 2,
+            Self::End => length,
+        }
+    }
+
+    fn render(self) -> String {
+        match self {
+            Self::At(index) => index.to_string(),
+            Self::Middle => "i / 2".to_owned(),
+            Self::End => "i".to_owned(),
+        }
+    }
+}
+
+/// Returns the IDs of `count` further actors of `slot`, for the steps that need many. No other slot
+/// uses these IDs.
+pub fn crowd(slot: Slot, count: u32) -> Range<u64> {
+    let first = (u64::from(slot) + 1) * 1_000_000;
+    first..first + u64::from(count)
 }
 
 /// Returns the ID of the actor with the index `actor_index` among the actors of `slot`. No other
@@ -89,6 +138,14 @@ pub fn actor(slot: Slot, actor_index: u8) -> u64 {
 fn render_merge(prefix: &str, slot: Slot, other: Slot) -> String {
     let clone = if slot == other { ".clone()" } else { "" };
     format!("{prefix}{slot}.merge(&{prefix}{other}{clone});")
+}
+
+/// Renders, as Rust code, `times` calls by each actor of a [`crowd`].
+fn render_crowd(owner: Slot, actors: u32, times: u32, call: &str) -> String {
+    format!(
+        "for actor in {:?} {{ for _ in 0..{times} {{ {call}; }} }}",
+        crowd(owner, actors)
+    )
 }
 
 /// Turns pairs of an actor and a count into a clock. Sums the counts of each actor, up to
@@ -307,14 +364,82 @@ runner::protocol! {
         /// Clones the state in `slot` into the read-only slot `copy`.
         fn document_copy(slot: Slot, copy: Slot) => "let mut doc{copy} = doc{slot}.clone();";
         /// Two new documents write a value each under one key, and merge each other. Returns
-        /// whether they then agree.
+        /// whether they then agree on one of the two values.
         fn document_merge_values(values: [Literal; 2]) -> bool => {
             let [first, second] = values;
-            let puts = format!("doc0.put(\"x\", {first}); doc1.put(\"x\", {second});");
+            let puts = format!("doc0.put(\"x\", {first:?}); doc1.put(\"x\", {second:?});");
             let merges = "let old = doc0.clone(); doc0.merge(&doc1); doc1.merge(&old);";
             format!("{puts} {merges} doc0.get(\"x\") == doc1.get(\"x\") /* bit for bit */")
         };
 
+        /// Whether two clocks are equal.
+        fn clock_equals(slot: Slot, other: Slot) -> bool => "clock{slot} == clock{other}";
+        /// Counts `times` events for each actor of a [`crowd`] of the slot `owner`.
+        fn clock_inc_many(slot: Slot, owner: Slot, actors: u32, times: u32) =>
+            { render_crowd(*owner, *actors, *times, &format!("clock{slot}.inc(actor)")) };
+        /// Sums the counts of a [`crowd`] of the slot `owner`.
+        fn clock_sum(slot: Slot, owner: Slot, actors: u32) -> u64 =>
+            { format!("({:?}).map(|actor| clock{slot}.get(&actor)).sum()", crowd(*owner, *actors)) };
+        /// Adds 1, `times` times, as each actor of a [`crowd`].
+        fn gcounter_inc_many(slot: Slot, actors: u32, times: u32) =>
+            { render_crowd(*slot, *actors, *times, &format!("gcounter{slot}.inc(actor)")) };
+        /// Adds 1, `times` times, as each actor of a [`crowd`].
+        fn pncounter_inc_many(slot: Slot, actors: u32, times: u32) =>
+            { render_crowd(*slot, *actors, *times, &format!("pncounter{slot}.inc(actor)")) };
+        /// Subtracts 1, `times` times, as each actor of a [`crowd`].
+        fn pncounter_dec_many(slot: Slot, actors: u32, times: u32) =>
+            { render_crowd(*slot, *actors, *times, &format!("pncounter{slot}.dec(actor)")) };
+        /// Adds the numbered elements from `start` to before `end`.
+        fn gset_add_many(slot: Slot, start: u32, end: u32) => "for i in {start}..{end} {{ gset{slot}.add(i.to_string()); }}";
+        /// Counts the numbered elements of a `GSet`.
+        fn gset_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| gset{slot}.contains(&i.to_string())).count()";
+
+        /// Inserts `note` under `count` numbered keys.
+        fn map_insert_many(slot: Slot, count: u32, note: u32) =>
+            "for i in 0..{count} {{ map{slot}.insert(i.to_string(), set([{note}])); }}";
+        /// Counts the numbers under `count` numbered keys.
+        fn map_count(slot: Slot, count: u32) -> usize =>
+            "(0..{count}).flat_map(|i| map{slot}.get(&i.to_string())).flatten().count()";
+        /// Inserts the numbers below `count` into an empty list.
+        fn list_insert_many(slot: Slot, count: u32, place: Place) => {
+            let (index, actor) = (place.render(), actor(*slot, MAIN_ACTOR));
+            format!("for i in 0..{count} {{ list{slot}.insert({index}, /* value */ i, /* actor */ {actor}); }}")
+        };
+        /// Deletes the elements from `end` down to `start`, from back to front.
+        fn list_delete_many(slot: Slot, start: usize, end: usize) => "for i in ({start}..{end}).rev() {{ list{slot}.delete(i); }}";
+
+        /// Replaces an `AutoCommit` by one that has a named actor.
+        fn commit_with_actor(slot: Slot, name: String) => "autocommit{slot} = AutoCommit::with_actor({name:?});";
+        /// Writes any value to an `AutoCommit`. Returns whether that succeeded.
+        fn commit_put_value(slot: Slot, key: String, value: Literal) -> bool => "autocommit{slot}.put({key:?}, {value:?}).is_ok()";
+        /// Reads any value.
+        fn commit_get_value(slot: Slot, key: String) -> Option<Literal> => "autocommit{slot}.get({key:?})";
+        /// Writes the numbers below `count` under `keys` keys in turn. Counts the successes.
+        fn commit_put_many(slot: Slot, count: u32, keys: u32) -> usize =>
+            "(0..{count}).filter(|i| autocommit{slot}.put(&(i % {keys}).to_string(), Value::Int(i)).is_ok()).count()";
+        /// Sums the integers under `keys` numbered keys, and counts the keys that have one.
+        fn commit_get_many(slot: Slot, keys: u32) -> (usize, i64) =>
+            "(0..{keys}).flat_map(|i| autocommit{slot}.get(&i.to_string())) /* count and sum */";
+
+        /// Replaces a document by one from `default`.
+        fn document_default(slot: Slot) => "doc{slot} = Automerge::default();";
+        /// Writes any value.
+        fn document_put_value(slot: Slot, key: String, value: Literal) => "doc{slot}.put({key:?}, {value:?});";
+        /// Reads any value.
+        fn document_get_value(slot: Slot, key: String) -> Option<Literal> => "doc{slot}.get({key:?})";
+        /// Writes the numbers below `count` under `keys` keys in turn.
+        fn document_put_many(slot: Slot, count: u32, keys: u32) =>
+            "for i in 0..{count} {{ doc{slot}.put(&(i % {keys}).to_string(), Value::Int(i)); }}";
+        /// Sums the integers under `keys` numbered keys, and counts the keys that have one.
+        fn document_get_many(slot: Slot, keys: u32) -> (usize, i64) =>
+            "(0..{keys}).flat_map(|i| doc{slot}.get(&i.to_string())) /* count and sum */";
+
+        /// Merges a set from each of the actors from `start` to before `end` of the [`crowd`] of slot 0.
+        /// Each of these sets has one addition of `"x"`.
+        fn orswot_merge_many(slot: Slot, start: u32, end: u32) => {
+            let actors = crowd(0, *start).end..crowd(0, *end).end;
+            format!("for actor in {actors:?} {{ let mut other = Orswot::new(); other.add(\"x\", actor); orswot{slot}.merge(&other); }}")
+        };
         /// Adds `count` numbered elements.
         fn orswot_add_many(slot: Slot, count: u32) => {
             format!("for i in 0..{count} {{ orswot{slot}.add(i.to_string(), /* actor */ {}); }}", actor(*slot, 0))

@@ -34,6 +34,11 @@ impl<T> Slots<T> {
         Some(self.get_or_create(slot, new))
     }
 
+    /// Replaces the replica in `slot`.
+    pub(super) fn replace(&mut self, slot: Slot, replica: T) {
+        self.replicas.insert(slot, replica);
+    }
+
     /// Puts `copy`, a clone of the replica in `original`, into `slot`, which becomes read-only.
     /// Does nothing if both slots are the same.
     pub(super) fn store_copy(&mut self, slot: Slot, original: Slot, copy: T) {

@@ -8,6 +8,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
 use crate::judge::HISTORIES;
+use crate::judge::corners::clock_corners;
 
 /// An actor that has no events.
 const SILENT_ACTOR: u64 = 7;
@@ -66,7 +67,9 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
     let verdict = property
         .cases(96)
         .forall(scripts, illustrated(CLOCK, matches_reference));
-    verdict.and_then(|| HISTORIES.check(property, CLOCK, [event, event], matches_reference))
+    verdict
+        .and_then(|| HISTORIES.check(property, CLOCK, [event, event], matches_reference))
+        .and_then(|| clock_corners(property))
 }
 
 /// R2: `happens_before` is true exactly if no count is larger and one is smaller; an absent actor
@@ -74,6 +77,6 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
 pub fn happens_before_compares_every_actor(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => increment(), 1 => on_any_two(clock_copy), 3 => on_any_two(clock_happens_before)];
     property
-        .cases(384)
+        .cases(256)
         .forall(some(step), illustrated(CLOCK, matches_reference))
 }

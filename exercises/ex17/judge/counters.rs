@@ -10,6 +10,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::corners::{gcounter_corners, pncounter_corners};
 use crate::judge::{ACTOR_INDICES, HISTORIES, TWO_REPLICAS};
 
 /// The index of a replica's second actor.
@@ -40,7 +41,7 @@ fn gcounter_change(slots: Range<Slot>) -> impl Strategy<Value = Step> {
 pub fn gcounter_reads_the_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = TWO_REPLICAS.prop_map(gcounter_read);
     let scripts = some(prop_oneof![increment(TWO_REPLICAS), read]);
-    property.cases(96).forall(scripts, matches_reference)
+    property.cases(48).forall(scripts, matches_reference)
 }
 
 /// R3, R17: `GCounter::merge` keeps the larger count of each actor, and `read` returns their sum.
@@ -58,6 +59,7 @@ pub fn gcounter_merge_keeps_the_larger_counts(property: &mut PropertyRunner<Scri
         .and_then(|| HISTORIES.check(property, GCOUNTER, [write, other_write], matches_reference))
         .and_then(|| replicas::laws(property.cases(16), &GCOUNTER, some(gcounter_change(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(16), &GCOUNTER, |count| some(gcounter_change(0..count))))
+        .and_then(|| gcounter_corners(property))
 }
 
 /// Generates an increment or a decrement of one of the `PNCounter`s in `slots`.
@@ -80,7 +82,7 @@ fn pncounter_change(slots: Range<Slot>) -> impl Strategy<Value = Step> {
 pub fn pncounter_reads_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = TWO_REPLICAS.prop_map(pncounter_read);
     let scripts = some(prop_oneof![signed_update(TWO_REPLICAS), read]);
-    property.cases(96).forall(scripts, matches_reference)
+    property.cases(48).forall(scripts, matches_reference)
 }
 
 /// R4, R17: `PNCounter::read` counts each `inc` and each `dec` once, also after `merge`.
@@ -98,4 +100,5 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
         .and_then(|| HISTORIES.check(property, PNCOUNTER, [write, remove], matches_reference))
         .and_then(|| replicas::laws(property.cases(16), &PNCOUNTER, some(pncounter_change(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(16), &PNCOUNTER, |count| some(pncounter_change(0..count))))
+        .and_then(|| pncounter_corners(property))
 }

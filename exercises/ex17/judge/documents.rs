@@ -88,7 +88,7 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
     ];
 
     let float = select(&["0.25", "0.5", "NaN"]).prop_map(|text| Literal::Float(text.to_owned()));
-    let literal = prop_oneof![1 => Just(Literal::Null), 3 => float, 3 => (0..9_i64).prop_map(Literal::List)];
+    let literal = prop_oneof![1 => Just(Literal::Null), 3 => float, 3 => (0..9_i64).prop_map(|number| Literal::List(vec![Literal::Int(number)]))];
     let values_tie = [literal.clone(), literal].prop_map(|values| vec![document_merge_values(values)]);
 
     let predicate = illustrated(DOCUMENT, follows_one_order);

@@ -10,6 +10,7 @@ use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::TWO_REPLICAS;
+use crate::judge::corners::gset_corners;
 
 /// The elements of generated scripts. The first two have the same hash.
 const ELEMENTS: [&str; 3] = ["x", "X", "y"];
@@ -39,7 +40,7 @@ pub fn a_gset_contains_what_was_added(property: &mut PropertyRunner<Script>) -> 
         TWO_REPLICAS.prop_map(gset_len)
     ];
     property
-        .cases(192)
+        .cases(128)
         .forall(some(prop_oneof![add, read]), matches_reference)
 }
 
@@ -53,4 +54,5 @@ pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
     verdict
         .and_then(|| replicas::laws(property.cases(16), &GSET, some(change(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(16), &GSET, |count| some(change(0..count))))
+        .and_then(|| gset_corners(property))
 }

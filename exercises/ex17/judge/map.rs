@@ -11,7 +11,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::{MANY, TWO_REPLICAS, WRITER};
+use crate::judge::TWO_REPLICAS;
 
 /// The numbers that generated scripts put into the values.
 const NOTES: Range<u32> = 0..5;
@@ -62,11 +62,7 @@ pub fn map_get_returns_the_inserted_value(property: &mut PropertyRunner<Script>)
     ];
     let scripts = some(step).prop_map(drop_repeated_insertions);
 
-    let insertions = (0..MANY).map(|number| map_insert(WRITER, number.to_string(), number));
-    let keys_are_truncated: Vec<Step> = insertions.chain([map_keys(WRITER)]).collect();
-
-    let verdict = property.cases(288).forall(scripts, matches_reference);
-    verdict.and_then(|| property.burst(&keys_are_truncated, matches_reference))
+    property.cases(224).forall(scripts, matches_reference)
 }
 
 /// R11: `CrdtMap::insert` sets the value of a new key, and merges into the value of a known key.
@@ -79,7 +75,7 @@ pub fn map_insert_merges_into_an_existing_value(property: &mut PropertyRunner<Sc
 pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let insertions = some(insert(REPLICAS)).prop_map(drop_repeated_insertions);
     let change = MAP.among(REPLICAS, update_in_place(REPLICAS));
-    let later_steps = some(prop_oneof![2 => change, 1 => read(REPLICAS)]);
+    let later_steps = some(prop_oneof![4 => change, 2 => read(REPLICAS), 1 => REPLICAS.prop_map(map_keys)]);
     let scripts = (insertions, later_steps).prop_map(|(insertions, later_steps)| [insertions, later_steps].concat());
 
     let verdict = property.cases(96).forall(scripts, illustrated(MAP, matches_reference));

@@ -3,13 +3,14 @@
 use std::ops::Range;
 
 use ex17_protocol::{MAIN_ACTOR, Response, Script, Slot, Step, steps::*};
-use judge::replicas::histories::{KEYS, OLD, Writer, illustrated};
+use judge::replicas::histories::{KEYS, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::{ACTOR_INDICES, HISTORIES, MANY, READER, THIRD, TWO_REPLICAS, WRITER, keeps_messages_apart};
+use crate::judge::corners::orswot_corners;
+use crate::judge::{ACTOR_INDICES, HISTORIES, TWO_REPLICAS, WRITER, keeps_messages_apart};
 
 /// Reads the two elements of generated scripts.
 const ORSWOT: Replicas<Script> = Replicas {
@@ -141,7 +142,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, ADD_AND_REMOVE, is_observed_remove_set))
         .and_then(|| replicas::laws(property.cases(40), &ORSWOT, some(change(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(40), &ORSWOT, |count| some(change(0..count))))
-        .and_then(|| property.burst(&old_removals_are_forgotten(), matches_reference))
+        .and_then(|| orswot_corners(property))
 }
 
 /// R7: `add`, `remove` and `merge` lose or revive no element, and `iter` lists each one once.
@@ -153,28 +154,6 @@ pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Scrip
         .cases(128)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
     verdict.and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, is_observed_remove_set))
-}
-
-/// Returns a script in which an old state arrives after the removal of many elements.
-fn old_removals_are_forgotten() -> Vec<Step> {
-    const KEPT: u32 = 2;
-    const ADDED_AGAIN: u32 = 2;
-
-    let read = |slot| orswot_count(slot, MANY);
-    vec![
-        orswot_add_many(WRITER, MANY),
-        orswot_copy(WRITER, OLD),
-        orswot_merge(READER, WRITER),
-        read(READER),
-        orswot_remove_many(READER, MANY - KEPT),
-        orswot_merge(THIRD, READER),
-        orswot_merge(THIRD, OLD),
-        read(THIRD),
-        orswot_add_many(WRITER, ADDED_AGAIN),
-        orswot_merge(WRITER, THIRD),
-        orswot_merge(WRITER, OLD),
-        read(WRITER),
-    ]
 }
 
 /// Checks that each read shows exactly the elements with an observed addition that no observed

@@ -7,12 +7,12 @@ use ex17_protocol::{MAIN_ACTOR, SIMILAR, Script, Slot, Step, actor, steps::*};
 use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::register_model::{Clock, shows_the_latest_writes};
-use crate::judge::{READER, WRITER};
+use crate::judge::{FEW, READER, WRITER};
 
 /// The most writes in a generated history.
 const MAX_WRITES: usize = 8;
@@ -89,7 +89,7 @@ pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>)
     let fixed = fixed_histories().into_iter().map(set_and_read);
 
     let verdict = property.cases(128).forall(scripts, shows_the_latest_writes);
-    verdict.and_then(|| property.every(fixed, shows_the_latest_writes))
+    verdict.and_then(|| property.corners(|property| property.every(fixed, shows_the_latest_writes)))
 }
 
 /// Generates a script that gives each write of a history to one of the registers in `slots`. Merges
@@ -122,15 +122,32 @@ fn final_reads() -> impl Strategy<Value = Vec<Step>> {
 /// replaced.
 pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
-    let fixed = fixed_histories().into_iter().map(merge_and_read);
     let predicate = illustrated(REGISTER, shows_the_latest_writes);
 
     let verdict = property.cases(160).forall(scripts, &predicate);
     verdict
-        .and_then(|| property.every(fixed, &predicate))
         .and_then(|| replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS)))
         .and_then(|| replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count)))
-        .and_then(|| property.burst(&full_register_drops_writes(), shows_the_latest_writes))
+        .and_then(|| register_corners(property))
+}
+
+/// R10: an `MVReg` shows the latest writes with many authors, with similar ones, and with high counts.
+pub fn register_handles_many_authors(property: &mut PropertyRunner<Script>) -> Verdict {
+    let fixed = fixed_histories().into_iter().map(set_and_read);
+    property
+        .corners(|property| property.every(fixed, shows_the_latest_writes))
+        .and_then(|| register_corners(property))
+}
+
+/// Helper: checks registers that merge the writes of many authors, and of similar ones.
+fn register_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// A register may compare every pair of writes in each call.
+    const QUICK: u32 = 65;
+
+    let fixed = fixed_histories().into_iter().map(merge_and_read);
+    property
+        .corners(|property| property.every(fixed, illustrated(REGISTER, shows_the_latest_writes)))
+        .and_then(|| property.burst(QUICK, FEW, full_register_drops_writes, matches_reference))
 }
 
 /// Generates the clocks of concurrent writes, each by another author.
@@ -186,17 +203,21 @@ fn merge_and_read(writes: Vec<Clock>) -> Vec<Step> {
     script
 }
 
-/// Returns a script that merges two registers, which have more concurrent writes together than a
-/// `u8` counts. The number is no higher, because a register compares every pair of writes.
-fn full_register_drops_writes() -> Vec<Step> {
-    const AUTHORS: u64 = 260;
+/// Returns a script that merges the concurrent writes of `authors` authors. The first author then
+/// replaces all writes but the last.
+fn full_register_drops_writes(authors: u32) -> Vec<Step> {
+    let authors = u64::from(authors);
 
     let mut script = Vec::new();
-    for author in 0..AUTHORS {
-        let slot = if author < AUTHORS / 2 { WRITER } else { READER };
+    for author in 0..authors {
+        let slot = if author < authors / 2 { WRITER } else { READER };
         script.push(set(slot, &Clock::from([(author, 1)])));
     }
     script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
+
+    let mut replacing = Clock::from_iter((0..authors - 1).map(|author| (author, 1)));
+    replacing.insert(0, 2);
+    script.extend([set(READER, &replacing), mvreg_merge(WRITER, READER), mvreg_read(WRITER)]);
     script
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ex17_protocol::{MAIN_ACTOR, Script, Slot, Step, actor, steps::*};
+use judge::generators::boundary_values;
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -111,14 +112,31 @@ fn number() -> impl Strategy<Value = i64> {
     prop_oneof![4 => -5..5_i64, 1 => any::<i64>(), 1 => select(vec![i64::MIN, i64::MAX])]
 }
 
+/// Helper: checks `step` on neighbouring boundary values, and on the extremes, in both orders.
+fn check_neighbours(property: &mut PropertyRunner<Script>, step: fn(i64, i64) -> Step) -> Verdict {
+    let mut numbers = boundary_values(i64::MIN..=i64::MAX);
+    numbers.push(i64::MIN);
+
+    let steps = numbers
+        .windows(2)
+        .flat_map(|pair| [step(pair[0], pair[1]), step(pair[1], pair[0])]);
+    property.corners(|property| property.every([Vec::from_iter(steps)], matches_reference))
+}
+
 /// R14: a `MaxRegister` starts at `i64::MIN`, and `apply_op` keeps the larger number.
 pub fn max_register_starts_at_min_and_keeps_the_maximum(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(number(), 0..5).prop_map(|numbers| vec![max_apply(numbers)]);
-    property.cases(128).forall(scripts, matches_reference)
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| check_neighbours(property, |first, second| max_apply(vec![first, second])))
 }
 
 /// R14: `merge_states` returns the larger of two states.
 pub fn merge_states_returns_the_larger_number(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (number(), number()).prop_map(|(first, second)| vec![max_merge(first, second)]);
-    property.cases(64).forall(scripts, matches_reference)
+    property
+        .cases(32)
+        .forall(scripts, matches_reference)
+        .and_then(|| check_neighbours(property, max_merge))
 }
