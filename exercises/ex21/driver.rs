@@ -3,18 +3,21 @@
 mod leaderless;
 mod multi_leader;
 mod single_leader;
+mod spelling;
 
 use chrono::Utc;
 use ex21::LeaderlessCluster;
 use ex21_protocol::{
-    Clusters, Conflictable, Copies, InitialData, LeaderCall, Mode, NodeId, Observed, QuorumCall, Quorums, Resolved,
-    Resolver, Returned, Round, Table, Timing, Value, Written,
+    Bulk, Clusters, Conflictable, Copies, Hint, InitialData, LeaderCall, Mode, NodeId, Observed, QuorumCall, Quorums,
+    Resolved, Resolver, Returned, Round, Start, Table, Timing, Value, Written,
 };
 use leaderless::Leaderless;
 use multi_leader::MultiLeader;
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use single_leader::SingleLeader;
+use spelling::Spelling;
+use std::collections::HashMap;
 use std::panic::catch_unwind;
 use std::time::Duration;
 
@@ -22,8 +25,25 @@ use std::time::Duration;
 const REFUSAL_TIMEOUT: Duration = Duration::from_secs(500);
 /// The virtual time in which background tasks must finish.
 const SETTLING_TIME: Duration = Duration::from_secs(60);
-/// The key of the writes that only load a cluster.
+/// The virtual time in which background tasks must finish after many writes.
+const LONG_SETTLING_TIME: Duration = Duration::from_secs(900);
+/// The start of the keys whose entries are too many to show.
 const BUSY_KEY: &str = "busy";
+
+/// The last confirmed value of each key of `put_many` or `write_many`.
+#[derive(Default)]
+struct BusyKeys(HashMap<String, String>);
+
+impl BusyKeys {
+    /// Records a write. A refused write may have reached some nodes, so its key is forgotten.
+    fn record(&mut self, key: String, value: u16, is_confirmed: bool) {
+        if is_confirmed {
+            self.0.insert(key, value.to_string());
+        } else {
+            self.0.remove(&key);
+        }
+    }
+}
 
 /// The clusters of a script.
 pub struct Driver {
@@ -33,6 +53,8 @@ pub struct Driver {
     leaderless: Option<Leaderless>,
     /// The data of the leaderless cluster in the last response.
     last_tables: Vec<Table>,
+    spelling: Spelling,
+    busy_keys: BusyKeys,
 }
 
 impl Default for Driver {
@@ -43,6 +65,8 @@ impl Default for Driver {
             multi: None,
             leaderless: None,
             last_tables: Vec::new(),
+            spelling: Spelling::default(),
+            busy_keys: BusyKeys::default(),
         }
     }
 }
@@ -73,8 +97,30 @@ fn wait_for_next_timestamp() {
 }
 
 impl Clusters for Driver {
+    fn spell(&mut self, number: u8, text: String) {
+        self.spelling.insert(number, text);
+    }
+
+    fn fewest_copies(&mut self) -> Option<usize> {
+        run(&self.runtime, async {
+            tokio::time::sleep(LONG_SETTLING_TIME).await;
+
+            let mut copies = Vec::new();
+            for (key, value) in &self.busy_keys.0 {
+                if let Some(single) = &self.single {
+                    copies.push(single.count_copies(key, value).await);
+                }
+                if let Some(cluster) = &self.leaderless {
+                    copies.push(cluster.count_copies(key, value).await);
+                }
+            }
+            copies.into_iter().min()
+        })
+    }
+
     fn single_leader(&mut self, mode: Mode) {
-        self.single = Some(run(&self.runtime, async { SingleLeader::new(mode) }));
+        let spelling = self.spelling.clone();
+        self.single = Some(run(&self.runtime, async { SingleLeader::new(mode, spelling) }));
     }
 
     fn add_node(&mut self, id: u8, lag: u64) {
@@ -94,11 +140,24 @@ impl Clusters for Driver {
         single.put(&self.runtime, &key.to_string(), value, timing)
     }
 
-    fn put_many(&mut self, count: u16) {
-        let Some(single) = &self.single else { return };
-        for value in 0..count {
-            let _ = run(&self.runtime, single.write(BUSY_KEY, value));
+    fn put_many(&mut self, count: u16, keys: u16, is_slow: bool) -> Bulk {
+        let Some(single) = &self.single else {
+            return Bulk::default();
+        };
+        run(
+            &self.runtime,
+            single.put_many(count, keys, is_slow, &mut self.busy_keys),
+        )
+    }
+
+    fn get_many(&mut self) -> usize {
+        let Some(single) = &self.single else { return 0 };
+
+        let mut outdated = 0;
+        for (key, value) in &self.busy_keys.0 {
+            outdated += usize::from(run(&self.runtime, single.get(key)).as_ref() != Some(value));
         }
+        outdated
     }
 
     fn get(&mut self, key: u8) -> Option<Value> {
@@ -128,14 +187,14 @@ impl Clusters for Driver {
         run(&self.runtime, async { catch_unwind(create).is_ok() })
     }
 
-    fn leaderless(&mut self, quorums: Quorums, versions: Vec<Vec<u8>>) -> InitialData {
+    fn leaderless(&mut self, quorums: Quorums, start: Start) -> InitialData {
         // The statement promises nothing for invalid quorums.
         let Quorums { n, r, w } = quorums;
         if r + w <= n || r.max(w) > n {
             return InitialData::default();
         }
 
-        let cluster = run(&self.runtime, Leaderless::new(quorums, &versions));
+        let cluster = run(&self.runtime, Leaderless::new(quorums, &start, self.spelling.clone()));
         self.last_tables = run(&self.runtime, self.leaderless.insert(cluster).tables());
         InitialData(self.last_tables.clone())
     }
@@ -149,11 +208,35 @@ impl Clusters for Driver {
         observed
     }
 
-    fn write_many(&mut self, count: u16) {
-        let Some(cluster) = &self.leaderless else { return };
+    fn hints(&mut self) -> Vec<Hint> {
+        let Some(cluster) = &self.leaderless else {
+            return Vec::new();
+        };
+        run(&self.runtime, cluster.hints())
+    }
+
+    fn write_many(&mut self, count: u16, keys: u16) -> Bulk {
+        let mut bulk = Bulk::default();
+        let Some(cluster) = &self.leaderless else { return bulk };
+
         for value in 0..count {
-            let _ = run(&self.runtime, cluster.write(BUSY_KEY, value));
+            let key = format!("{BUSY_KEY}{}", value % keys);
+            wait_for_next_timestamp();
+            let is_confirmed = run(&self.runtime, cluster.write(&key, value)).is_ok();
+            self.busy_keys.record(key, value, is_confirmed);
+            bulk.confirmed += u16::from(is_confirmed);
         }
+        bulk
+    }
+
+    fn read_many(&mut self) -> usize {
+        let Some(cluster) = &self.leaderless else { return 0 };
+
+        let mut outdated = 0;
+        for (key, value) in &self.busy_keys.0 {
+            outdated += usize::from(run(&self.runtime, cluster.read(key)).as_ref() != Some(value));
+        }
+        outdated
     }
 
     fn synchronize_keys(&mut self, count: u16, rounds: usize) -> Vec<usize> {

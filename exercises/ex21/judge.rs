@@ -3,7 +3,9 @@
 //! Two models follow the submission's elections and refusals, and each check applies one rule of a
 //! model. The clock is paused. `notes.md` lists the designs that must pass.
 
+mod corners;
 mod leaderless;
+mod leaderless_corners;
 mod leaderless_model;
 mod multi_leader;
 mod races;
@@ -17,6 +19,12 @@ judge::main!(crate::driver::Driver);
 
 /// A number of writes or keys that exceeds common sizes of buffers and batches.
 const LONG_BURST: u16 = 17_000;
+
+/// The largest number of writes or keys that is quick even if each call copies all data.
+const QUICK: u16 = 257;
+
+/// A number of writes or keys that exceeds 1,024.
+const MANY: u16 = 1025;
 
 /// A script and the submission's responses.
 type Case<'a> = judge::Case<'a, Script>;

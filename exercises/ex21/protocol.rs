@@ -10,7 +10,7 @@ mod protocol {
 
 use protocol::lines;
 pub use protocol::responses::{
-    Copies, InitialData, NodeId, Observed, Resolved, Returned, Table, Value, Written, show_tables, variable,
+    Bulk, Copies, Hint, InitialData, NodeId, Observed, Resolved, Returned, Table, Value, Written, show_tables, variable,
 };
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
@@ -39,6 +39,13 @@ pub enum Timing {
     SlowFollowers {
         /// One bit per follower, in the order in which the followers were added.
         mask: u8,
+        /// The longest time for which the locks are held.
+        ms: u64,
+    },
+    /// Like `SlowFollowers`, for the followers that were added last.
+    SlowLastFollowers {
+        /// The number of slow followers.
+        count: usize,
         /// The longest time for which the locks are held.
         ms: u64,
     },
@@ -77,6 +84,18 @@ pub struct Quorums {
     pub w: usize,
 }
 
+/// The state in which the nodes join a leaderless cluster.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Start {
+    /// `versions[node][key]` is a version that the node holds, or 0 for none. The value is the
+    /// version too.
+    pub versions: Vec<Vec<u64>>,
+    /// Whether greater versions have earlier timestamps, and not later ones.
+    pub has_skewed_clocks: bool,
+    /// The indices of the nodes with `available: false`.
+    pub unavailable: Vec<usize>,
+}
+
 /// A `ConflictResolver`.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Resolver {
@@ -84,19 +103,21 @@ pub enum Resolver {
     LastWrite,
     /// `Merge`, with a function that adds two numbers.
     Sum,
+    /// `Merge`, with a function that joins two texts with `+`.
+    Join,
 }
 
 /// A `ConflictableValue`.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Conflictable {
     /// The value.
-    pub value: u16,
+    pub value: String,
     /// The version.
     pub version: u64,
-    /// The timestamp, in microseconds since 1970.
-    pub micros: u32,
+    /// The timestamp, in whole seconds since 1970 and further nanoseconds.
+    pub timestamp: (i64, u32),
     /// The ID of the leader that accepted the value.
-    pub origin: u8,
+    pub origin: String,
 }
 
 /// The writes between two replications. Each has a leader, a key and a value.
@@ -105,6 +126,12 @@ pub type Round = Vec<(u8, u8, u16)>;
 runner::protocol! {
     /// The steps of a script. A step does nothing if its cluster has not been created.
     pub trait Clusters {
+        /// Makes `number` stand for `text` in the clusters that are created later.
+        fn spell(number: u8, text: String) => "let [n{number}, k{number}, v{number}] = [{text:?}; 3];";
+        /// Lets background tasks finish. Returns the least number of nodes that have the last
+        /// confirmed value of a key of `put_many` or `write_many`, if there is such a key.
+        fn fewest_copies() -> Option<usize> => "sleep(900 s).await /* then the fewest up-to-date copies of a `busy` key */";
+
         /// Creates a single-leader cluster without nodes.
         fn single_leader(mode: Mode) => { lines::single_leader(*mode) };
         /// Adds an empty follower, unless the cluster has that ID.
@@ -114,8 +141,11 @@ runner::protocol! {
         fn elect() -> Option<NodeId> => "cluster.elect_leader().await";
         /// Writes to the leader.
         fn put(key: u8, value: u16, timing: Timing) -> Written => { lines::put(*key, *value, *timing) };
-        /// Writes `count` times to the leader, under a key that no step reads.
-        fn put_many(count: u16) => "for value in 0..{count} {{ cluster.write(\"busy\", value).await; }}";
+        /// Writes `count` times to the leader, under `keys` keys in turn. With `is_slow`, the first
+        /// follower is locked until a write has waited for a second.
+        fn put_many(count: u16, keys: u16, is_slow: bool) -> Bulk => { lines::write_many(*count, *keys, *is_slow) };
+        /// Counts the keys of `put_many` for which the leader misses the last confirmed write.
+        fn get_many() -> usize => "cluster.read_from_leader(key).await /* outdated answers among the `busy` keys */";
         /// Reads from the leader.
         fn get(key: u8) -> Option<Value> => "cluster.read_from_leader(k{key}).await";
         /// Lets background tasks finish, and looks at the nodes.
@@ -129,13 +159,16 @@ runner::protocol! {
             let Quorums { n, r, w } = *quorums;
             format!("catch_unwind(|| LeaderlessCluster::new({n}, {r}, {w})).is_ok()")
         };
-        /// Creates a leaderless cluster. `versions[node][key]` is a version that the node already
-        /// holds, or 0 for none. Its value is the version too.
-        fn leaderless(quorums: Quorums, versions: Vec<Vec<u8>>) -> InitialData => { lines::leaderless(*quorums) };
+        /// Creates a leaderless cluster.
+        fn leaderless(quorums: Quorums, start: Start) -> InitialData => { lines::leaderless(*quorums, start) };
         /// Makes a call on the leaderless cluster.
         fn perform(call: QuorumCall) -> Observed => { format!("{}.await", lines::quorum_call(*call)) };
-        /// Writes `count` times to the leaderless cluster, under a key that no step reads.
-        fn write_many(count: u16) => "for value in 0..{count} {{ cluster.write(\"busy\", value).await; }}";
+        /// Returns the hints of all nodes.
+        fn hints() -> Vec<Hint> => "node.hints /* of each node */";
+        /// Writes `count` times to the leaderless cluster, under `keys` keys in turn.
+        fn write_many(count: u16, keys: u16) -> Bulk => { lines::write_many(*count, *keys, false) };
+        /// Counts the keys of `write_many` for which a read misses the last confirmed write.
+        fn read_many() -> usize => "cluster.read(key).await /* outdated answers among the `busy` keys */";
         /// Runs anti-entropy on two new nodes, of which one has `count` keys. Returns their sizes.
         fn synchronize_keys(count: u16, rounds: usize) -> Vec<usize> => {
             let create = format!("let cluster = LeaderlessCluster::new(2, 2, 1) /* n0 has {count} keys, n1 none */;");
@@ -147,7 +180,7 @@ runner::protocol! {
 
         /// Returns the value and the version of a resolved conflict.
         fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> Resolved =>
-            { lines::resolve(*resolver, *left, *right) };
+            { lines::resolve(*resolver, left, right) };
 
         /// Removes the node that was last elected.
         fn remove_leader() => "cluster.remove_node(leader).await; // the node last elected";
@@ -180,11 +213,12 @@ runner::protocol! {
 /// Returns whether the last step of `script` is a write with fewer than `W` available nodes. A
 /// critical check has such a write only after it has dropped a call of `set_available`.
 fn ends_with_sloppy_write(script: &[Step]) -> bool {
-    let [Step::leaderless { quorums, .. }, .., Step::perform { call }] = script else {
+    let spellings = script.iter().take_while(|step| matches!(step, Step::spell { .. }));
+    let [Step::leaderless { quorums, start }, .., Step::perform { call }] = &script[spellings.count()..] else {
         return false;
     };
 
-    let mut unavailable = Vec::new();
+    let mut unavailable = start.unavailable.clone();
     for step in script {
         if let Step::perform { call } = step
             && let QuorumCall::SetAvailable(node, is_available) = *call

@@ -1,13 +1,13 @@
 //! The cluster without a leader.
 
-use super::{SETTLING_TIME, wait_for_next_timestamp};
+use super::{BUSY_KEY, SETTLING_TIME, Spelling, wait_for_next_timestamp};
 use chrono::{DateTime, TimeDelta};
-use ex21::{LeaderlessCluster, QuorumNode, VersionedValue};
-use ex21_protocol::{Observed, QuorumCall, Quorums, Returned, Table, Value, variable};
+use ex21::{HintedWrite, LeaderlessCluster, QuorumNode, VersionedValue};
+use ex21_protocol::{Hint, NodeId, Observed, QuorumCall, Quorums, Returned, Start, Table, Value, variable};
 use runner::errors::*;
 use runner::trace;
 use std::any::Any;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::pin;
@@ -21,16 +21,25 @@ type Data = HashMap<String, VersionedValue>;
 pub(super) struct Leaderless {
     cluster: LeaderlessCluster,
     nodes: Vec<Arc<RwLock<Data>>>,
+    hints: Vec<Arc<RwLock<Vec<HintedWrite>>>>,
+    spelling: Spelling,
 }
 
-/// Returns data with the given version of each key. Timestamps have the same order as versions.
-fn initial_data(versions: &[u8]) -> Data {
+/// Returns the data with which the node at `index` starts. All timestamps are in the past.
+fn initial_data(start: &Start, index: usize) -> Data {
+    let distinct = BTreeSet::from_iter(start.versions.iter().flatten().copied());
+
     let mut data = Data::new();
-    for (key, &version) in versions.iter().enumerate() {
+    for (key, &version) in start.versions.get(index).into_iter().flatten().enumerate() {
+        let earlier = if start.has_skewed_clocks {
+            distinct.range(version..).count()
+        } else {
+            distinct.range(..=version).count()
+        };
         let value = VersionedValue {
             value: version.to_string(),
-            version: version.into(),
-            timestamp: DateTime::UNIX_EPOCH + TimeDelta::seconds(version.into()),
+            version,
+            timestamp: DateTime::UNIX_EPOCH + TimeDelta::seconds(earlier as i64),
         };
         if version > 0 {
             data.insert(key.to_string(), value);
@@ -48,40 +57,73 @@ fn is_placeholder(payload: &(dyn Any + Send)) -> bool {
 }
 
 impl Leaderless {
-    pub(super) async fn new(quorums: Quorums, versions: &[Vec<u8>]) -> Self {
+    pub(super) async fn new(quorums: Quorums, start: &Start, spelling: Spelling) -> Self {
         let cluster = LeaderlessCluster::new(quorums.n, quorums.r, quorums.w);
 
         let mut nodes = Vec::new();
+        let mut hints = Vec::new();
         for index in 0..quorums.n {
-            let data = versions.get(index).map(|held| initial_data(held)).unwrap_or_default();
             let node = QuorumNode {
-                id: index.to_string(),
-                data: Arc::new(RwLock::new(data)),
-                available: true,
+                id: spelling.text(&index.to_string()),
+                data: Arc::new(RwLock::new(initial_data(start, index))),
+                available: !start.unavailable.contains(&index),
                 hints: Arc::default(),
             };
             nodes.push(Arc::clone(&node.data));
+            hints.push(Arc::clone(&node.hints));
             cluster.add_node(node).await;
         }
-        Self { cluster, nodes }
+        Self {
+            cluster,
+            nodes,
+            hints,
+            spelling,
+        }
+    }
+
+    /// Counts the nodes that hold `value` under `key`.
+    pub(super) async fn count_copies(&self, key: &str, value: &str) -> usize {
+        let mut copies = 0;
+        for data in &self.nodes {
+            copies += usize::from(data.read().await.get(key).is_some_and(|held| held.value == value));
+        }
+        copies
+    }
+
+    pub(super) async fn hints(&self) -> Vec<Hint> {
+        let mut all = Vec::new();
+        for (holder, hints) in self.hints.iter().enumerate() {
+            for hint in hints.read().await.iter() {
+                all.push(Hint {
+                    holder: NodeId(holder.to_string()),
+                    target: NodeId(self.spelling.number(&hint.target_node)),
+                    key: self.spelling.number(&hint.key),
+                    value: Value(self.spelling.number(&hint.value.value)),
+                });
+            }
+        }
+        all.sort();
+        all
     }
 
     pub(super) async fn write(&self, key: &str, value: u16) -> Result<(), ErrorVariant> {
         self.cluster
-            .write(key.to_owned(), value.to_string())
+            .write(self.spelling.text(key), self.spelling.text(&value.to_string()))
             .await
             .map(|_| ())
             .map_err(|error| AnyError(&error).variant())
     }
 
-    async fn read(&self, key: u8) -> Option<String> {
-        self.cluster.read(&key.to_string()).await
+    pub(super) async fn read(&self, key: &str) -> Option<String> {
+        let value = self.cluster.read(&self.spelling.text(key)).await?;
+        Some(self.spelling.number(&value))
     }
 
     /// Reads `key`. Unless the nodes are known to agree, a placeholder may stand for read repair,
     /// and is returned as a result.
     async fn try_read(&self, key: u8, nodes_agree: bool) -> Returned {
-        let mut read = pin!(self.read(key));
+        let key = key.to_string();
+        let mut read = pin!(self.read(&key));
         poll_fn(
             |context| match catch_unwind(AssertUnwindSafe(|| read.as_mut().poll(context))) {
                 Ok(polled) => polled.map(|value| Returned::Read(value.map(Value))),
@@ -95,7 +137,9 @@ impl Leaderless {
     async fn set_available(&self, node: usize, available: bool) {
         if node < self.nodes.len() {
             trace::local(format!("n{node}"), if available { "available" } else { "unavailable" });
-            self.cluster.set_available(&node.to_string(), available).await;
+            self.cluster
+                .set_available(&self.spelling.text(&node.to_string()), available)
+                .await;
         }
     }
 
@@ -142,7 +186,10 @@ impl Leaderless {
         for (node, data) in self.nodes.iter().enumerate() {
             let mut table = Table::new();
             for (key, held) in data.read().await.iter() {
-                table.insert(key.clone(), (held.version, Value(held.value.clone())));
+                if !key.starts_with(BUSY_KEY) {
+                    let value = Value(self.spelling.number(&held.value));
+                    table.insert(self.spelling.number(key), (held.version, value));
+                }
             }
 
             if trace::is_on() {
@@ -159,7 +206,11 @@ impl Leaderless {
 }
 
 pub(super) async fn synchronize_keys(count: u16, rounds: usize) -> Vec<usize> {
-    let pair = Leaderless::new(Quorums { n: 2, r: 2, w: 1 }, &[vec![1; count.into()]]).await;
+    let start = Start {
+        versions: vec![vec![1; count.into()]],
+        ..Start::default()
+    };
+    let pair = Leaderless::new(Quorums { n: 2, r: 2, w: 1 }, &start, Spelling::default()).await;
     for _ in 0..rounds {
         pair.cluster.anti_entropy().await;
         tokio::time::sleep(SETTLING_TIME).await;

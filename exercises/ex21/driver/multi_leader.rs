@@ -21,15 +21,17 @@ fn new_cluster(resolver: Resolver) -> MultiLeaderCluster {
     MultiLeaderCluster::new(match resolver {
         Resolver::LastWrite => ConflictResolver::LastWriteWins,
         Resolver::Sum => ConflictResolver::Merge(Box::new(sum)),
+        Resolver::Join => ConflictResolver::Merge(Box::new(|left: &str, right: &str| format!("{left}+{right}"))),
     })
 }
 
 fn to_api(value: Conflictable) -> ConflictableValue {
+    let (seconds, nanos) = value.timestamp;
     ConflictableValue {
-        value: value.value.to_string(),
+        value: value.value,
         version: value.version,
-        timestamp: DateTime::UNIX_EPOCH + TimeDelta::microseconds(value.micros.into()),
-        origin: value.origin.to_string(),
+        timestamp: DateTime::UNIX_EPOCH + TimeDelta::seconds(seconds) + TimeDelta::nanoseconds(nanos.into()),
+        origin: value.origin,
     }
 }
 

@@ -1,8 +1,8 @@
 //! The cluster with one leader.
 
-use super::{BUSY_KEY, REFUSAL_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
+use super::{BUSY_KEY, BusyKeys, REFUSAL_TIMEOUT, SETTLING_TIME, Spelling, run, wait_for_next_timestamp};
 use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
-use ex21_protocol::{Copies, LeaderCall, Mode, NodeId, Returned, Timing, Value, Written, variable};
+use ex21_protocol::{Bulk, Copies, LeaderCall, Mode, NodeId, Returned, Timing, Value, Written, variable};
 use runner::aio::{Boxed, Runtime};
 use runner::errors::*;
 use runner::trace;
@@ -24,10 +24,11 @@ pub(super) struct SingleLeader {
     cluster: SingleLeaderCluster,
     nodes: Vec<(String, Arc<RwLock<Data>>)>,
     leader: Option<String>,
+    spelling: Spelling,
 }
 
 impl SingleLeader {
-    pub(super) fn new(mode: Mode) -> Self {
+    pub(super) fn new(mode: Mode, spelling: Spelling) -> Self {
         let cluster = SingleLeaderCluster::new(match mode {
             Mode::Synchronous => ReplicationMode::Synchronous,
             Mode::Asynchronous => ReplicationMode::Asynchronous,
@@ -37,6 +38,7 @@ impl SingleLeader {
             cluster,
             nodes: Vec::new(),
             leader: None,
+            spelling,
         }
     }
 
@@ -48,7 +50,7 @@ impl SingleLeader {
         let data = Arc::default();
         self.nodes.push((id.clone(), Arc::clone(&data)));
         let node = ReplicaNode {
-            id,
+            id: self.spelling.text(&id),
             data,
             is_leader: false,
             replication_lag,
@@ -57,21 +59,56 @@ impl SingleLeader {
     }
 
     pub(super) async fn elect(&mut self) -> Option<String> {
-        self.leader = self.cluster.elect_leader().await;
+        self.leader = self.cluster.elect_leader().await.map(|id| self.spelling.number(&id));
         trace::local(variable('n', self.leader.as_deref()?), "elected");
         self.leader.clone()
     }
 
     pub(super) async fn remove_leader(&mut self) {
         if let Some(leader) = self.leader.take() {
-            self.cluster.remove_node(&leader).await;
+            self.cluster.remove_node(&self.spelling.text(&leader)).await;
             self.nodes.retain(|(id, _)| *id != leader);
             trace::crash(variable('n', &leader));
         }
     }
 
     pub(super) async fn get(&self, key: &str) -> Option<String> {
-        self.cluster.read_from_leader(key).await
+        let value = self.cluster.read_from_leader(&self.spelling.text(key)).await?;
+        Some(self.spelling.number(&value))
+    }
+
+    /// Counts the nodes that hold `value` under `key`.
+    pub(super) async fn count_copies(&self, key: &str, value: &str) -> usize {
+        let mut copies = 0;
+        for (_, data) in &self.nodes {
+            copies += usize::from(data.read().await.get(key).is_some_and(|held| held.value == value));
+        }
+        copies
+    }
+
+    pub(super) async fn put_many(&self, count: u16, keys: u16, is_slow: bool, busy_keys: &mut BusyKeys) -> Bulk {
+        const PATIENCE: Duration = Duration::from_secs(1);
+
+        let mut locks = self.lock_followers(|rank| is_slow && rank == 0).await;
+        let mut bulk = Bulk::default();
+        for value in 0..count {
+            let key = format!("{BUSY_KEY}{}", value % keys);
+            wait_for_next_timestamp();
+
+            let mut write: Boxed<'_, Result<(), ErrorVariant>> = Box::pin(self.write(&key, value));
+            let mut result = timeout(PATIENCE, &mut write).await;
+            if result.is_err() {
+                bulk.has_waited |= !locks.is_empty();
+                locks.clear();
+                result = timeout(REFUSAL_TIMEOUT, &mut write).await;
+            }
+            drop(write);
+
+            let is_confirmed = matches!(result, Ok(Ok(())));
+            busy_keys.record(key, value, is_confirmed);
+            bulk.confirmed += u16::from(is_confirmed);
+        }
+        bulk
     }
 
     /// Makes one call of a race, and returns the result of a write.
@@ -119,18 +156,24 @@ impl SingleLeader {
 
     pub(super) async fn write(&self, key: &str, value: u16) -> Result<(), ErrorVariant> {
         self.cluster
-            .write(key.to_owned(), value.to_string())
+            .write(self.spelling.text(key), self.spelling.text(&value.to_string()))
             .await
             .map(|_| ())
             .map_err(|error| AnyError(&error).variant())
     }
 
     async fn observe_write(&self, key: &str, value: u16, timing: Timing) -> Written {
-        let (mask, ms) = match timing {
-            Timing::SlowFollowers { mask, ms } => (mask, ms),
-            Timing::Normal | Timing::TasksStartLate | Timing::OverlapsWrite(_) => (0, 0),
+        let followers = self.nodes.len().saturating_sub(1);
+        let (mut locks, ms) = match timing {
+            Timing::SlowFollowers { mask, ms } => {
+                let is_slow = |rank| rank < u8::BITS as usize && mask & (1_u8 << rank) != 0;
+                (self.lock_followers(is_slow).await, ms)
+            }
+            Timing::SlowLastFollowers { count, ms } => {
+                (self.lock_followers(|rank| rank + count >= followers).await, ms)
+            }
+            Timing::Normal | Timing::TasksStartLate | Timing::OverlapsWrite(_) => (Vec::new(), 0),
         };
-        let mut locks = self.lock_followers(mask).await;
 
         let start = Instant::now();
         let mut write: Boxed<'_, Result<(), ErrorVariant>> = Box::pin(self.write(key, value));
@@ -151,12 +194,13 @@ impl SingleLeader {
         }
     }
 
-    async fn lock_followers(&self, mask: u8) -> Vec<HeldLock<'_>> {
+    /// Locks each follower whose rank, in the order of addition, `is_slow`.
+    async fn lock_followers(&self, is_slow: impl Fn(usize) -> bool) -> Vec<HeldLock<'_>> {
         let followers = self.nodes.iter().filter(|(id, _)| self.leader.as_ref() != Some(id));
 
         let mut locks = Vec::new();
-        for (bit, (id, data)) in (0..u8::BITS).zip(followers) {
-            if mask & (1 << bit) != 0 {
+        for (rank, (id, data)) in followers.enumerate() {
+            if is_slow(rank) {
                 locks.push((id.as_str(), data.read().await));
             }
         }
@@ -164,15 +208,16 @@ impl SingleLeader {
     }
 
     async fn copies(&self, key: &str, locks: &[HeldLock<'_>]) -> Copies {
+        let text = self.spelling.text(key);
         let mut copies = Copies::new();
         for (id, data) in &self.nodes {
             // A second read lock would wait behind the writer that the first lock blocks.
             let held = match locks.iter().find(|(locked, _)| locked == id) {
-                Some((_, lock)) => lock.get(key).cloned(),
-                None => data.read().await.get(key).cloned(),
+                Some((_, lock)) => lock.get(&text).cloned(),
+                None => data.read().await.get(&text).cloned(),
             };
             if let Some(held) = held {
-                let value = Value(held.value);
+                let value = Value(self.spelling.number(&held.value));
                 trace::state(variable('n', id), format!("{}={value:?}", variable('k', key)));
                 copies.insert(NodeId(id.clone()), value);
             } else if trace::is_on() {

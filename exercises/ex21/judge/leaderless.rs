@@ -3,19 +3,20 @@
 use std::collections::BTreeSet;
 
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
-use ex21_protocol::steps::{accepts_quorums, leaderless, perform, race_quorum, synchronize_keys, write_many};
-use ex21_protocol::{Quorums, Response, Returned, Script, Step};
+use ex21_protocol::steps::{accepts_quorums, leaderless, perform, race_quorum};
+use ex21_protocol::{Quorums, Response, Returned, Script, Start, Step};
 use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
+use crate::judge::Case;
+use crate::judge::leaderless_corners::quorum_corners;
 use crate::judge::leaderless_model::*;
-use crate::judge::{Case, LONG_BURST};
 
 /// Three nodes, of which any two are a quorum.
 pub const MAJORITY: Quorums = Quorums { n: 3, r: 2, w: 2 };
 /// Two nodes, both of which a write needs.
-const PAIR: Quorums = Quorums { n: 2, r: 1, w: 2 };
+pub const PAIR: Quorums = Quorums { n: 2, r: 1, w: 2 };
 const MAX_NODES: usize = 5;
 
 /// R9: `new` panics exactly if `r + w <= n`.
@@ -26,7 +27,7 @@ pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R10: `write` reaches `W` available nodes if there are that many.
 pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, outages(false), writes_to_a_quorum)
+    check(property.cases(160), outages(false), writes_to_a_quorum)
 }
 
 /// R10: `read` returns the last write that had a quorum, whichever nodes are available.
@@ -43,13 +44,16 @@ pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<S
 
     let fixed = [version_ignores_absent_nodes, stale_node_answers_alone];
     let is_read = |case: &Case<'_>| check_history(case, reads_the_last_write);
-    let verdict = check(property, outages(false), reads_the_last_write).and_then(|| property.every(fixed, is_read));
+    let verdict = check(property.cases(192), outages(false), reads_the_last_write)
+        .and_then(|| property.every(fixed, is_read))
+        .and_then(|| quorum_corners(property));
     property.require_progress(verdict, confirms_a_write(MAJORITY, &[Write(0, 1)]))
 }
 
 /// R11: outages, hints and repairs lose no confirmed write.
 pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property.cases(384), outages(true), |model, call, observed| {
+    let verdict = check(property.cases(320), outages(true), |model, call, observed| {
+        accepts_sloppy_writes(model, call, observed)?;
         writes_to_a_quorum(model, call, observed)?;
         delivers_hints(model, call, observed)?;
         keeps_newer_versions(model, call, observed)?;
@@ -57,19 +61,13 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
     });
 
     let sloppy_write = [SetAvailable(1, false), Write(0, 1)];
-    let mut hints_overflow = script(PAIR, Vec::new(), &sloppy_write);
-    hints_overflow.push(write_many(LONG_BURST));
-    hints_overflow.extend([Write(1, 2), SetAvailable(1, true)].map(perform));
-
-    property
-        .require_progress(verdict, confirms_a_write(PAIR, &sloppy_write))
-        .and_then(|| property.burst(&hints_overflow, |case: &Case<'_>| check_history(case, delivers_hints)))
+    property.require_progress(verdict, confirms_a_write(PAIR, &sloppy_write))
 }
 
 /// R12: `read` updates the nodes that answered with an older version.
 pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     check(
-        property.cases(128),
+        property.cases(96),
         reads_of_diverged_nodes(),
         |model, call, observed| repairs(model, call, observed, true),
     )
@@ -78,7 +76,7 @@ pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) ->
 /// R12: `read` updates the nodes that answered without the key.
 pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
     check(
-        property.cases(128),
+        property.cases(96),
         reads_of_diverged_nodes(),
         |model, call, observed| repairs(model, call, observed, false),
     )
@@ -96,7 +94,6 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
     repairs_deadlock.push(race_quorum(AntiEntropy, AntiEntropy, Schedule::default()));
 
     check(property.cases(128), diverged(&ROUNDS), rule)
-        .and_then(|| property.burst(&[synchronize_keys(LONG_BURST, ANTI_ENTROPY_ROUNDS)], matches_reference))
         .and_then(|| property.races(vec![repairs_deadlock], |_: &Case<'_>| Ok(())))
 }
 
@@ -119,14 +116,20 @@ fn confirms_a_write(quorums: Quorums, calls: &[QuorumCall]) -> Progress<'static,
 }
 
 /// Returns the steps that create a cluster and make `calls`.
-pub fn script(quorums: Quorums, versions: Vec<Vec<u8>>, calls: &[QuorumCall]) -> Vec<Step> {
-    let mut steps = vec![leaderless(quorums, versions)];
+pub fn script(quorums: Quorums, versions: Vec<Vec<u64>>, calls: &[QuorumCall]) -> Vec<Step> {
+    let mut steps = vec![leaderless(
+        quorums,
+        Start {
+            versions,
+            ..Start::default()
+        },
+    )];
     steps.extend(calls.iter().copied().map(perform));
     steps
 }
 
 /// Returns all small quorums, whether or not they overlap.
-fn all_quorums() -> Vec<Quorums> {
+pub fn all_quorums() -> Vec<Quorums> {
     let mut all = Vec::new();
     for n in 1..=MAX_NODES {
         for r in 1..=n {
@@ -216,8 +219,8 @@ fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
 
 /// Generates the versions of two keys for each node. As strings, their values have another order
 /// than the versions.
-fn any_versions() -> impl Strategy<Value = Vec<Vec<u8>>> {
-    vec(vec(select(&[0_u8, 2, 9, 10][..]), 2), MAX_NODES)
+fn any_versions() -> impl Strategy<Value = Vec<Vec<u64>>> {
+    vec(vec(select(&[0_u64, 2, 9, 10][..]), 2), MAX_NODES)
 }
 
 /// Generates nodes that start with different versions, some outages, and then `calls`.

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
-use ex21_protocol::{InitialData, Observed, Quorums, Response, Returned, Step, Table, Value, show_tables, variable};
+use ex21_protocol::{
+    Hint, InitialData, Observed, Quorums, Response, Returned, Step, Table, Value, show_tables, variable,
+};
 use judge::{Violation, ensure};
 
 use crate::judge::{Case, any_of};
@@ -29,6 +31,8 @@ pub struct Model {
     rounds: usize,
     /// For each value, the index of the step that last wrote that value.
     write_order: BTreeMap<Value, usize>,
+    /// The hints, if the previous step has listed them.
+    hints: Vec<Hint>,
 }
 
 fn holds(table: &Table, key: u8, value: &Value) -> bool {
@@ -84,6 +88,7 @@ impl Model {
             self.sloppy_keys.clear();
         }
         self.rounds = if call == AntiEntropy { self.rounds + 1 } else { 0 };
+        self.hints.clear();
         self.tables.clone_from(&observed.settled);
     }
 
@@ -103,25 +108,35 @@ impl Model {
 
 /// Checks `rule` on each call of a script that starts by creating a cluster.
 pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
-    let Some((_, &Step::leaderless { quorums, .. }, Response::leaderless(InitialData(tables)))) = case.steps().next()
-    else {
+    let first = case.steps().find(|(_, step, _)| !matches!(step, Step::spell { .. }));
+    let Some((_, Step::leaderless { quorums, start }, Response::leaderless(InitialData(tables)))) = first else {
         return Ok(());
     };
+    let quorums = *quorums;
     if tables.is_empty() || tables.len() != quorums.n {
         return Ok(());
     }
     let mut model = Model {
         at: 0,
         quorums,
-        available: (0..quorums.n).collect(),
+        available: (0..quorums.n)
+            .filter(|node| !start.unavailable.contains(node))
+            .collect(),
         tables: tables.clone(),
         current: BTreeMap::new(),
         sloppy_keys: BTreeSet::new(),
         rounds: 0,
         write_order: BTreeMap::new(),
+        hints: Vec::new(),
     };
 
     for (at, step, response) in case.steps() {
+        model.at = at;
+        keeps_many_writes(&model, step, response)?;
+
+        if let Response::hints(hints) = response {
+            model.hints.clone_from(hints);
+        }
         if let (&Step::perform { call }, Response::perform(observed)) = (step, response) {
             if observed.settled.len() != quorums.n {
                 return Err(Violation::new(
@@ -131,9 +146,102 @@ pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
                 ));
             }
 
-            model.at = at;
             rule(&model, call, observed)?;
             model.apply(call, observed);
+        }
+    }
+    Ok(())
+}
+
+/// Checks that many writes are confirmed, and that they are read and on `W` nodes while all nodes
+/// are available.
+fn keeps_many_writes(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
+    let Quorums { n, w, .. } = model.quorums;
+    let available = model.available.len();
+
+    match (step, response) {
+        (&Step::write_many { count, .. }, Response::write_many(bulk)) if available > 0 => {
+            let expected = format!("Bulk {{ confirmed: {count}, .. }}");
+            ensure!(
+                bulk.confirmed == count,
+                Violation::new(model.at, expected, format!("{bulk:?}"))
+            );
+        }
+        (_, &Response::read_many(outdated)) if available == n => {
+            ensure!(outdated == 0, Violation::new(model.at, 0, outdated));
+        }
+        (_, &Response::fewest_copies(Some(copies))) if available == n => {
+            ensure!(
+                copies >= w,
+                Violation::new(model.at, format!("Some({w}..)"), format!("Some({copies})"))
+            );
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Checks that a write succeeds if any node is available.
+pub fn accepts_sloppy_writes(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), Violation> {
+    let is_refused = matches!(call, Write(..)) && observed.returned != Returned::Write(Ok(()));
+    ensure!(
+        !is_refused || model.available.is_empty(),
+        Violation::new(model.at, "Ok(())", format!("{:?}", observed.returned))
+    );
+    Ok(())
+}
+
+/// Checks that a read finds nothing with fewer than `R` nodes, or if no node has the key. With
+/// exactly `R` nodes, a read must return the greatest version of a key that was never written.
+pub fn reads_from_a_quorum(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), Violation> {
+    let (Read(key), Returned::Read(read)) = (call, &observed.returned) else {
+        return Ok(());
+    };
+
+    let available = model.available.len();
+    let newest = model.newest(&key.to_string()).map(|(_, value)| value);
+    let expected = if available < model.quorums.r || newest.is_none() {
+        None
+    } else if available == model.quorums.r && model.write_order.is_empty() {
+        newest
+    } else {
+        return Ok(());
+    };
+
+    // A design may also search the hints for an undelivered write.
+    let may_find_a_hint = available >= model.quorums.r && model.sloppy_keys.contains(&key);
+    ensure!(
+        read.as_ref() == expected || may_find_a_hint,
+        Violation::new(model.at, format!("{expected:?}"), format!("{read:?}"))
+    );
+    Ok(())
+}
+
+/// Checks that `set_available` delivers each hint whose holder and target are then available.
+pub fn delivers_due_hints(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), Violation> {
+    let SetAvailable(returning, true) = call else {
+        return Ok(());
+    };
+    let available_index = |id: &str| {
+        let index = id.parse().ok()?;
+        (index == returning || model.available.contains(&index)).then_some(index)
+    };
+
+    for hint in &model.hints {
+        let (Some(_), Some(index)) = (available_index(&hint.holder.0), available_index(&hint.target.0)) else {
+            continue;
+        };
+
+        let held = observed.settled[index].get(&hint.key);
+        let is_delivered =
+            held.is_some_and(|(_, held)| model.write_order.get(held) >= model.write_order.get(&hint.value));
+        if !is_delivered {
+            let Hint { key, value, .. } = hint;
+            let expected = format!("k{key} = {value:?} also on n{index}");
+            return Err(
+                Violation::new(model.at, expected, show_tables(&observed.settled, key.parse().ok()))
+                    .rule("`set_available` delivers every hint whose holder and target are both available."),
+            );
         }
     }
     Ok(())
@@ -143,12 +251,11 @@ pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
 /// is no available node.
 pub fn writes_to_a_quorum(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), Violation> {
     let Write(key, value) = call else { return Ok(()) };
-    let Quorums { r, w, .. } = model.quorums;
+    let w = model.quorums.w;
     let available = model.available.len();
 
     if observed.returned != Returned::Write(Ok(())) {
-        // A design may need a read quorum to choose the version.
-        let may_refuse = available < r.max(w);
+        let may_refuse = available < w;
         let actual = format!("{:?}", observed.returned);
         ensure!(may_refuse, Violation::new(model.at, "Ok(())", actual));
         return Ok(());

@@ -5,10 +5,11 @@ use ex21_protocol::{Response, Script, Step, Timing, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::Case;
+use crate::judge::corners::{synchronous_corners, synchronous_sizes};
 use crate::judge::races::check_concurrent_writes;
 use crate::judge::single_leader_model::*;
 use crate::judge::single_leader_scripts::*;
-use crate::judge::{Case, LONG_BURST};
 
 const ALL_MODES: &[Mode] = &[Synchronous, Asynchronous, SemiSynchronous(1), SemiSynchronous(2)];
 
@@ -22,18 +23,25 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
     let mut one_write_confirms_another = cluster(Synchronous, [(0, 40), (1, 40), (2, 40)]);
     one_write_confirms_another.push(put(0, 1, Timing::OverlapsWrite(10)));
 
-    check(property, Synchronous, histories(&[Synchronous]), rule).and_then(|| {
-        property.every([one_write_confirms_another], |case: &Case<'_>| {
-            check_history(case, rule)
+    check(property.cases(192), Synchronous, histories(&[Synchronous]), rule)
+        .and_then(|| {
+            property.every([one_write_confirms_another], |case: &Case<'_>| {
+                check_history(case, rule)
+            })
         })
-    })
+        .and_then(|| synchronous_sizes(property))
 }
 
 /// R3: when a semi-synchronous `write` succeeds, the leader and `min_acks` followers have the
 /// value.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
     let modes = &[SemiSynchronous(1), SemiSynchronous(2), SemiSynchronous(3)];
-    check(property, SemiSynchronous(1), histories(modes), has_enough_copies)
+    check(
+        property.cases(160),
+        SemiSynchronous(1),
+        histories(modes),
+        has_enough_copies,
+    )
 }
 
 /// R3: a semi-synchronous `write` succeeds exactly if there are at least `min_acks` followers.
@@ -68,18 +76,7 @@ pub fn semi_synchronous_followers_catch_up(property: &mut PropertyRunner<Script>
 
 /// R5: the leader reads the last asynchronous `write`, and each node ends up with that write.
 pub fn asynchronous_followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut queue_overflows = cluster(Asynchronous, [(0, 1), (1, 1)]);
-    queue_overflows.extend([
-        put(0, 1, Timing::Normal),
-        put_many(LONG_BURST),
-        put(1, 2, Timing::Normal),
-    ]);
-    // Each look at an unused key gives a slow follower another minute.
-    queue_overflows.extend(vec![settled_copies(KEYS.end); 15]);
-    queue_overflows.extend(KEYS.map(settled_copies));
-
     check_catching_up(property, &[Asynchronous])
-        .and_then(|| property.burst(&queue_overflows, |case: &Case<'_>| check_history(case, converges)))
 }
 
 /// R6: `read_from_leader` returns the last confirmed write.
@@ -110,15 +107,24 @@ pub fn election_keeps_synchronous_writes(property: &mut PropertyRunner<Script>) 
 
     let fixed = [newcomer_is_elected, later_write_is_lost];
     let generated = histories_with_elections(&[Synchronous]);
-    check(property, Synchronous, generated, keeps_the_last_write)
+    check(property.cases(192), Synchronous, generated, keeps_the_last_write)
         .and_then(|| property.every(fixed, |case: &Case<'_>| check_history(case, keeps_the_last_write)))
+        .and_then(|| synchronous_corners(property))
 }
 
 /// R5, R6: another election loses no semi-synchronous `write`, and no asynchronous `write` that has
 /// arrived.
 pub fn election_keeps_writes_of_the_other_modes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = histories_with_elections(&[SemiSynchronous(1), SemiSynchronous(2), Asynchronous]);
-    check(property, SemiSynchronous(1), scripts, keeps_the_last_write)
+    check(
+        property.cases(192),
+        SemiSynchronous(1),
+        scripts,
+        |model, step, response| {
+            elects_a_node(model, step, response)?;
+            keeps_the_last_write(model, step, response)
+        },
+    )
 }
 
 /// R1: the only node of a cluster is elected, and confirms a synchronous or asynchronous `write`.
@@ -199,9 +205,9 @@ fn require_confirmed_write(property: &mut PropertyRunner<Script>, verdict: Verdi
     )
 }
 
-/// Writes once for each of the `masks` of slow followers. At least one write must not wait, because
-/// a design may choose in advance which followers to wait for.
-fn check_some_write_is_prompt(property: &mut PropertyRunner<Script>, mode: Mode, masks: &[u8]) -> Verdict {
+/// Helper: writes once for each of the `masks` of three followers. At least one write must not wait,
+/// because a design may choose in advance which followers to wait for.
+pub fn check_some_write_is_prompt(property: &mut PropertyRunner<Script>, mode: Mode, masks: &[u8]) -> Verdict {
     const SLOW_MS: u64 = 1000;
 
     let mut script = cluster(mode, (0..4).map(|id| (id, 0)));

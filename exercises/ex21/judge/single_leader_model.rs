@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex21_protocol::{Mode, NodeId, Response, Step, Timing, Value};
+use ex21_protocol::{Bulk, Mode, NodeId, Response, Step, Timing, Value};
 use judge::{Violation, ensure};
 
 use crate::judge::{Case, any_of};
@@ -77,7 +77,8 @@ impl Model {
 
 /// Checks `rule` on each step of a script that starts by creating a cluster.
 pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
-    let Some((_, &Step::single_leader { mode }, _)) = case.steps().next() else {
+    let first = case.steps().find(|(_, step, _)| !matches!(step, Step::spell { .. }));
+    let Some((_, &Step::single_leader { mode }, _)) = first else {
         return Ok(());
     };
     let mut model = Model {
@@ -106,7 +107,8 @@ pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Res
     let acks = model.required_acks();
 
     if !written.is_ok {
-        let may_refuse = acks >= model.lags.len() || matches!(timing, Timing::SlowFollowers { .. });
+        let is_hindered = matches!(timing, Timing::SlowFollowers { .. } | Timing::SlowLastFollowers { .. });
+        let may_refuse = acks >= model.lags.len() || is_hindered;
         ensure!(
             may_refuse,
             Violation::new(model.at, "Ok(())", format!("{written:?}"))
@@ -166,6 +168,60 @@ pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), 
 pub fn keeps_the_last_write(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
     reads_the_last_write(model, step, response)?;
     converges(model, step, response)
+}
+
+/// Checks that an election returns a node of the cluster, if the cluster has one.
+pub fn elects_a_node(model: &Model, _: &Step, response: &Response) -> Result<(), Violation> {
+    let Response::elect(leader) = response else {
+        return Ok(());
+    };
+
+    let is_right = match leader {
+        Some(leader) => model.lags.contains_key(leader),
+        None => model.lags.is_empty(),
+    };
+    ensure!(
+        is_right,
+        Violation::new(
+            model.at,
+            "the ID of a node, or `None` without nodes",
+            format!("{leader:?}")
+        )
+    );
+    Ok(())
+}
+
+/// Checks that many writes are confirmed, are read, and end up on every node.
+pub fn keeps_many_writes(model: &Model, step: &Step, response: &Response) -> Result<(), Violation> {
+    if model.leader.is_none() {
+        return Ok(());
+    }
+
+    match (step, response) {
+        // A write in another mode may wait for the slow follower, or give up.
+        (&Step::put_many { count, is_slow, .. }, Response::put_many(bulk))
+            if !is_slow || model.mode == Mode::Asynchronous =>
+        {
+            let expected = Bulk {
+                confirmed: count,
+                has_waited: false,
+            };
+            ensure!(
+                *bulk == expected,
+                Violation::new(model.at, format!("{expected:?}"), format!("{bulk:?}"))
+            );
+        }
+        (_, &Response::get_many(outdated)) => ensure!(outdated == 0, Violation::new(model.at, 0, outdated)),
+        (_, &Response::fewest_copies(Some(copies))) => {
+            let nodes = model.lags.len();
+            ensure!(
+                copies == nodes,
+                Violation::new(model.at, format!("Some({nodes})"), format!("Some({copies})"))
+            );
+        }
+        _ => {}
+    }
+    Ok(())
 }
 
 /// Checks that no follower has the first write of a key before that follower's lag has passed.

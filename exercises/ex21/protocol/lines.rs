@@ -1,6 +1,6 @@
 //! Renders steps as the lines of code that a report shows.
 
-use crate::{Conflictable, LeaderCall, Mode, QuorumCall, Quorums, Resolver, Round, Step, Timing};
+use crate::{Conflictable, LeaderCall, Mode, QuorumCall, Quorums, Resolver, Round, Start, Step, Timing, variable};
 
 /// Returns the line that explains the variables, unless `script` has none.
 pub fn setup(script: &[Step]) -> Vec<String> {
@@ -31,7 +31,19 @@ pub fn put(key: u8, value: u16, timing: Timing) -> String {
             let ranks = Vec::from_iter(bits.map(|bit| format!("#{}", bit + 1))).join(", ");
             format!("{call} /* `data` locked for {ms} ms on follower {ranks} */")
         }
+        Timing::SlowLastFollowers { count, ms } => {
+            format!("{call} /* `data` locked for {ms} ms on the last {count} of the followers */")
+        }
     }
+}
+
+/// Renders `count` writes under `keys` keys.
+pub fn write_many(count: u16, keys: u16, is_slow: bool) -> String {
+    let calls = format!("for i in 0..{count} {{ cluster.write(format!(\"busy{{}}\", i % {keys}), i).await; }}");
+    if is_slow {
+        return format!("{calls} /* `data` locked on follower #1 */");
+    }
+    calls
 }
 
 /// Renders a call of a race on a single-leader cluster.
@@ -43,9 +55,17 @@ pub fn leader_call(call: LeaderCall) -> String {
 }
 
 /// Renders the creation of a leaderless cluster and of its nodes.
-pub fn leaderless(Quorums { n, r, w }: Quorums) -> String {
+pub fn leaderless(Quorums { n, r, w }: Quorums, start: &Start) -> String {
     let last = n.saturating_sub(1);
-    format!("let cluster = LeaderlessCluster::new({n}, {r}, {w}); // `add_node`: n0 to n{last}")
+    let mut line = format!("let cluster = LeaderlessCluster::new({n}, {r}, {w});");
+    if !start.unavailable.is_empty() {
+        let nodes = Vec::from_iter(start.unavailable.iter().map(|node| format!("n{node}")));
+        line += &format!(" /* `available: false`: {} */", nodes.join(", "));
+    }
+    if start.has_skewed_clocks {
+        line += " /* greater versions have earlier timestamps */";
+    }
+    format!("{line} // `add_node`: n0 to n{last}")
 }
 
 /// Renders a call on a leaderless cluster.
@@ -62,22 +82,19 @@ fn multi_leader(resolver: Resolver) -> &'static str {
     match resolver {
         Resolver::LastWrite => "let cluster = MultiLeaderCluster::new(LastWriteWins);",
         Resolver::Sum => "let cluster = MultiLeaderCluster::new(Merge(sum /* v1 + v2 = v3 */));",
+        Resolver::Join => "let cluster = MultiLeaderCluster::new(Merge(|a, b| format!(\"{a}+{b}\")));",
     }
 }
 
-fn conflictable(
-    Conflictable {
-        value,
-        version,
-        micros,
-        origin,
-    }: Conflictable,
-) -> String {
-    format!("ConflictableValue {{ value: v{value}, version: {version}, timestamp: {micros} µs, origin: n{origin} }}")
+fn conflictable(written: &Conflictable) -> String {
+    let (value, origin) = (variable('v', &written.value), variable('n', &written.origin));
+    let (version, (seconds, nanos)) = (written.version, written.timestamp);
+    let timestamp = format!("{seconds} s + {nanos} ns");
+    format!("ConflictableValue {{ value: {value}, version: {version}, timestamp: {timestamp}, origin: {origin} }}")
 }
 
 /// Renders the resolution of a conflict by a new cluster.
-pub fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> String {
+pub fn resolve(resolver: Resolver, left: &Conflictable, right: &Conflictable) -> String {
     let create = multi_leader(resolver);
     let [left, right] = [left, right].map(conflictable);
     format!("{create} let a = {left}; let b = {right}; cluster.resolve_conflict(&a, &b)")

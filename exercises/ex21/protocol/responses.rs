@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 /// Renders a number as a variable such as `k0`, and any other `text` as a string.
 pub fn variable(prefix: char, text: &str) -> String {
     match text.parse::<u64>() {
-        Ok(_) => format!("{prefix}{text}"),
-        Err(_) => format!("{text:?}"),
+        Ok(number) if number.to_string() == text => format!("{prefix}{text}"),
+        _ => format!("{text:?}"),
     }
 }
 
@@ -94,6 +94,28 @@ impl Debug for Written {
         let result = if self.is_ok { Ok(()) } else { Err(&self.error) };
         write!(formatter, "{result:?} /* after {took_ms} ms: {copies:?} */")
     }
+}
+
+/// The outcome of many writes.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Bulk {
+    /// The number of writes that have returned `Ok`.
+    pub confirmed: u16,
+    /// Whether a write has waited for a locked follower.
+    pub has_waited: bool,
+}
+
+/// A `HintedWrite`, and the node that holds it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Hint {
+    /// The node that holds the hint.
+    pub holder: NodeId,
+    /// The node for which the hint is meant.
+    pub target: NodeId,
+    /// The key.
+    pub key: String,
+    /// The value.
+    pub value: Value,
 }
 
 /// The data of a node: the version and the value of each key.

@@ -34,7 +34,7 @@ pub struct LeaderlessCluster {
     pub read_quorum: usize,
     /// `W`, the number of nodes that must acknowledge a write.
     pub write_quorum: usize,
-    /// The version of the last write. All clients share this counter. Real systems use clocks or
+    /// The greatest version on any node. All clients share this counter. Real systems use clocks or
     /// version vectors instead (Dynamo, section 4.4).
     version: AtomicU64,
 }
@@ -55,8 +55,11 @@ impl LeaderlessCluster {
         }
     }
 
-    /// Adds a node with the data that it holds.
+    /// Adds a node with the data that it holds. Later writes get greater versions than that data.
     pub async fn add_node(&self, node: QuorumNode) {
+        for held in node.data.read().await.values() {
+            self.version.fetch_max(held.version, Ordering::Relaxed);
+        }
         self.nodes.write().await.push(node);
     }
 

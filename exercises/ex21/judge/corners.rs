@@ -1,0 +1,197 @@
+//! Checks of a single-leader cluster with unusual texts, sizes and settings. The critical checks run
+//! the same synchronous scripts.
+
+use ex21_protocol::Mode::{self, Asynchronous, SemiSynchronous, Synchronous};
+use ex21_protocol::{Script, Step, Timing, steps::*};
+use judge::generators::{Alphabet, texts};
+use judge::{PropertyRunner, Verdict, Violation};
+
+use crate::judge::single_leader::check_some_write_is_prompt;
+use crate::judge::single_leader_model::*;
+use crate::judge::single_leader_scripts::cluster;
+use crate::judge::{Case, LONG_BURST, MANY, QUICK};
+
+/// The largest number of nodes or elections in a script whose responses grow with its square.
+pub const FEW: u8 = 65;
+
+/// The time for which a slow follower is locked, in milliseconds.
+const SLOW_MS: u64 = 100;
+
+/// R6: the leader reads the last write with any node IDs, keys and values, and after many elections.
+pub fn leader_handles_unusual_texts_and_many_elections(property: &mut PropertyRunner<Script>) -> Verdict {
+    let empty_election_is_final = vec![
+        single_leader(Synchronous),
+        elect(),
+        add_node(0, 0),
+        add_node(1, 0),
+        elect(),
+    ];
+    let ending = vec![put(0, 1, Timing::Normal), get(0)];
+
+    property
+        .corners(|property| property.every([[empty_election_is_final, ending].concat()], serves_requests))
+        .and_then(|| check_texts_and_elections(property, serves_requests))
+}
+
+/// R5: each mode keeps its promises with any texts, with many followers, and with many writes.
+pub fn modes_handle_many_followers_and_writes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let queue_overflows = |mode, keys, count| {
+        let mut script = cluster(mode, [(0, 1), (1, 1), (2, 1)]);
+        script.extend([
+            put(0, 1, Timing::Normal),
+            put_many(count, keys, true),
+            put(1, 2, Timing::Normal),
+        ]);
+        script.extend([fewest_copies(), settled_copies(0), settled_copies(1)]);
+        script
+    };
+    let long_queue_overflows = |count| {
+        let mut script = cluster(Asynchronous, [(0, 1), (1, 1)]);
+        script.extend([
+            put(0, 1, Timing::Normal),
+            put_many(count, 1, false),
+            put(1, 2, Timing::Normal),
+        ]);
+        script.extend([fewest_copies(), settled_copies(0), settled_copies(1)]);
+        script
+    };
+    let many_acks = |nodes: u8| large_cluster(SemiSynchronous(usize::from(nodes) - 2), nodes);
+
+    let mut verdict = synchronous_sizes(property)
+        .and_then(|| property.sizes(u8::MAX, many_acks, serves_requests))
+        .and_then(|| property.corners(|property| check_some_write_is_prompt(property, SemiSynchronous(0), &[0b111])))
+        .and_then(|| {
+            let masks = [0b001, 0b010, 0b100].repeat(8);
+            property.corners(|property| check_some_write_is_prompt(property, SemiSynchronous(2), &masks))
+        });
+    for mode in [SemiSynchronous(1), Asynchronous] {
+        verdict = verdict
+            .and_then(|| property.sizes(FEW, |nodes| large_cluster(mode, nodes), serves_requests))
+            .and_then(|| {
+                property.burst(
+                    QUICK,
+                    MANY,
+                    |count| queue_overflows(mode, count, count),
+                    serves_requests,
+                )
+            })
+            .and_then(|| property.corners(|property| property.every(texts_are_confused(mode), serves_requests)));
+    }
+    verdict.and_then(|| property.burst(QUICK, LONG_BURST, long_queue_overflows, serves_requests))
+}
+
+/// Helper: checks that synchronous writes are kept with unusual texts, and after many elections.
+pub fn synchronous_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_texts_and_elections(property, keeps_writes)
+}
+
+/// Helper: checks that synchronous writes are kept with many nodes, many keys and many versions.
+pub fn synchronous_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let many_writes = |keys, count| {
+        let mut script = cluster(Synchronous, [(0, 0), (1, 0)]);
+        script.extend([put_many(count, keys, false), fewest_copies(), elect(), get_many()]);
+        script
+    };
+
+    property
+        .sizes(u8::MAX, |nodes| large_cluster(Synchronous, nodes), keeps_writes)
+        .and_then(|| property.burst(QUICK, MANY, |count| many_writes(count, count), keeps_writes))
+        .and_then(|| property.sizes(QUICK, |count| many_writes(1, count), keeps_writes))
+}
+
+fn check_texts_and_elections(
+    property: &mut PropertyRunner<Script>,
+    predicate: fn(&Case<'_>) -> Result<(), Violation>,
+) -> Verdict {
+    let late_election_loses_writes = |rounds: u8| {
+        let mut script = cluster(Synchronous, [(100, 5), (101, 5)]);
+        for round in 0..rounds {
+            if round % 4 == 1 {
+                // The newcomers have ever greater and ever smaller IDs, in turn.
+                let id = if round % 8 == 1 { 102 + round } else { 99 - round };
+                script.push(add_node(id, 0));
+            }
+            script.extend([elect(), get(0), get(1), put(round % 2, round.into(), Timing::Normal)]);
+        }
+        script.extend([settled_copies(0), settled_copies(1)]);
+        script
+    };
+
+    property
+        .corners(|property| property.every(texts_are_confused(Synchronous), predicate))
+        .and_then(|| property.sizes(FEW, late_election_loses_writes, predicate))
+}
+
+/// Returns groups of `spell` steps, each of which gives similar texts to the numbers from 0.
+pub fn spellings() -> Vec<Vec<Step>> {
+    const GROUP: usize = 7;
+
+    // A plain number could collide with a number that has no spelling.
+    let mut texts = texts(Alphabet::Any, MANY.into());
+    texts.retain(|text| text.starts_with('0') || text.parse::<u8>().is_err());
+    texts.push(String::new());
+
+    // Most short texts resemble the first, so each group has that text.
+    let first = texts.remove(0);
+    let mut groups = Vec::new();
+    for chunk in texts.chunks(GROUP) {
+        let group = [&first].into_iter().chain(chunk);
+        groups.push(
+            (0..)
+                .zip(group)
+                .map(|(number, text)| spell(number, text.clone()))
+                .collect(),
+        );
+    }
+    groups
+}
+
+/// Returns scripts that use similar texts as node IDs, keys and values.
+fn texts_are_confused(mode: Mode) -> Vec<Vec<Step>> {
+    let script = |spelling: Vec<Step>| {
+        let numbers = 0..spelling.len() as u8;
+
+        let mut script = [spelling, cluster(mode, numbers.clone().map(|id| (id, 0)))].concat();
+        script.extend(numbers.clone().map(|key| put(key, 100, Timing::Normal)));
+        script.extend(numbers.clone().map(|key| put(key, key.into(), Timing::Normal)));
+        script.extend(numbers.flat_map(|key| [get(key), settled_copies(key)]));
+        script
+    };
+    spellings().into_iter().map(script).collect()
+}
+
+/// Returns a script that writes to `nodes` nodes while the first or the last followers are slow.
+fn large_cluster(mode: Mode, nodes: u8) -> Vec<Step> {
+    let mut script = cluster(mode, (0..nodes).map(|id| (id, 0)));
+    script.extend([
+        put(0, 1, Timing::Normal),
+        put(
+            0,
+            2,
+            Timing::SlowFollowers {
+                mask: 0b11,
+                ms: SLOW_MS,
+            },
+        ),
+        put(0, 3, Timing::SlowLastFollowers { count: 1, ms: SLOW_MS }),
+        put(0, 4, Timing::SlowLastFollowers { count: 2, ms: SLOW_MS }),
+        get(0),
+        settled_copies(0),
+    ]);
+    script
+}
+
+/// Checks that writes are confirmed, have enough copies, are read, and end up on every node.
+fn keeps_writes(case: &Case<'_>) -> Result<(), Violation> {
+    check_history(case, |model, step, response| {
+        has_enough_copies(model, step, response)?;
+        keeps_the_last_write(model, step, response)?;
+        keeps_many_writes(model, step, response)
+    })
+}
+
+/// Like [`keeps_writes`], and checks that each election finds a leader.
+fn serves_requests(case: &Case<'_>) -> Result<(), Violation> {
+    check_history(case, elects_a_node)?;
+    keeps_writes(case)
+}
