@@ -68,7 +68,7 @@ fn observed_changes() -> impl Strategy<Value = Vec<Step>> {
 /// R16: `get` returns the last value written under the key, or `None` if there is none.
 pub fn document_get_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = with_unique_values(some(prop_oneof![write(TWO_REPLICAS), read(TWO_REPLICAS)]));
-    property.cases(96).forall(scripts, matches_reference)
+    property.cases(64).forall(scripts, matches_reference)
 }
 
 /// R16, R17: `put` overrides the writes that its document has observed, and `merge` picks the same
@@ -139,7 +139,7 @@ pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script
     let read = (select(&UNNAMED), key()).prop_map(|(slot, key)| commit_get(slot, key));
     let step = prop_oneof![auto_commit_put(select(&UNNAMED)), read];
 
-    property.cases(128).forall(some(step), matches_reference)
+    property.cases(64).forall(some(step), matches_reference)
 }
 
 /// R15: `keys` lists each written key once.

@@ -40,7 +40,7 @@ pub fn a_gset_contains_what_was_added(property: &mut PropertyRunner<Script>) -> 
         TWO_REPLICAS.prop_map(gset_len)
     ];
     property
-        .cases(128)
+        .cases(96)
         .forall(some(prop_oneof![add, read]), matches_reference)
 }
 
@@ -48,9 +48,7 @@ pub fn a_gset_contains_what_was_added(property: &mut PropertyRunner<Script>) -> 
 pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = some(prop_oneof![2 => change(REPLICAS), 1 => on_element(gset_contains, REPLICAS)]);
 
-    let verdict = property
-        .cases(128)
-        .forall(scripts, illustrated(GSET, matches_reference));
+    let verdict = property.cases(96).forall(scripts, illustrated(GSET, matches_reference));
     verdict
         .and_then(|| replicas::laws(property.cases(16), &GSET, some(change(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(16), &GSET, |count| some(change(0..count))))

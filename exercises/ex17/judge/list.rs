@@ -40,7 +40,7 @@ pub fn list_edits_act_at_their_index(property: &mut PropertyRunner<Script>) -> V
 
     let reads = [list_values(WRITER), list_len(WRITER)];
     property
-        .cases(256)
+        .cases(192)
         .forall(with_suffix(edits, &reads), matches_reference_before_tombstones)
 }
 

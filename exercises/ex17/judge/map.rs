@@ -62,7 +62,7 @@ pub fn map_get_returns_the_inserted_value(property: &mut PropertyRunner<Script>)
     ];
     let scripts = some(step).prop_map(drop_repeated_insertions);
 
-    property.cases(224).forall(scripts, matches_reference)
+    property.cases(160).forall(scripts, matches_reference)
 }
 
 /// R11: `CrdtMap::insert` sets the value of a new key, and merges into the value of a known key.

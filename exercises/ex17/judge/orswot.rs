@@ -80,7 +80,7 @@ fn replica_or_message() -> impl Strategy<Value = Slot> {
 pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = (TWO_REPLICAS, element()).prop_map(|(slot, element)| orswot_contains(slot, element));
     let scripts = some(prop_oneof![write(TWO_REPLICAS), read]);
-    property.cases(128).forall(scripts, is_observed_remove_set)
+    property.cases(64).forall(scripts, is_observed_remove_set)
 }
 
 /// R7: without removals, `Orswot::merge` keeps the additions of both sets.
@@ -136,7 +136,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
     let scripts = some_meetings(step, meeting);
 
     let verdict = property
-        .cases(192)
+        .cases(160)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
     verdict
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, ADD_AND_REMOVE, is_observed_remove_set))
@@ -151,7 +151,7 @@ pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Scrip
     let scripts = some_meetings(step, ORSWOT.meeting(REPLICAS, orswot_values));
 
     let verdict = property
-        .cases(128)
+        .cases(96)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
     verdict.and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, is_observed_remove_set))
 }

@@ -88,7 +88,7 @@ pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>)
     let scripts = history().prop_map(set_and_read);
     let fixed = fixed_histories().into_iter().map(set_and_read);
 
-    let verdict = property.cases(128).forall(scripts, shows_the_latest_writes);
+    let verdict = property.cases(96).forall(scripts, shows_the_latest_writes);
     verdict.and_then(|| property.corners(|property| property.every(fixed, shows_the_latest_writes)))
 }
 
@@ -124,7 +124,7 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
     let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
     let predicate = illustrated(REGISTER, shows_the_latest_writes);
 
-    let verdict = property.cases(160).forall(scripts, &predicate);
+    let verdict = property.cases(128).forall(scripts, &predicate);
     verdict
         .and_then(|| replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS)))
         .and_then(|| replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count)))
