@@ -1,11 +1,12 @@
 //! Executes protocol steps on the submission.
 
-use ex11::{CapClassification, CapSimulator, ClientSession, ConsistencyLevel};
+use ex11::{CapClassification, CapError, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
-use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, bytes_of, is_side, name_of};
+use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, is_side, name_of};
 use runner::aio::{Flavor, Runtime};
 use runner::errors::*;
 use runner::trace;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
@@ -19,6 +20,8 @@ pub struct Driver {
     /// The number of nodes.
     size: u32,
     is_partitioned: bool,
+    /// The last acknowledged value of each key of `write_many`.
+    busy_keys: BTreeMap<String, Vec<u8>>,
     /// Its clock is paused, so that simulated latencies take no time.
     runtime: Runtime,
 }
@@ -30,6 +33,7 @@ impl Default for Driver {
             session: Default::default(),
             size: 0,
             is_partitioned: false,
+            busy_keys: BTreeMap::new(),
             runtime: Runtime::new(Flavor::Paused),
         }
     }
@@ -69,6 +73,18 @@ fn level_of(level: Level) -> ConsistencyLevel {
     }
 }
 
+impl Driver {
+    /// Reads each key of `write_many`, and counts the answers that miss the last write.
+    fn count_stale_reads(&mut self, node: u32, level: Level) -> usize {
+        let mut stale = 0;
+        for (key, value) in self.busy_keys.clone() {
+            let answer = self.read(node, key, level);
+            stale += usize::from(answer.is_ok_and(|found| found != Some(value)));
+        }
+        stale
+    }
+}
+
 impl Systems for Driver {
     fn simulate(&mut self, kind: Kind, n: u32, w: u32, r: u32) {
         self.simulate_plain(kind, n);
@@ -98,9 +114,7 @@ impl Systems for Driver {
     }
 
     fn heal(&mut self) {
-        if self.is_partitioned
-            && let Some(system) = &mut self.system
-        {
+        if let Some(system) = &mut self.system {
             self.runtime.block_on(system.heal_partition());
             self.runtime.advance(REPAIR_TIME);
             self.is_partitioned = false;
@@ -108,17 +122,14 @@ impl Systems for Driver {
         }
     }
 
-    fn write(&mut self, node: u32, key: String, value: u8) -> Result<(), Refusal> {
+    fn write(&mut self, node: u32, key: String, value: Vec<u8>) -> Result<(), Refusal> {
         let system = connect(&mut self.system, self.size, node)?;
-        let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
+        let answer = self.runtime.block_on(system.write(&key, value.clone()));
         let result = answer
             .map(|_| ())
             .map_err(|error| Refusal::Refused(AnyError(&error).variant()));
 
-        trace::local(
-            name_of(node),
-            format_args!("write({key:?}, {:?}): {result:?}", bytes_of(value)),
-        );
+        trace::local(name_of(node), format_args!("write({key:?}, {value:?}): {result:?}"));
         result
     }
 
@@ -126,9 +137,9 @@ impl Systems for Driver {
         let _ = connect(&mut self.system, self.size, node);
     }
 
-    fn write_here(&mut self, key: String, value: u8) -> Result<(), Refusal> {
+    fn write_here(&mut self, key: String, value: Vec<u8>) -> Result<(), Refusal> {
         let system = self.system.as_mut().ok_or(Refusal::NotCreated)?;
-        let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
+        let answer = self.runtime.block_on(system.write(&key, value));
         answer
             .map(|_| ())
             .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
@@ -142,10 +153,48 @@ impl Systems for Driver {
             .map_err(|error| Refusal::Refused(AnyError(&error).variant()))
     }
 
-    fn write_many(&mut self, node: u32, count: u16) {
-        for _ in 0..count {
-            let _ = self.write(node, "busy".to_owned(), 0);
+    fn quorum_error(&mut self, node: u32) -> Option<(u32, u32)> {
+        let system = connect(&mut self.system, self.size, node).ok()?;
+        match self.runtime.block_on(system.write("other", vec![0])) {
+            Err(CapError::QuorumNotMet { needed, got }) => Some((needed, got)),
+            _ => None,
         }
+    }
+
+    fn write_many(&mut self, node: u32, count: u16, keys: u16) -> usize {
+        let mut refusals = 0;
+        for index in 0..count {
+            let key = format!("busy{}", index % keys);
+            let value = index.to_le_bytes().to_vec();
+            if self.write(node, key.clone(), value.clone()).is_ok() {
+                self.busy_keys.insert(key, value);
+            } else {
+                refusals += 1;
+            }
+        }
+        refusals
+    }
+
+    fn read_many(&mut self, node: u32) -> usize {
+        self.count_stale_reads(node, Level::Linearizable)
+    }
+
+    fn survey_many(&mut self) -> usize {
+        if self.is_partitioned {
+            return 0;
+        }
+        for node in 1..=self.size {
+            // An AP system may refuse a strong read, so a panic counts as a refusal.
+            let _ = catch_unwind(AssertUnwindSafe(|| self.read_many(node)));
+        }
+
+        let mut stale = 0;
+        for node in 1..=self.size {
+            self.partition(vec![node]);
+            stale += self.count_stale_reads(node, Level::Eventual);
+            self.heal();
+        }
+        stale
     }
 
     fn read(&mut self, node: u32, key: String, level: Level) -> Found {

@@ -4,6 +4,7 @@
 //! extensions determine their results, which are compared with the reference's. `notes.md` lists
 //! the designs that must pass.
 
+mod corners;
 mod definitions;
 mod extensions;
 mod generators;

@@ -84,23 +84,15 @@ pub struct Guarantees {
     pub monotonic_writes: bool,
 }
 
-/// The `value` of a write that has no bytes.
-pub const EMPTY: u8 = u8::MAX;
-
-/// Returns the bytes that a write of `value` stores.
-pub fn bytes_of(value: u8) -> Vec<u8> {
-    if value == EMPTY { Vec::new() } else { vec![value] }
-}
-
 /// Returns the name of a node.
 pub fn name_of(node: u32) -> String {
     format!("node-{node}")
 }
 
-/// Returns whether `nodes` are some of `size` nodes, but not all, each listed once.
+/// Returns whether `nodes` are some of `size` nodes, but not all. A node may be listed twice.
 pub fn is_side(nodes: &[u32], size: u32) -> bool {
     let listed = (1..=size).filter(|node| nodes.contains(node)).count();
-    listed == nodes.len() && (1..size as usize).contains(&listed)
+    nodes.iter().all(|node| (1..=size).contains(node)) && (1..size as usize).contains(&listed)
 }
 
 runner::protocol! {
@@ -117,20 +109,33 @@ runner::protocol! {
             let names: Vec<String> = nodes.iter().copied().map(name_of).collect();
             format!("sim.create_partition(vec!{names:?}).await;")
         };
-        /// Heals the partition. Skipped if there is none.
+        /// Heals the partition, if there is one.
         fn heal() => "sim.heal_partition().await;";
-        /// Writes the [`bytes_of`] a value through a node.
-        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => { format!("sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value)) };
+        /// Writes a value through a node.
+        fn write(node: u32, key: String, value: Vec<u8>) -> Result<(), Refusal> =>
+            "sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{value:?}).await.map(drop)";
+        /// Writes through a node, under a key that no step reads. Returns `needed` and `got`, if the
+        /// result is `QuorumNotMet`.
+        fn quorum_error(node: u32) -> Option<(u32, u32)> =>
+            "sim.connect(\"node-{node}\"); sim.write(\"other\", vec![0]).await // (needed, got) of QuorumNotMet";
         /// Connects the client to a node.
         fn connect(node: u32) => "sim.connect(\"node-{node}\");";
-        /// Writes the [`bytes_of`] a value through the client's current node.
-        fn write_here(key: String, value: u8) -> Result<(), Refusal> => {
-            format!("sim.write({key:?}, vec!{:?}).await.map(drop)", bytes_of(*value))
-        };
+        /// Writes a value through the client's current node.
+        fn write_here(key: String, value: Vec<u8>) -> Result<(), Refusal> =>
+            "sim.write({key:?}, vec!{value:?}).await.map(drop)";
         /// Reads a value through the client's current node.
         fn read_here(key: String, level: Level) -> Found => "sim.read({key:?}, {level:?}).await.map(|r| r.value)";
-        /// Writes `count` times through a node, under a key that no step reads.
-        fn write_many(node: u32, count: u16) => "sim.connect(\"node-{node}\"); for _ in 0..{count} {{ sim.write(\"busy\", vec![0]).await; }}";
+        /// Writes `count` times through a node, under `keys` keys in turn. Counts the refusals.
+        fn write_many(node: u32, count: u16, keys: u16) -> usize => {
+            let call = format!("sim.write(&format!(\"busy{{}}\", i % {keys}), i.to_le_bytes().into()).await");
+            format!("sim.connect(\"node-{node}\"); for i in 0..{count} {{ {call}; }} // errors")
+        };
+        /// Makes a strong read of each key of `write_many`, and counts the stale answers.
+        fn read_many(node: u32) -> usize =>
+            "sim.connect(\"node-{node}\"); sim.read(key, Linearizable).await // stale answers among the `busy` keys";
+        /// Like `survey` for each key of `write_many`, but counts the stale answers.
+        fn survey_many() -> usize =>
+            "sim.read(key, Eventual).await // stale `busy` keys on each node, cut off after strong reads";
         /// Reads a value through a node.
         fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, {level:?}).await.map(|r| r.value)";
         /// Reads a key through each node, so that reads may repair the replicas, and then returns

@@ -1,8 +1,8 @@
 //! Checks of quorum arithmetic.
 
 use ex11_protocol::{Quorums, Response, Script, Step, steps::*};
+use judge::generators::boundary_values;
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
-use proptest::prelude::*;
 
 use crate::judge::Case;
 
@@ -10,6 +10,8 @@ use crate::judge::Case;
 const SMALL_CLUSTER: u32 = 8;
 /// Up to this number of nodes, `strong` is tried for every size.
 const MEDIUM_CLUSTER: u32 = 64;
+/// Above this number of nodes, `w + r` could overflow, which the statement leaves open.
+const LARGEST_CLUSTER: u32 = u32::MAX / 2;
 
 /// Returns a script for each small cluster, which asks of all its quorums whether they overlap.
 fn all_small_quorums() -> Vec<Vec<Step>> {
@@ -34,18 +36,42 @@ pub fn disjoint_quorums_are_never_strongly_consistent(property: &mut PropertyRun
     let mut small_clusters = all_small_quorums();
     small_clusters.extend((1..=MEDIUM_CLUSTER).map(|n| vec![strong(n)]));
 
-    // These quorums only touch, or miss each other by one node.
-    let medium_clusters = (1..MEDIUM_CLUSTER, 1..MEDIUM_CLUSTER, 0..2_u32).prop_map(|(w, r, gap)| {
-        let n = w + r + gap;
-        vec![overlaps(n, w, r), strong(n)]
-    });
+    property
+        .every(small_clusters, calls_no_disjoint_quorums_strong)
+        .and_then(|| property.corners(|property| property.every(unusual_clusters(), calls_no_disjoint_quorums_strong)))
+}
 
-    let verdict = property.every(small_clusters, calls_no_disjoint_quorums_strong);
-    verdict.and_then(|| {
-        property
-            .cases(32)
-            .forall(medium_clusters, calls_no_disjoint_quorums_strong)
+/// R1: the overlap rule and the presets are right for one node, for two, and for very many.
+pub fn quorums_handle_any_number_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let presets = boundary_values(1..=LARGEST_CLUSTER)
+        .into_iter()
+        .map(|n| vec![strong(n), available(n)]);
+
+    property.corners(|property| {
+        property.every(unusual_clusters().into_iter().chain(presets), |case: &Case<'_>| {
+            for (at, step, response) in case.steps() {
+                if let (Step::overlaps { n, w, r }, Response::overlaps(false)) = (step, response) {
+                    ensure!(w + r <= *n, Violation::wrong_value(at, true, false));
+                }
+            }
+            calls_no_disjoint_quorums_strong(case)?;
+            gives_fitting_quorums(case)
+        })
     })
+}
+
+/// Returns a script for each unusual size, with quorums that just overlap, touch or miss each other.
+fn unusual_clusters() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for n in boundary_values(1..=LARGEST_CLUSTER) {
+        let mut script = vec![strong(n), overlaps(n, n, n)];
+        for w in [1, n / 3, n / 2, n / 2 + 1, n] {
+            let reads = (n - w).saturating_sub(1)..=n - w + 1;
+            script.extend(reads.filter(|r| w > 0 && *r > 0).map(|r| overlaps(n, w, r)));
+        }
+        scripts.push(script);
+    }
+    scripts
 }
 
 /// Requires that no call presents quorums as strong if a read can miss a write.

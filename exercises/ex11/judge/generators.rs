@@ -20,7 +20,9 @@ pub fn any_key() -> impl Strategy<Value = String> {
 
 /// Generates a write through one of `n` nodes. [`history`] chooses the value.
 pub fn any_write(n: u32) -> BoxedStrategy<Step> {
-    (1..=n, any_key()).prop_map(|(node, key)| write(node, key, 0)).boxed()
+    (1..=n, any_key())
+        .prop_map(|(node, key)| write(node, key, Vec::new()))
+        .boxed()
 }
 
 /// Generates a write, or a read at one of the `levels`.
@@ -78,10 +80,13 @@ fn with_distinct_values(mut script: Vec<Step>) -> Vec<Step> {
 
     let mut last_value = 0_u8;
     for step in &mut script {
-        if let Step::write { value, .. } | Step::session_write { value, .. } = step {
-            last_value = last_value.wrapping_add(STRIDE);
-            *value = last_value;
+        let next_value = last_value.wrapping_add(STRIDE);
+        match step {
+            Step::write { value, .. } => *value = vec![next_value],
+            Step::session_write { value, .. } => *value = next_value,
+            _ => continue,
         }
+        last_value = next_value;
     }
     script
 }
@@ -104,7 +109,7 @@ pub fn after_each_healing(script: Vec<Step>, steps: &[fn(String) -> Step]) -> Ve
 
 /// Inserts a write of each key after the first step of `script`, so that no key is missing.
 pub fn with_all_keys_written(mut script: Vec<Step>) -> Vec<Step> {
-    script.splice(1..1, KEYS.map(|key| write(1, key.into(), 0)));
+    script.splice(1..1, KEYS.map(|key| write(1, key.into(), Vec::new())));
     with_distinct_values(script)
 }
 

@@ -1,8 +1,6 @@
 //! The network and the acknowledged writes of a script, against which rules judge each response.
 
-use std::collections::BTreeSet;
-
-use ex11_protocol::{Quorums, Refusal, Response, Script, Step, bytes_of, is_side};
+use ex11_protocol::{Quorums, Refusal, Response, Script, Step, is_side};
 use judge::Violation;
 use runner::Protocol;
 
@@ -35,20 +33,26 @@ pub struct Model {
     /// The number of partitions and healings so far.
     pub period: usize,
     writes: Vec<Write>,
+    /// The node of the last `connect`, if no later step can have moved the client.
+    client: Option<u32>,
 }
 
-/// The [`Write::node`] of a write through the client's current node, which the model does not track.
+/// The [`Write::node`] of a write through the client's current node, if that node is unknown.
 const UNKNOWN_NODE: u32 = 0;
 
 impl Model {
+    /// Returns whether a partition has healed, and none has followed.
+    pub fn has_healed(&self) -> bool {
+        self.period > 0 && !self.is_partitioned
+    }
+
     pub fn has_known_sides(&self) -> bool {
         self.listed.is_some()
     }
 
     pub fn may_be_connected(&self, a: u32, b: u32) -> bool {
-        self.listed
-            .as_ref()
-            .is_none_or(|listed| listed.contains(&a) == listed.contains(&b))
+        let is_on_one_side = |listed: &Vec<u32>| listed.contains(&a) == listed.contains(&b);
+        [a, b].contains(&UNKNOWN_NODE) || self.listed.as_ref().is_none_or(is_on_one_side)
     }
 
     /// Returns the number of nodes that may be on the side of `node`.
@@ -63,17 +67,23 @@ impl Model {
         self.writes.iter().filter(|write| write.key == key).collect()
     }
 
-    fn record_write(&mut self, node: u32, key: &str, value: u8) {
+    fn record_write(&mut self, node: u32, key: &str, value: &[u8]) {
         self.writes.push(Write {
             key: key.to_owned(),
             node,
-            value: bytes_of(value),
+            value: value.to_vec(),
             period: self.period,
             is_settled: false,
         });
     }
 
     fn apply(&mut self, step: &Step, response: &Response) {
+        self.client = match step {
+            Step::connect { node } => Some(*node),
+            Step::write_here { .. } | Step::read_here { .. } | Step::is_consistent { .. } => self.client,
+            _ => None,
+        };
+
         match step {
             &Step::simulate { n, w, r, .. } => {
                 self.size = n;
@@ -90,8 +100,10 @@ impl Model {
                 self.is_partitioned = false;
                 self.period += 1;
             }
-            Step::write { node, key, value } if !is_refusal(response) => self.record_write(*node, key, *value),
-            Step::write_here { key, value } if !is_refusal(response) => self.record_write(UNKNOWN_NODE, key, *value),
+            Step::write { node, key, value } if !is_refusal(response) => self.record_write(*node, key, value),
+            Step::write_here { key, value } if !is_refusal(response) => {
+                self.record_write(self.client.unwrap_or(UNKNOWN_NODE), key, value)
+            }
             Step::survey { key } if !self.is_partitioned => {
                 for write in &mut self.writes {
                     write.is_settled |= write.key == *key && write.period < self.period;
@@ -106,7 +118,11 @@ impl Model {
 pub fn is_refusal(response: &Response) -> bool {
     matches!(
         response,
-        Response::write(Err(_)) | Response::read(Err(_)) | Response::write_here(Err(_)) | Response::read_here(Err(_))
+        Response::write_many(1..)
+            | Response::write(Err(_))
+            | Response::read(Err(_))
+            | Response::write_here(Err(_))
+            | Response::read_here(Err(_))
     )
 }
 
@@ -128,15 +144,13 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_>) -> Result<(), Violation> {
     }
 }
 
-/// Returns whether a script, which may have been shrunk, still starts with a valid system, uses
-/// only its nodes and writes distinct values.
+/// Returns whether a script, which may have been shrunk, still starts with a valid system, and uses
+/// only its nodes.
 fn is_well_formed(case: &Case<'_>) -> bool {
-    let mut values = BTreeSet::new();
     case.steps().all(|(at, step, response)| match (step, response) {
         (Step::simulate { n, w, r, .. }, _) => (1..=*n).contains(w) && (1..=*n).contains(r),
         (Step::simulate_plain { n, .. }, _) => *n > 0,
         (_, Response::write(Err(Refusal::NotCreated)) | Response::read(Err(Refusal::NotCreated))) => false,
-        (Step::write { value, .. } | Step::write_here { value, .. }, _) => at > 0 && values.insert(*value),
         _ => at > 0,
     })
 }

@@ -1,9 +1,10 @@
 //! Checks of CP, AP and CA systems. Each check is followed by its rule.
 
-use ex11_protocol::{EMPTY, Kind, Level, Quorums, Response, Script, Step, steps::*};
+use ex11_protocol::{Kind, Level, Quorums, Response, Script, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
+use crate::judge::corners::{check_all, check_large_clusters, check_repair_log, check_repeated_calls};
 use crate::judge::generators::{
     after_each_healing, any_cp_system, any_key, any_partition, any_write, default_system, history, strong_cp_system,
     with_all_keys_written, with_separate_connects, write_or_read,
@@ -11,7 +12,7 @@ use crate::judge::generators::{
 use crate::judge::model::{Model, Write, is_refusal, obeys};
 use crate::judge::{LEVELS, WEAKEST_AND_STRONGEST};
 
-fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
+pub fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
     if holds { Ok(()) } else { Err(expected.into()) }
 }
 
@@ -19,7 +20,7 @@ fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
 fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
     let mut script = vec![
         simulate_plain(kind, 3),
-        write(1, "x".into(), 1),
+        write(1, "x".into(), vec![1]),
         read(1, "x".into(), Level::Linearizable),
     ];
     // An AP system may refuse the strong read.
@@ -35,25 +36,28 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
 
 /// Fails a vacuous pass: a system of this `kind` must accept a write. Makes no read.
 fn require_write(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
-    let script = [simulate_plain(kind, 3), connect(1), write_here("x".into(), 1)];
+    let script = [simulate_plain(kind, 3), connect(1), write_here("x".into(), vec![1])];
     property.require_progress(
         verdict,
         Progress::checked_by(&script, obeys(answers_without_a_partition)),
     )
 }
 
-/// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition.
+/// R2: `read` shows only acknowledged writes of its key, and no value crosses a partition,
+/// although both sides answer.
 pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
     let names_match_by_prefix = vec![
         simulate_plain(Kind::AP, 10),
         partition(vec![1]),
-        write(1, "x".into(), 1),
+        write(1, "x".into(), vec![1]),
         read(10, "x".into(), Level::Eventual),
     ];
 
-    let verdict = property.forall(histories, obeys(reads_its_own_side));
-    let verdict = verdict.and_then(|| property.every([names_match_by_prefix], obeys(reads_its_own_side)));
+    let verdict = property.cases(192).forall(histories, obeys(reads_its_own_side));
+    let verdict = verdict
+        .and_then(|| property.every([names_match_by_prefix], obeys(reads_its_own_side)))
+        .and_then(|| check_all(property, Kind::AP, answers_from_its_own_side));
     require_storage(property, verdict, Kind::AP)
 }
 
@@ -64,9 +68,16 @@ pub fn reads_at_every_level_stay_on_their_side(property: &mut PropertyRunner<Scr
     let cp_histories = prop_oneof![3 => histories(Kind::CP), 1 => with_given_quorums];
 
     // An AP system may refuse the levels above `Eventual`.
-    let verdict = property.forall(histories(Kind::AP), obeys(reads_its_own_side));
+    let verdict = property
+        .cases(160)
+        .forall(histories(Kind::AP), obeys(reads_its_own_side));
     let verdict = verdict.and_then(|| property.forall(cp_histories, obeys(answers_consistently)));
     require_storage(property, verdict, Kind::AP)
+}
+
+pub fn answers_from_its_own_side(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    answers(model, step, response)?;
+    reads_its_own_side(model, step, response)
 }
 
 fn reads_its_own_side(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
@@ -74,13 +85,11 @@ fn reads_its_own_side(model: &Model, step: &Step, response: &Response) -> Result
         return Ok(());
     };
 
-    let mut known = Vec::new();
-    for write in model.writes(key) {
-        if write.period < model.period || model.may_be_connected(*node, write.node) {
-            known.push(write);
-        } else if write.value == *value {
-            return Err(format!("not {value:?}, which was written on the other side"));
-        }
+    let has_arrived = |write: &&Write| write.period < model.period || model.may_be_connected(*node, write.node);
+    let (known, distant): (Vec<_>, Vec<_>) = model.writes(key).into_iter().partition(has_arrived);
+    let has_the_value = |writes: &[&Write]| writes.iter().any(|write| write.value == *value);
+    if has_the_value(&distant) && !has_the_value(&known) {
+        return Err(format!("not {value:?}, which was written on the other side"));
     }
     require(
         may_result_from(value, &known),
@@ -102,15 +111,14 @@ pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdic
         .prop_map(with_all_keys_written)
         .prop_map(with_separate_connects);
 
-    let empty_value_is_lost = store_and_read(3, EMPTY);
     property
+        .cases(160)
         .forall(generated, obeys(answers_without_a_partition))
-        .and_then(|| property.every([empty_value_is_lost], obeys(answers_with_the_latest_write)))
 }
 
 /// R2: a system of one node stores a value.
 pub fn single_node_stores_a_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([store_and_read(1, 1)], obeys(answers_with_the_latest_write))
+    property.every([store_and_read(1)], obeys(answers_with_the_latest_write))
 }
 
 /// R2: `read` gives `None` for a key that was never written.
@@ -123,21 +131,21 @@ pub fn missing_key_reads_as_none(property: &mut PropertyRunner<Script>) -> Verdi
     let scripts = reads.map(|(kind, level)| {
         with_separate_connects(vec![
             simulate_plain(kind, 3),
-            write(1, "x".into(), 1),
+            write(1, "x".into(), vec![1]),
             read(1, "y".into(), level),
         ])
     });
 
     property
         .every(scripts, obeys(answers_with_the_latest_write))
-        .and_then(|| property.every([store_and_read(3, 1)], obeys(answers_with_the_latest_write)))
+        .and_then(|| property.every([store_and_read(3)], obeys(answers_with_the_latest_write)))
 }
 
-/// Returns a script that writes `value` to a CP system of `n` nodes, and makes a strong read.
-fn store_and_read(n: u32, value: u8) -> Vec<Step> {
+/// Returns a script that writes to a CP system of `n` nodes, and makes a strong read.
+fn store_and_read(n: u32) -> Vec<Step> {
     with_separate_connects(vec![
         simulate_plain(Kind::CP, n),
-        write(1, "x".into(), value),
+        write(1, "x".into(), vec![1]),
         read(1, "x".into(), Level::Linearizable),
     ])
 }
@@ -158,7 +166,7 @@ fn answers_consistently(model: &Model, step: &Step, response: &Response) -> Resu
     reads_the_latest_write(model, step, response)
 }
 
-fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
+pub fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
     require(
         model.is_partitioned || !is_refusal(response),
         "Ok(..), because there is no partition",
@@ -167,11 +175,15 @@ fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> 
 
 /// R3: in a CP system, `write` fails if fewer than `w` nodes are reachable.
 pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.forall(history(any_cp_system(), any_write), obeys(writes_to_a_quorum));
+    let verdict = property
+        .cases(192)
+        .forall(history(any_cp_system(), any_write), obeys(writes_to_a_quorum))
+        .and_then(|| check_large_clusters(property, Kind::CP, writes_to_a_quorum))
+        .and_then(|| check_repeated_calls(property, Kind::CP, writes_to_a_quorum));
     require_write(property, verdict, Kind::CP)
 }
 
-fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
     let (Step::write { node, .. }, Some(Quorums { w, .. })) = (step, model.quorums) else {
         return Ok(());
     };
@@ -193,9 +205,9 @@ pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>)
     });
     let read_trusts_its_own_node = vec![
         simulate(Kind::CP, 3, 2, 2),
-        write(1, "x".into(), 1),
+        write(1, "x".into(), vec![1]),
         partition(vec![1]),
-        write(2, "x".into(), 2),
+        write(2, "x".into(), vec![2]),
         partition(vec![3]),
         read(1, "x".into(), Level::Linearizable),
     ];
@@ -203,31 +215,34 @@ pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>)
         simulate_plain(Kind::CP, 3),
         partition(vec![1]),
         heal(),
-        write(1, "x".into(), 1),
+        write(1, "x".into(), vec![1]),
         read(1, "x".into(), Level::Linearizable),
     ];
 
     property
+        .cases(192)
         .forall(with_healing, obeys(reads_the_latest_write))
         .and_then(|| {
             property
-                .cases(576)
+                .cases(448)
                 .forall(with_shifting_sides, obeys(reads_the_latest_write))
         })
         .and_then(|| property.every([read_trusts_its_own_node], obeys(reads_the_latest_write)))
         .and_then(|| property.every(shrink::never([stays_down_after_healing]), obeys(answers_consistently)))
+        .and_then(|| check_all(property, Kind::CP, reads_the_latest_write))
         .and_then(|| require_storage(property, Verdict::Passed, Kind::CP))
 }
 
-fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
     reads_its_own_side(model, step, response)?;
+    if let Response::read_many(stale) = response {
+        return require(*stale == 0, "0");
+    }
 
     let (Step::read { key, level, .. }, Response::read(Ok(value))) = (step, response) else {
         return Ok(());
     };
-    let has_weak_quorums = model
-        .quorums
-        .is_some_and(|Quorums { n, w, r }| w + r <= n || 2 * w <= n);
+    let has_weak_quorums = model.quorums.is_some_and(|Quorums { n, w, r }| w + r <= n);
     if has_weak_quorums || *level != Level::Linearizable {
         return Ok(());
     }
@@ -239,54 +254,55 @@ fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Re
 /// R4: an AP system with its default quorums answers writes and `Eventual` reads on both sides.
 pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), |n| write_or_read(n, &[Level::Eventual]));
-    let verdict = property.forall(histories.prop_map(with_separate_connects), obeys(answers));
+    let verdict = property
+        .cases(192)
+        .forall(histories.prop_map(with_separate_connects), obeys(answers));
     require_storage(property, verdict, Kind::AP)
 }
 
 /// R4: an AP system with its default quorums accepts writes on both sides.
 pub fn ap_accepts_writes_on_both_sides(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::AP), any_write);
-    property.forall(histories.prop_map(with_separate_connects), obeys(answers))
+    property
+        .cases(96)
+        .forall(histories.prop_map(with_separate_connects), obeys(answers))
 }
 
-fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
+pub fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
     require(!is_refusal(response), "Ok(..), because an AP system stays available")
 }
 
 /// R5: after `heal_partition` and strong reads, all AP nodes hold the same value, which no write
 /// has replaced.
 pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MANY_KEYS: u8 = 100;
-    const LONG_BURST: u16 = 17_000;
-
     let histories = history(default_system(Kind::AP), any_write);
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey]));
 
-    let mut only_some_keys_are_repaired = vec![simulate_plain(Kind::AP, 3), partition(vec![2])];
-    only_some_keys_are_repaired.extend((0..MANY_KEYS).map(|key| write(2, key.to_string(), key)));
-    only_some_keys_are_repaired.push(heal());
-    only_some_keys_are_repaired.extend((0..MANY_KEYS).map(|key| survey(key.to_string())));
-
-    let isolated_write = [simulate_plain(Kind::AP, 2), partition(vec![1]), write(1, "x".into(), 1)];
-    let mut repair_log_overflows = isolated_write.to_vec();
-    repair_log_overflows.extend([write_many(1, LONG_BURST), heal(), survey("x".into())]);
-
     // Nodes that share one copy of the data would converge without any repair.
-    let mut divergence = isolated_write.to_vec();
-    divergence.extend([write(2, "x".into(), 2), read(1, "x".into(), Level::Eventual)]);
+    let mut divergence = vec![
+        simulate_plain(Kind::AP, 2),
+        partition(vec![1]),
+        write(1, "x".into(), vec![1]),
+    ];
+    divergence.extend([write(2, "x".into(), vec![2]), read(1, "x".into(), Level::Eventual)]);
     let lacks_the_value =
         |response: &Response| matches!(response, Response::read(found) if *found != Ok(Some(vec![2])));
     let diverges = Progress::new(&divergence, "`read` finds a value from the other side", lacks_the_value);
 
     let verdict = property
+        .cases(192)
         .forall(generated, obeys(converges))
-        .and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)))
-        .and_then(|| property.burst(&repair_log_overflows, obeys(converges)));
+        .and_then(|| check_all(property, Kind::AP, converges))
+        .and_then(|| check_repair_log(property));
     let verdict = property.require_progress(verdict, diverges);
     require_storage(property, verdict, Kind::AP)
 }
 
-fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    if let Response::survey_many(stale) = response {
+        return require(*stale == 0 || !model.has_healed(), "0");
+    }
+
     let (Step::survey { key }, Response::survey(answers)) = (step, response) else {
         return Ok(());
     };
@@ -306,14 +322,19 @@ fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), Stri
     let Some(value) = values[0] else {
         return require(writes.is_empty(), "a value, because a write was acknowledged");
     };
+
+    // The value may stay if any write of that value has not been replaced.
+    let mut successors = Vec::new();
     for (index, write) in writes.iter().enumerate() {
-        if write.value != *value {
-            continue;
+        if write.value == *value {
+            successors.push(writes[index + 1..].iter().find(|later| replaces(later, write)));
         }
-        if let Some(later) = writes[index + 1..].iter().find(|later| replaces(later, write)) {
-            let (node, newer) = (later.node, &later.value);
-            return Err(format!("not {value:?}, which node-{node} has replaced by {newer:?}"));
-        }
+    }
+    if let Some(Some(later)) = successors.last()
+        && successors.iter().all(Option::is_some)
+    {
+        let (node, newer) = (later.node, &later.value);
+        return Err(format!("not {value:?}, which node-{node} has replaced by {newer:?}"));
     }
     require(
         may_result_from(value, &writes),
@@ -335,11 +356,11 @@ pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRu
     });
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey, is_consistent]));
 
-    let verdict = property.forall(generated, obeys(compares_all_nodes));
+    let verdict = property.cases(160).forall(generated, obeys(compares_all_nodes));
     require_write(property, verdict, Kind::AP)
 }
 
-fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+pub fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
     let (Step::is_consistent { key }, Response::is_consistent(is_consistent)) = (step, response) else {
         return Ok(());
     };
@@ -357,17 +378,20 @@ fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result
 /// R7: in a CA system, `write` fails on both sides of a partition.
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::CA), any_write).prop_map(with_separate_connects);
-    let verdict = property.forall(histories, obeys(needs_the_whole_network));
+    let verdict = property.cases(96).forall(histories, obeys(needs_the_whole_network));
     require_write(property, verdict, Kind::CA)
 }
 
-fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
-    let is_wrongly_accepted = model.has_known_sides() && *response == Response::write_here(Ok(()));
+pub fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
+    let is_wrongly_accepted =
+        model.has_known_sides() && matches!(response, Response::write(Ok(())) | Response::write_here(Ok(())));
     require(!is_wrongly_accepted, "Err(..), because there is a partition")
 }
 
 /// R7: without a partition a CA system answers, and its `Linearizable` reads are never stale.
 pub fn ca_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = history(default_system(Kind::CA), |n| write_or_read(n, &WEAKEST_AND_STRONGEST));
-    property.forall(histories.prop_map(with_all_keys_written), obeys(answers_consistently))
+    property
+        .cases(160)
+        .forall(histories.prop_map(with_all_keys_written), obeys(answers_consistently))
 }

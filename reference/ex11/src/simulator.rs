@@ -21,10 +21,10 @@ pub struct ReadResult {
     pub version: u64,
 }
 
-/// A comparison of one key's version across all replicas.
+/// A comparison of one key's value across all replicas.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsistencyCheck {
-    /// Whether all replicas have the same version.
+    /// Whether all replicas have the same value, or all have none.
     pub consistent: bool,
 }
 
@@ -160,10 +160,10 @@ impl CapSimulator {
         })
     }
 
-    /// Compares the version of `key` on all replicas, regardless of any partition.
+    /// Compares the value of `key` on all replicas, regardless of any partition.
     pub async fn check_consistency(&self, key: &str) -> ConsistencyCheck {
-        let version = |node: &SimulatedNode| node.get(key).map_or(0, |(version, _)| *version);
-        let distinct: BTreeSet<u64> = self.nodes.values().map(version).collect();
+        let value = |node: &SimulatedNode| node.get(key).map(|(_, value)| value.clone());
+        let distinct: BTreeSet<_> = self.nodes.values().map(value).collect();
         ConsistencyCheck {
             consistent: distinct.len() <= 1,
         }

@@ -230,7 +230,7 @@ impl CapSimulator {
         for (node, seen) in self.seen.iter().enumerate() {
             versions.insert(format!("node-{}", node + 1), seen.get(key).map_or(0, |at| *at as u64 * 10));
         }
-        let distinct: HashSet<&u64> = versions.values().collect();
+        let distinct: HashSet<_> = self.seen.iter().map(|seen| seen.get(key).map(|at| &self.log[at - 1].1)).collect();
         ConsistencyCheck { consistent: distinct.len() < 2, versions }
     }
 }
