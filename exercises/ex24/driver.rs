@@ -12,7 +12,7 @@ use ex24::{
 };
 use ex24_protocol::{
     BackupResponse, Certificate, ChangedLogs, Executed, HotStuffVote, Message, NewView, Phase, ReplicaId, ReplicaSet,
-    Replicas, Request, RequestId, Stage, TraitorMessage, Traitors, Vote, group_size, request, traitors_of,
+    Replicas, Request, RequestId, Served, Stage, TraitorMessage, Traitors, Vote, group_size, request, traitors_of,
 };
 use group::Group;
 use requests::Digests;
@@ -88,6 +88,30 @@ impl Replicas for Driver {
     fn commit(&mut self, vote: Vote) -> bool {
         let message = self.digests.commit(vote);
         self.backup().on_commit(&message)
+    }
+
+    fn serve_many(&mut self, seq: u64, count: u16) -> Served {
+        const VOTERS: [u64; 3] = [1, 0, 3];
+
+        let mut served = Served::default();
+        for seq in seq..seq + u64::from(count) {
+            let request_id = (seq % 8) as RequestId + 1;
+            let vote = |from| Vote {
+                view: 0,
+                seq,
+                request_id,
+                from,
+            };
+
+            let mut answers = vec![self.pre_prepare(0, seq, request_id)];
+            answers.extend(VOTERS.map(|from| self.prepare(vote(from))));
+            let executions = VOTERS.map(|from| self.commit(vote(from)));
+
+            served.prepared += u16::from(answers.contains(&Some(BackupResponse::Prepare(vote(1)))));
+            served.committed += u16::from(answers.contains(&Some(BackupResponse::Commit(vote(1)))));
+            served.executed += u16::from(executions.contains(&true));
+        }
+        served
     }
 
     fn executed(&mut self) -> Executed {

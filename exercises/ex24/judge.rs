@@ -7,6 +7,7 @@ mod agreement;
 mod backup;
 mod backup_model;
 mod conformance;
+mod corners;
 mod group;
 mod histories;
 mod hotstuff;

@@ -77,6 +77,17 @@ pub enum BackupResponse {
     Other,
 }
 
+/// The numbers of sequence numbers for which a backup has done each of its three tasks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Served {
+    /// How many have got the right `Prepare`.
+    pub prepared: u16,
+    /// How many have got the right `Commit`.
+    pub committed: u16,
+    /// How many have got `true` from `on_commit`.
+    pub executed: u16,
+}
+
 /// A `PbftMessage` other than `NewView`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Message {
@@ -240,6 +251,11 @@ runner::protocol! {
         fn prepare(vote: Vote) -> Option<BackupResponse> => { format!("replica.on_prepare(&Prepare {})", lines::vote(vote)) };
         /// Delivers a `Commit`.
         fn commit(vote: Vote) -> bool => { format!("replica.on_commit(&Commit {})", lines::vote(vote)) };
+        /// Takes `count` numbers from `seq` on through the three phases, in replica 1 of four.
+        fn serve_many(seq: u64, count: u16) -> Served => {
+            let end = seq + u64::from(*count);
+            format!("for seq in {seq}..{end} {{ serve(&mut replica, seq) }} /* a PrePrepare, and the votes of r0, r1 and r3 */")
+        };
         /// Returns the executed requests.
         fn executed() -> Executed => "replica.executed()";
         /// Replaces the single replica by any member of any group.

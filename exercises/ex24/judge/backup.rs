@@ -7,6 +7,7 @@ use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
 use crate::judge::backup_model::{Rule, obeys};
+use crate::judge::corners::{check_honest_corners, check_hostile_corners, commits_each_request, executes_each_request};
 use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
 
 /// R4: `on_pre_prepare` returns the backup's own `Prepare` for the same view, number and digest.
@@ -25,18 +26,22 @@ pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<
 pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = property.require_progress(Verdict::Passed, commits(first));
-    verdict.and_then(|| {
-        check_honest_runs(property, first, |case| {
-            votes_for_each_proposal(case, BackupResponse::Commit)
+    verdict
+        .and_then(|| {
+            check_honest_runs(property, first, |case| {
+                votes_for_each_proposal(case, BackupResponse::Commit)
+            })
         })
-    })
+        .and_then(|| check_honest_corners(property, first, commits_each_request))
 }
 
 /// R6: `on_commit` returns `true` once for each request that `2f + 1` replicas prepare and commit.
 pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let verdict = property.require_progress(Verdict::Passed, executes(first));
-    verdict.and_then(|| check_honest_runs(property, first, executes_each_proposal))
+    verdict
+        .and_then(|| check_honest_runs(property, first, executes_each_proposal))
+        .and_then(|| check_honest_corners(property, first, executes_each_request))
 }
 
 /// R4: `on_pre_prepare` accepts only proposals of the backup's view, and one request per number.
@@ -114,7 +119,7 @@ pub fn nothing_is_executed_without_a_pre_prepare(property: &mut PropertyRunner<S
 }
 
 /// Returns a proposal with the submission's first sequence number, which may be 0 or 1.
-fn first_proposal(property: &mut PropertyRunner<Script>) -> Proposal {
+pub fn first_proposal(property: &mut PropertyRunner<Script>) -> Proposal {
     let [executes_0, executes_1] = [0, 1].map(|seq| {
         let script = unanimous_run(FIRST.with_seq(seq));
         matches!(
@@ -136,7 +141,7 @@ fn until_prepared(proposal: Proposal) -> Vec<Step> {
 }
 
 /// Returns the three phases of `proposal` with the votes of all four replicas.
-fn unanimous_run(proposal: Proposal) -> Vec<Step> {
+pub fn unanimous_run(proposal: Proposal) -> Vec<Step> {
     [until_prepared(proposal), proposal.on_commits(&FOUR.members())].concat()
 }
 
@@ -234,9 +239,10 @@ fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, ru
         .map(|repeated| [first, next, repeated].map(unanimous_run).concat());
 
     property
-        .cases(384)
+        .cases(224)
         .forall(scripts, obeys(rule))
         .and_then(|| property.every(older_number_is_forgotten, obeys(rule)))
+        .and_then(|| check_hostile_corners(property, first, &obeys(rule)))
 }
 
 /// Generates proposals that differ from `proposal` in the request, the number or the view.

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{BackupResponse, Response, Script, Step};
+use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step};
 use judge::{Case, Violation};
 
 use crate::judge::messages::{BACKUP, FOUR, Group, PRIMARY, Proposal};
@@ -76,8 +76,7 @@ impl Backup {
     fn record_step(&mut self, step: &Step) {
         let proposal = match *step {
             Step::new_replica { id, total } => {
-                let faults = (total.saturating_sub(1) / 3) as u8;
-                *self = Self::new(id, Group { faults });
+                *self = Self::new(id, Group::of_size(total));
                 return;
             }
             Step::pre_prepare {
@@ -141,10 +140,8 @@ impl Backup {
 
     /// Returns whether the backup has accepted another request in place of `proposal`.
     fn has_rival(&self, proposal: Proposal) -> bool {
-        let is_number_taken = self
-            .accepted
-            .iter()
-            .any(|other| other.view == proposal.view && other.seq == proposal.seq);
+        let rivals = proposal.with_request(RequestId::MIN)..=proposal.with_request(RequestId::MAX);
+        let is_number_taken = self.accepted.range(rivals).next().is_some();
         is_number_taken && !self.accepted.contains(&proposal)
     }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ex24_protocol::{Certificate, HotStuffVote, Phase, RequestId, Response, Script, Step, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -69,6 +70,32 @@ impl Convention {
     fn ending_with(self, phase: Phase, justify: Option<Certificate>) -> Vec<Step> {
         let mut script = self.until(phase, self.first_view, NODE);
         script[phase as usize] = process(phase, self.first_view, NODE, justify);
+        script
+    }
+
+    /// Returns a proposal of `node` in `view`, with a certificate for that node from `certified_view`.
+    fn justified_proposal(self, view: u64, node: RequestId, certified_view: u64) -> Step {
+        process(
+            Phase::Prepare,
+            view,
+            node,
+            self.certificate(Phase::PreCommit, certified_view, node),
+        )
+    }
+
+    /// Returns all four phases of `view`. The proposal has a certificate from the view before.
+    fn later_view(self, view: u64, node: RequestId) -> Vec<Step> {
+        let mut script = self.until(Phase::Decide, view, node);
+        script[0] = self.justified_proposal(view, node, view - 1);
+        script
+    }
+
+    /// Returns a script that locks `NODE` in `view`, and `RIVAL` two views later. Of the view between
+    /// them, only the `Decide` arrives.
+    fn changing_locks(self, view: u64) -> Vec<Step> {
+        let mut script = self.until(Phase::Decide, view, NODE);
+        script.extend(self.until(Phase::Decide, view + 1, RIVAL).pop());
+        script.extend(self.later_view(view + 2, RIVAL));
         script
     }
 
@@ -221,6 +248,16 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
         for justify in [None, of_another_node, of_another_view] {
             scripts.push(convention.ending_with(phase, justify));
         }
+
+        let mut old_certificate_counts = convention.until(Phase::Decide, view, NODE);
+        old_certificate_counts.extend_from_slice(&convention.later_view(view + 1, NODE)[..phase as usize]);
+        old_certificate_counts.push(process(
+            phase,
+            view + 1,
+            NODE,
+            convention.certificate(phase, view, NODE),
+        ));
+        scripts.push(old_certificate_counts);
     }
 
     let verdict = property.every(shrink::never(scripts), last_message_gets_no_vote);
@@ -237,9 +274,92 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
     old_view_moves_the_lock.push(proposal(view + 2, RIVAL));
 
     let verdict = property
+        .cases(192)
         .forall(convention.histories(), votes_safely)
         .and_then(|| property.every(shrink::never([old_view_moves_the_lock]), votes_safely));
     property.require_progress(verdict, votes_for_a_proposal())
+}
+
+/// R9, R10: `process` goes on voting in later views, and keeps its lock until a newer certificate
+/// comes.
+pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Verdict {
+    let convention = Convention::detect(property);
+    let view = convention.first_view;
+    let locking = |node| convention.until(Phase::Decide, view, node);
+
+    // A replica need not follow a leader into a view that skips others.
+    let distant_view = convention.until(Phase::Commit, view + 3, NODE);
+    let follows_any_view = property.every(shrink::never([distant_view]), votes_in_each_phase) == Verdict::Passed;
+    let views = if follows_any_view {
+        boundary_values(view..=u64::MAX / 2)
+    } else {
+        vec![view]
+    };
+
+    let mut valid = vec![locking(GENESIS)];
+    let mut refused = Vec::new();
+    for view in views {
+        valid.push(convention.changing_locks(view));
+        let old_certificate_unlocks = convention.justified_proposal(view + 3, NODE, view);
+        refused.push([convention.changing_locks(view), vec![old_certificate_unlocks]].concat());
+    }
+
+    // The hash of `GENESIS` has only zeros, like a field that was never set.
+    for (node, rival) in [(NODE, RIVAL), (GENESIS, NODE), (NODE, GENESIS)] {
+        refused.push(vec![proposal(view, node), proposal(view, node), proposal(view, rival)]);
+        refused.push([locking(node), vec![proposal(view + 1, rival)]].concat());
+        refused.push(
+            [
+                locking(node),
+                vec![proposal(view + 1, rival), proposal(view + 1, rival)],
+            ]
+            .concat(),
+        );
+
+        let new_view_unlocks = vec![
+            convention.justified_proposal(view + 1, node, view),
+            proposal(view + 2, rival),
+        ];
+        refused.push([locking(node), new_view_unlocks].concat());
+    }
+    for distance in [1 << 8, 1 << 16, 1 << 32] {
+        let justify = convention.certificate(Phase::PreCommit, view + distance, NODE);
+        refused.push(convention.ending_with(Phase::PreCommit, justify));
+    }
+
+    // A refused message changes nothing, so the last proposal gets a vote.
+    let unjustified = [proposal(view + 1, RIVAL), process(Phase::Commit, view + 1, RIVAL, None)];
+    let next = convention.justified_proposal(view + 1, NODE, view);
+    let recovering = unjustified.map(|message| [locking(NODE), vec![message, next.clone()]].concat());
+
+    let many_views = |count: u64| {
+        let later = (1..=count).flat_map(|index| convention.later_view(view + index, NODE));
+        locking(NODE).into_iter().chain(later).collect()
+    };
+    let old_votes_are_forgotten = |count: u64| {
+        let mut script = Vec::from_iter((0..=count).map(|index| proposal(view + index, NODE)));
+        script.push(proposal(view, RIVAL));
+        script
+    };
+
+    property
+        .corners(|property| {
+            property
+                .every(shrink::never(valid), votes_in_each_phase)
+                .and_then(|| property.every(shrink::never(refused), last_message_gets_no_vote))
+                .and_then(|| property.every(shrink::never(recovering), last_proposal_gets_a_vote))
+        })
+        .and_then(|| property.sizes(257, many_views, votes_in_each_phase))
+        .and_then(|| property.sizes(257, old_votes_are_forgotten, votes_safely))
+}
+
+/// The property that the last message, which is a proposal, gets a vote.
+fn last_proposal_gets_a_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if let Some((at, &Step::process { view, node, .. }, &Response::process(vote))) = case.steps().last() {
+        let expected = Some(HotStuffVote(Phase::PreCommit, view, node));
+        ensure!(vote == expected, Violation::wrong_value(at, expected, vote));
+    }
+    Ok(())
 }
 
 /// R18: `process` accepts a certificate exactly if `2f + 1` distinct members have signed it.

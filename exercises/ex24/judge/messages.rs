@@ -19,6 +19,12 @@ pub const SEVEN: Group = Group { faults: 2 };
 pub const TEN: Group = Group { faults: 3 };
 
 impl Group {
+    /// Returns the largest group that has at most `total` replicas.
+    pub fn of_size(total: u32) -> Self {
+        let faults = (total.saturating_sub(1) / 3) as u8;
+        Self { faults }
+    }
+
     pub fn size(self) -> u64 {
         3 * u64::from(self.faults) + 1
     }

@@ -138,6 +138,32 @@ pub fn tendermint_advances_rounds_and_heights(property: &mut PropertyRunner<Scri
     property.cases(48).forall(scripts, matches_reference)
 }
 
+/// R11: rounds and heights count on after many calls, and whichever values are decided.
+pub fn rounds_and_heights_handle_many_calls(property: &mut PropertyRunner<Script>) -> Verdict {
+    let value_decides_the_height = observe(
+        vec![
+            decide(1),
+            decide(1),
+            next_round(),
+            decide(1),
+            next_round(),
+            decide(EMPTY),
+            decide(EMPTY),
+        ],
+        &[position()],
+    );
+    let counter_wraps = |count: usize| {
+        let mut script = [vec![next_round(); count], vec![position(), decide(1), position()]].concat();
+        script.extend((0..count).map(|height| decide((height % 200) as RequestId)));
+        script.extend([next_round(), position()]);
+        script
+    };
+
+    property
+        .corners(|property| property.every([value_decides_the_height], matches_reference))
+        .and_then(|| property.sizes(1025, counter_wraps, matches_reference))
+}
+
 /// Generates several heights, each of which ends with a decision.
 fn heights() -> impl Strategy<Value = Vec<Step>> {
     let height = (rounds(), select(VALUES)).prop_map(|(steps, decided)| [steps, vec![decide(decided)]].concat());

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Response, Script, Step, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
@@ -30,7 +31,56 @@ pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut Pr
     let step = prop_oneof![6 => requests(), 4 => (0..=3_u64).prop_map(complete), 1 => query];
     let scripts = (2..=3_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
 
-    property.forall(scripts, matches_model)
+    property.cases(192).forall(scripts, matches_model)
+}
+
+/// R8: `ViewChangeManager` is right with any quorum, replica IDs and views, and with many of each.
+pub fn view_changes_handle_large_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A plain solution may add 1 to a view.
+    let numbers = boundary_values(0..=u64::MAX - 1);
+
+    let quorum_is_reached_late_or_early = |ids: &[u64]| {
+        let (last, others) = ids.split_last().expect("a quorum has a replica");
+        let mut script = vec![votes(ids.len() as u32)];
+        script.extend(others.iter().chain(others.last()).map(|&id| vote(1, id)));
+        script.extend([
+            is_complete(1),
+            complete(1),
+            vote(1, *last),
+            is_complete(1),
+            complete(1),
+            complete(1),
+        ]);
+        script
+    };
+
+    let mut views_are_confused = vec![votes(1), vote(0, 0), complete(0)];
+    for &view in &numbers[1..] {
+        views_are_confused.extend([is_complete(view), vote(view, 0), is_complete(view)]);
+    }
+    for pair in numbers.windows(2) {
+        views_are_confused.extend([complete(pair[1]), vote(pair[0], 1), complete(pair[0])]);
+    }
+
+    // One replica requests all views in advance.
+    let pending_views_are_forgotten = |count: u64| {
+        let mut script = vec![votes(2)];
+        script.extend((1..=count).map(|view| vote(view, 0)));
+        script.extend((1..=count).flat_map(|view| [vote(view, 1), complete(view)]));
+        script.extend([vote(1, 0), vote(1, 1), complete(1)]);
+        script
+    };
+
+    let scripts = [
+        quorum_is_reached_late_or_early(&[0]),
+        quorum_is_reached_late_or_early(&numbers),
+        views_are_confused,
+    ];
+    let large_quorum = |count: u64| quorum_is_reached_late_or_early(&Vec::from_iter(0..count));
+    property
+        .corners(|property| property.every(scripts, matches_model))
+        .and_then(|| property.burst(257, 1025, large_quorum, matches_model))
+        .and_then(|| property.sizes(257, pending_views_are_forgotten, matches_model))
 }
 
 /// The model of a manager, which enters a view whenever the submission does.
