@@ -14,17 +14,14 @@ use crate::judge::messages::{BACKUP, FOUR, Group, PRIMARY, Proposal, SEVEN};
 
 type Property<'a> = &'a dyn Fn(&Case<'_, Script>) -> Result<(), Violation>;
 
-/// Numbers of faults whose groups just exceed 16, 32 and 64 replicas, and whose quorum exceeds 256.
-const FAULTS: [u8; 4] = [6, 11, 22, 128];
-
-/// Enough pending requests to exceed a window of 16, in a script that is still easy to read.
-const FEW_PENDING: u16 = 17;
+/// The most faults of a group. The quorum then exceeds 256.
+const MOST_FAULTS: u16 = 128;
 
 /// The most requests that await execution at once. A replica may refuse more than a hundred.
 const MOST_PENDING: u16 = 65;
 
-/// The longest history that is quick even if each call searches a log of messages.
-const QUICK: u16 = 65;
+/// The most faults or requests that are quick even if each call searches a log of messages.
+const QUICK: u16 = 33;
 
 /// A history that exceeds 1,024 requests.
 const LONGEST: u16 = 1025;
@@ -80,8 +77,12 @@ pub fn check_honest_corners(
 ) -> Verdict {
     // Every honest vote is needed, so the scripts are not shrunk.
     let scripts = shrink::never(honest_runs(first));
+    let with_faults = |faults: u16| large_group(Group { faults: faults as u8 }, first);
+
     property
         .corners(|property| property.every(scripts, &predicate))
+        .and_then(|| property.burst(QUICK, MOST_FAULTS, with_faults, &predicate))
+        .and_then(|| property.burst(QUICK, MOST_PENDING, |count| many_pending(first, count), &predicate))
         .and_then(|| property.burst(QUICK, LONGEST, |count| long_history(first, count), &predicate))
 }
 
@@ -155,13 +156,14 @@ fn honest_runs(first: Proposal) -> Vec<Vec<Step>> {
     }
 
     scripts.push(lies_block_a_request(first));
-    scripts.extend(FAULTS.map(|faults| large_group(Group { faults }, first)));
-    for count in [FEW_PENDING, MOST_PENDING] {
-        let mut pending = Vec::from_iter((0..count).map(|index| nth(first, index)));
-        pending.rotate_left(1);
-        scripts.push([side_by_side(&pending), catch_up(first, count)].concat());
-    }
     scripts
+}
+
+/// Returns a script with `count` pending requests, all of which overtake the first.
+fn many_pending(first: Proposal, count: u16) -> Vec<Step> {
+    let mut pending = Vec::from_iter((0..count).map(|index| nth(first, index)));
+    pending.rotate_left(1);
+    [side_by_side(&pending), catch_up(first, count)].concat()
 }
 
 /// Returns a script in which a traitor votes first, for another request, view or number.

@@ -346,11 +346,30 @@ pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Ve
         .corners(|property| {
             property
                 .every(shrink::never(valid), votes_in_each_phase)
-                .and_then(|| property.every(shrink::never(refused), last_message_gets_no_vote))
+                .and_then(|| property.every(shrink::never(refused), refuses_once_locked))
                 .and_then(|| property.every(shrink::never(recovering), last_proposal_gets_a_vote))
         })
         .and_then(|| property.sizes(257, many_views, votes_in_each_phase))
         .and_then(|| property.sizes(257, old_votes_are_forgotten, votes_safely))
+}
+
+/// The property that the last message gets no vote, if the replica has voted on each earlier
+/// certificate. A replica with another convention has not, and so has no lock.
+fn refuses_once_locked(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let earlier = case.steps().count().saturating_sub(1);
+    for (_, step, response) in case.steps().take(earlier) {
+        if let (
+            Step::process {
+                phase: Phase::PreCommit | Phase::Commit,
+                ..
+            },
+            Response::process(None),
+        ) = (step, response)
+        {
+            return Ok(());
+        }
+    }
+    last_message_gets_no_vote(case)
 }
 
 /// The property that the last message, which is a proposal, gets a vote.
