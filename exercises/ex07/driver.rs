@@ -10,13 +10,17 @@ mod sampling;
 mod slots;
 mod timestamps;
 
+use std::collections::HashSet;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 
-use ex07::{ActiveSpan, Baggage, Span, SpanBuilder, SpanId, TraceContext, TraceId, Tracer};
+use ex07::{
+    ActiveSpan, AttributeValue, Baggage, Span, SpanBuilder, SpanExporter, SpanId, StdoutExporter, TraceContext,
+    TraceId, Tracer,
+};
 use ex07_protocol::{
-    Attributes, Event, ExportCall, FixedContext, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerKind, Slot, Status,
-    Tally, TraceBits, Tracing, Value, WrongTime, name,
+    Attributes, Event, ExportCall, Family, FixedContext, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerKind, Slot,
+    Status, Tally, TraceBits, Tracing, Value, WrongTime, name,
 };
 use propagation::{Headers, members};
 use recorder::Recorder;
@@ -35,6 +39,8 @@ pub struct Driver {
     active: VecMap<Slot, ActiveSpan>,
     /// The data that `end` returned.
     ended: VecMap<Slot, Span>,
+    /// The attribute keys that the script has used. A submission may add others.
+    keys: HashSet<String>,
     tracer: Option<Tracer>,
     scripted_sampler: Arc<ScriptedSampler>,
     recorder: Arc<Recorder>,
@@ -59,11 +65,11 @@ impl Tracing for Driver {
         Some(contexts::span_text(&id))
     }
 
-    fn generate_traces(&mut self, threads: u8, count: u16) -> Vec<TraceBits> {
+    fn generate_traces(&mut self, threads: u16, count: u16) -> Vec<TraceBits> {
         contexts::generate_on_threads(threads, count, || TraceBits::of(TraceId::generate().0))
     }
 
-    fn generate_spans(&mut self, threads: u8, count: u16) -> Vec<u64> {
+    fn generate_spans(&mut self, threads: u16, count: u16) -> Vec<u64> {
         contexts::generate_on_threads(threads, count, || SpanId::generate().0)
     }
 
@@ -198,6 +204,10 @@ impl Tracing for Driver {
         self.builders.insert(span, builder);
     }
 
+    fn build_alone(&mut self, span: Slot) {
+        self.builders.insert(span, SpanBuilder::new(name(span)));
+    }
+
     fn build_under(&mut self, span: Slot, parent: Slot) {
         let parent = slots::context(self, parent).clone();
         let builder = slots::tracer(self).span_with_parent(name(span), &parent);
@@ -210,6 +220,7 @@ impl Tracing for Driver {
     }
 
     fn with_attribute(&mut self, span: Slot, key: String, value: Value) {
+        self.keys.insert(key.clone());
         let builder = slots::take_builder(self, span).with_attribute(key, conversions::to_value(value));
         self.builders.insert(span, builder);
     }
@@ -241,9 +252,14 @@ impl Tracing for Driver {
     }
 
     fn set_attribute(&mut self, span: Slot, key: String, value: Value) {
+        self.keys.insert(key.clone());
         if let Some(active) = self.active.get_mut(&span) {
             active.set_attribute(key, conversions::to_value(value));
         }
+    }
+
+    fn value_from(&mut self, text: String) -> Option<Value> {
+        conversions::from_value(&AttributeValue::from(text.as_str()))
     }
 
     fn add_event(&mut self, span: Slot, event: String) {
@@ -253,6 +269,7 @@ impl Tracing for Driver {
     }
 
     fn add_event_with(&mut self, span: Slot, event: String, attributes: Attributes) {
+        self.keys.extend(attributes.keys().cloned());
         if let Some(active) = self.active.get_mut(&span) {
             active.add_event_with_attrs(event, conversions::to_attributes(attributes));
         }
@@ -304,12 +321,12 @@ impl Tracing for Driver {
 
     fn attributes(&mut self, span: Slot) -> Option<Attributes> {
         let data = slots::span_data(self, span)?;
-        Some(conversions::from_attributes(&data.attributes))
+        Some(conversions::from_attributes(&data.attributes, &self.keys))
     }
 
     fn events(&mut self, span: Slot) -> Option<Vec<Event>> {
         let data = slots::span_data(self, span)?;
-        Some(conversions::events_of(&data))
+        Some(conversions::events_of(&data, &self.keys))
     }
 
     fn status(&mut self, span: Slot) -> Option<Status> {
@@ -329,12 +346,12 @@ impl Tracing for Driver {
 
     fn ended_attributes(&mut self, span: Slot) -> Option<Attributes> {
         let data = self.ended.get(&span)?;
-        Some(conversions::from_attributes(&data.attributes))
+        Some(conversions::from_attributes(&data.attributes, &self.keys))
     }
 
     fn ended_events(&mut self, span: Slot) -> Option<Vec<Event>> {
         let data = self.ended.get(&span)?;
-        Some(conversions::events_of(data))
+        Some(conversions::events_of(data, &self.keys))
     }
 
     fn ended_status(&mut self, span: Slot) -> Option<Status> {
@@ -373,6 +390,15 @@ impl Tracing for Driver {
         self.recorder.set_working(works);
     }
 
+    fn exporter_works_once(&mut self) {
+        self.recorder.work_once();
+    }
+
+    fn print_exported(&mut self) -> bool {
+        let spans = self.recorder.spans().clone();
+        StdoutExporter.export(spans).is_ok()
+    }
+
     fn race_exports(&mut self, first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
         exporting::race(self, first, second, schedule)
     }
@@ -387,6 +413,25 @@ impl Tracing for Driver {
 
     fn export_many(&mut self, spans: u16) -> Tally {
         exporting::export_many(spans)
+    }
+
+    fn export_from_threads(&mut self, threads: u16) -> Tally {
+        exporting::export_from_threads(threads)
+    }
+
+    fn open_spans(&mut self, descendants: u16, is_chain: bool) -> Family {
+        exporting::open_spans(descendants, is_chain)
+    }
+
+    fn export_named(&mut self, name: String) -> Vec<String> {
+        let (tracer, recorder) = exporting::recording_tracer();
+        drop(tracer.span(name).start());
+        tracer.flush();
+        recorder.names()
+    }
+
+    fn sampler_gets_the_span(&mut self, name: String) -> bool {
+        sampling::sampler_gets_the_span(name)
     }
 
     fn two_tracers(&mut self) -> [Vec<String>; 2] {

@@ -7,6 +7,7 @@
 mod baggage;
 mod concurrency;
 mod contexts;
+mod corners;
 mod exporting;
 mod flags;
 mod fractions;
@@ -22,6 +23,7 @@ mod recording;
 mod sampling;
 mod status_and_times;
 mod tracestate;
+mod unusual_contents;
 
 use ex07_protocol::{Script, Slot, Step};
 use judge::{Case, Violation, matches_reference};
@@ -40,8 +42,14 @@ const HEADERS_B: Slot = 1;
 /// A context that is only the target of a link.
 const LINKED: Slot = 9;
 
-/// More spans than a batch is likely to hold, but fewer than OpenTelemetry's queue of 2,048.
-const MANY: u16 = 1100;
+/// The largest size at which a naive solution is quick. More spans than a batch is likely to hold.
+const MANY: u16 = 1025;
+
+/// The most threads that take turns in one step.
+const MANY_THREADS: u16 = 65;
+
+/// The length of the longest text, in bytes.
+const LONGEST_TEXT: usize = 1025;
 
 /// Like `matches_reference`, and reports a difference as a violation of `rule`.
 fn matches_reference_under(rule: &'static str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {

@@ -18,9 +18,6 @@ mod protocol {
 /// The number of a context, a carrier, a baggage, or a builder and its span.
 pub type Slot = u8;
 
-/// The attribute keys of scripts. A submission may add others.
-pub const KEYS: [&str; 3] = ["cart", "user", "user.id"];
-
 /// The ID of the parent of a [`FixedContext`] that has a parent.
 pub const FIXED_PARENT: u64 = 7;
 
@@ -151,7 +148,7 @@ impl fmt::Display for FixedContext {
 }
 
 /// The IDs of a context, in hexadecimal.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ids {
     /// The trace ID.
     pub trace: String,
@@ -225,6 +222,8 @@ pub enum WrongTime {
     NoEnd,
     /// A timestamp is more than a minute from now.
     NotCurrent,
+    /// `start_time` is earlier than the call of `start`.
+    EarlyStart,
     /// `end_time` is later than the end of the span.
     LateEnd,
     /// The two fields with these names do not reflect the time that passed between their calls.
@@ -283,6 +282,15 @@ pub struct Overlap {
     pub tally: Tally,
     /// Whether the second `flush` returned while the export was still running.
     pub flush_returned_early: bool,
+}
+
+/// The IDs of spans that were all active at once.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Family {
+    /// The IDs that `context` returned, in order of the starts.
+    pub started: Vec<Ids>,
+    /// The IDs of the exported spans, in any order.
+    pub exported: Vec<Ids>,
 }
 
 /// Returns the name of the span in a slot.
@@ -389,10 +397,10 @@ runner::protocol! {
         /// Parses a span ID.
         fn span_from_hex(text: String) -> Option<String> => "SpanId::from_hex({text:?}) // in hexadecimal";
         /// Generates `count` trace IDs on each of several threads.
-        fn generate_traces(threads: u8, count: u16) -> Vec<TraceBits> =>
+        fn generate_traces(threads: u16, count: u16) -> Vec<TraceBits> =>
             "TraceId::generate() // {count} times on each of {threads} threads";
         /// Generates `count` span IDs on each of several threads.
-        fn generate_spans(threads: u8, count: u16) -> Vec<u64> =>
+        fn generate_spans(threads: u16, count: u16) -> Vec<u64> =>
             "SpanId::generate() // {count} times on each of {threads} threads";
         /// Generates `count` IDs of each kind, and counts the IDs that repeat an earlier ID.
         fn count_repeated_ids(count: u32) -> usize =>
@@ -463,6 +471,8 @@ runner::protocol! {
         fn drop_tracer() => "drop(tracer);";
         /// Creates a builder with the tracer.
         fn build(span: Slot) => { format!("let build{span} = tracer.span({:?});", name(*span)) };
+        /// Creates a builder without a tracer.
+        fn build_alone(span: Slot) => { format!("let build{span} = SpanBuilder::new({:?});", name(*span)) };
         /// Creates a builder with the tracer, for a child of the context `parent`.
         fn build_under(span: Slot, parent: Slot) => {
             format!("let build{span} = tracer.span_with_parent({:?}, &ctx{parent});", name(*span))
@@ -483,6 +493,8 @@ runner::protocol! {
         /// Sets an attribute of a span.
         fn set_attribute(span: Slot, key: String, value: Value) =>
             "span{span}.set_attribute({key:?}, AttributeValue::{value:?});";
+        /// Converts a text to the value of an attribute.
+        fn value_from(text: String) -> Option<Value> => "AttributeValue::from({text:?})";
         /// Adds an event to a span.
         fn add_event(span: Slot, event: String) => "span{span}.add_event({event:?});";
         /// Adds an event with attributes to a span.
@@ -559,6 +571,10 @@ runner::protocol! {
             let result = if *works { "Ok(())" } else { "Err(..)" };
             format!("// From here on, `exporter.export` returns {result}.")
         };
+        /// Lets one more export succeed, and the later exports fail.
+        fn exporter_works_once() => "// `exporter.export` returns Ok(()) once more, and then Err(..).";
+        /// Passes all exported spans to `StdoutExporter`, and returns whether that succeeds.
+        fn print_exported() -> bool => "StdoutExporter.export(/* all spans exported so far */).is_ok()";
         /// Makes calls on two threads. A thread that flushes returns the names exported by then.
         fn race_exports(first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> =>
             "race(|| {first}, || {second}) // the spans exported when each `flush` returns";
@@ -582,6 +598,22 @@ runner::protocol! {
         fn export_many(spans: u16) -> Tally => {
             drops_code(*spans)
         };
+        /// Drops a span on each of `threads` threads, then flushes.
+        fn export_from_threads(threads: u16) -> Tally =>
+            "drop(tracer.span(..).start()); // on each of {threads} threads in turn; then `flush`";
+        /// Starts a root and `descendants` more spans, drops them all, and flushes. The parent of
+        /// each descendant is the span before it if `is_chain`, and otherwise the root.
+        fn open_spans(descendants: u16, is_chain: bool) -> Family => {
+            let parent = if *is_chain { "previous" } else { "root" };
+            format!("tracer.span_with_parent(.., {parent}.context()).start() // {descendants} active spans; then `drop` and `flush`")
+        };
+        /// Drops a root span with this name, and flushes. Returns the exported names.
+        fn export_named(name: String) -> Vec<String> =>
+            "drop(tracer.span({name:?}).start()); tracer.flush(); // the exported names";
+        /// Starts a root span with this name. Returns whether the sampler got the span's name and
+        /// trace ID.
+        fn sampler_gets_the_span(name: String) -> bool =>
+            "tracer.span({name:?}).start() // whether `should_sample` got this name and the span's `trace_id`";
         /// Returns the names that each of two tracers exports.
         fn two_tracers() -> [Vec<String>; 2] => {
             let drops = r#"drop(tracer_a.span("a").start()); drop(tracer_b.span("b").start());"#;

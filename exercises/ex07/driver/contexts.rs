@@ -7,8 +7,6 @@ use ex07::{SpanId, TraceContext, TraceFlags, TraceId};
 use ex07_protocol::{FIXED_PARENT, FixedContext, Ids, Remote};
 use runner::schedule::{self, Raced, Schedule};
 
-const MAX_THREADS: u8 = 8;
-
 /// Formats a trace ID without the submission's `to_hex`.
 pub(super) fn trace_text(id: &TraceId) -> String {
     format!("{:032x}", id.0)
@@ -20,12 +18,12 @@ pub(super) fn span_text(id: &SpanId) -> String {
 }
 
 /// Calls `generate` `count` times on each of several threads, and returns all results.
-pub(super) fn generate_on_threads<T: Send + 'static>(threads: u8, count: u16, generate: fn() -> T) -> Vec<T> {
+pub(super) fn generate_on_threads<T: Send + 'static>(threads: u16, count: u16, generate: fn() -> T) -> Vec<T> {
     let work = move || -> Vec<T> { (0..count).map(|_| generate()).collect() };
 
     // The threads take turns, so that the result does not depend on the load.
     let mut ids = Vec::new();
-    for _ in 0..threads.clamp(1, MAX_THREADS) {
+    for _ in 0..threads {
         let worker = thread::spawn(work);
         ids.extend(worker.join().expect("generating an ID panicked"));
     }

@@ -1,9 +1,9 @@
 //! Converts the contents of spans between the protocol's types and the submission's types.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use ex07::{AttributeValue, Span, SpanKind, SpanStatus};
-use ex07_protocol::{Attributes, Event, KEYS, Kind, Remote, Status, Value};
+use ex07_protocol::{Attributes, Event, Kind, Remote, Status, Value};
 use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
 
@@ -31,7 +31,7 @@ pub(super) fn to_value(value: Value) -> AttributeValue {
 }
 
 #[allow(unreachable_patterns, reason = "a submission may add variants")]
-fn from_value(value: &AttributeValue) -> Option<Value> {
+pub(super) fn from_value(value: &AttributeValue) -> Option<Value> {
     match value {
         AttributeValue::String(text) => Some(Value::String(text.clone())),
         AttributeValue::Int(number) => Some(Value::Int(*number)),
@@ -51,11 +51,11 @@ pub(super) fn to_attributes(attributes: Attributes) -> HashMap<String, Attribute
     converted
 }
 
-/// Returns the attributes whose keys scripts use. A submission may add other attributes.
-pub(super) fn from_attributes(attributes: &HashMap<String, AttributeValue>) -> Attributes {
+/// Returns the attributes that have one of `keys`. A submission may add other attributes.
+pub(super) fn from_attributes(attributes: &HashMap<String, AttributeValue>, keys: &HashSet<String>) -> Attributes {
     let mut converted = Vec::new();
     for (key, value) in attributes {
-        let is_from_script = KEYS.contains(&key.as_str());
+        let is_from_script = keys.contains(key);
         if is_from_script && let Some(value) = from_value(value) {
             converted.push((key.clone(), value));
         }
@@ -93,24 +93,24 @@ pub(super) fn kind_of(span: &Span) -> Option<Kind> {
     }
 }
 
-/// Returns the name and the attributes of each event of a span.
-pub(super) fn events_of(span: &Span) -> Vec<Event> {
+/// Returns the name of each event of a span, and its attributes that have one of `keys`.
+pub(super) fn events_of(span: &Span, keys: &HashSet<String>) -> Vec<Event> {
     let mut events = Vec::new();
     for event in &span.events {
         events.push(Event {
             name: event.name.clone(),
-            attributes: from_attributes(&event.attributes),
+            attributes: from_attributes(&event.attributes, keys),
         });
     }
     events
 }
 
-/// Returns the context and the `trace_state` of each link of a span, sorted by span ID.
+/// Returns the context and the `trace_state` of each link of a span, sorted by IDs.
 pub(super) fn links_of(span: &Span) -> Vec<(Remote, String)> {
     let mut links = Vec::new();
     for link in &span.links {
         links.push((contexts::remote(&link.context), link.context.trace_state.clone()));
     }
-    sort_by_key(&mut links, |(remote, _)| remote.span.clone());
+    sort_by_key(&mut links, |(remote, _)| (remote.span.clone(), remote.trace.clone()));
     links
 }

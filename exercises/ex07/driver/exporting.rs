@@ -1,14 +1,16 @@
 //! Sends spans through tracers that export to a [`Recorder`].
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
+use std::thread;
 
 use ex07::Tracer;
-use ex07_protocol::{ExportCall, Tally, name};
+use ex07_protocol::{ExportCall, Family, Tally, name};
 use runner::schedule::{self, Raced, Schedule};
 
 use super::recorder::Recorder;
 use super::sampling::SamplesAll;
-use super::{Driver, slots};
+use super::{Driver, contexts, slots};
 
 /// Returns a tracer that samples everything, and its exporter.
 pub(super) fn recording_tracer() -> (Tracer, Arc<Recorder>) {
@@ -46,6 +48,45 @@ pub(super) fn export_many(spans: u16) -> Tally {
     drop_spans(&tracer, spans);
     tracer.flush();
     recorder.tally(spans.into())
+}
+
+/// Drops a span on each of `threads` threads in turn, flushes, and counts the lost and duplicated
+/// spans.
+pub(super) fn export_from_threads(threads: u16) -> Tally {
+    let (tracer, recorder) = recording_tracer();
+    for number in 0..threads {
+        let drop_span = || drop(tracer.span(number.to_string()).start());
+        let outcome = thread::scope(|scope| scope.spawn(drop_span).join());
+        outcome.unwrap_or_else(|panic| resume_unwind(panic));
+    }
+    tracer.flush();
+    recorder.tally(threads.into())
+}
+
+/// Starts a root and its `descendants`, drops the spans from the last to the first, and flushes.
+pub(super) fn open_spans(descendants: u16, is_chain: bool) -> Family {
+    let (tracer, recorder) = recording_tracer();
+    let mut active = vec![tracer.span("root").start()];
+    for previous in 0..usize::from(descendants) {
+        let parent = if is_chain { previous } else { 0 };
+        let span = tracer.span_with_parent("descendant", active[parent].context()).start();
+        active.push(span);
+    }
+
+    let mut started = Vec::new();
+    for span in &active {
+        started.push(contexts::ids(span.context()));
+    }
+    while let Some(span) = active.pop() {
+        drop(span);
+    }
+    tracer.flush();
+
+    let mut exported = Vec::new();
+    for span in recorder.spans().iter() {
+        exported.push(contexts::ids(&span.context));
+    }
+    Family { started, exported }
 }
 
 /// Drops a span of each of two tracers, and returns the names that each tracer exports.

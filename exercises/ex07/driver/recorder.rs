@@ -13,6 +13,8 @@ pub(super) struct Recorder {
     /// The number of successful calls with at least one span.
     calls: AtomicU32,
     broken: AtomicBool,
+    /// Whether the exporter breaks after its next call.
+    is_breaking: AtomicBool,
 }
 
 impl Recorder {
@@ -46,7 +48,14 @@ impl Recorder {
     }
 
     pub(super) fn set_working(&self, works: bool) {
+        self.is_breaking.store(false, SeqCst);
         self.broken.store(!works, SeqCst);
+    }
+
+    /// Lets the next call of `export` succeed, and the later calls fail.
+    pub(super) fn work_once(&self) {
+        self.is_breaking.store(true, SeqCst);
+        self.broken.store(false, SeqCst);
     }
 }
 
@@ -54,6 +63,9 @@ impl SpanExporter for Recorder {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         if self.broken.load(SeqCst) {
             return Err(ExportError::Failed("told not to work".to_owned()));
+        }
+        if self.is_breaking.load(SeqCst) {
+            self.broken.store(true, SeqCst);
         }
         if !spans.is_empty() {
             self.calls.fetch_add(1, SeqCst);

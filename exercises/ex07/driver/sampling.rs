@@ -1,11 +1,12 @@
 //! Creates samplers, and measures the fraction that a `RatioSampler` samples.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
 
-use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext};
+use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext, TraceId, Tracer};
 use ex07_protocol::{FixedContext, SamplerKind, TraceBits, ratio};
 
+use super::recorder::Recorder;
 use super::{Driver, contexts};
 
 /// A sampler that accepts every span. Checks on other subjects than sampling use this sampler, so
@@ -36,6 +37,29 @@ impl Sampler for ScriptedSampler {
     fn should_sample(&self, _: &TraceContext, _: &str) -> bool {
         !self.refuses.load(SeqCst)
     }
+}
+
+/// A sampler that accepts every span, and stores the trace ID and the name of each call.
+#[derive(Debug, Default)]
+struct RecordingSampler(Mutex<Vec<(u128, String)>>);
+
+impl Sampler for RecordingSampler {
+    fn should_sample(&self, context: &TraceContext, name: &str) -> bool {
+        if let Ok(mut calls) = self.0.lock() {
+            calls.push((context.trace_id.0, name.to_owned()));
+        }
+        true
+    }
+}
+
+/// Starts a root span, and returns whether the sampler got the span's trace ID and `name`.
+pub(super) fn sampler_gets_the_span(name: String) -> bool {
+    let sampler = Arc::new(RecordingSampler::default());
+    let tracer = Tracer::new("service", sampler.clone(), Arc::new(Recorder::default()));
+    let span = tracer.span(name.clone()).start();
+
+    let call = (span.context().trace_id.0, name);
+    sampler.0.lock().is_ok_and(|calls| calls.contains(&call))
 }
 
 /// Returns a new sampler of the submission, or a sampler of the driver.
@@ -79,18 +103,18 @@ pub(super) fn count_sampled(per_mille: i16, seed: u64, count: u16) -> u32 {
     let sampler = RatioSampler::new(ratio(per_mille));
     let mut random_state = seed;
 
+    let mut context = contexts::with_fields(FixedContext {
+        sampled: false,
+        ..FixedContext::default_in(0)
+    });
+
     let mut sampled = 0;
     for _ in 0..count {
         let trace = TraceBits {
             high: next_random(&mut random_state),
             low: next_random(&mut random_state),
         };
-        let context = contexts::with_fields(FixedContext {
-            trace,
-            span: 1,
-            sampled: false,
-            has_parent: false,
-        });
+        context.trace_id = TraceId(trace.id());
 
         if sampler.should_sample(&context, "any") {
             sampled += 1;

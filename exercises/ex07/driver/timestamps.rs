@@ -15,9 +15,10 @@ const HALF_PAUSE: Duration = Duration::from_micros(500);
 /// The greatest distance between a timestamp and the current time.
 const MAX_CLOCK_ERROR: Duration = Duration::from_secs(60);
 
-/// A span with two events, and a reading of the clock after its end.
+/// A span with two events, and readings of the clock before its start and after its end.
 struct TimedSpan {
     span: Span,
+    before_start: SystemTime,
     after_end: SystemTime,
 }
 
@@ -33,7 +34,10 @@ fn pause() {
 /// `None` if a dropped span is not exported.
 fn time_span(is_dropped: bool) -> Option<TimedSpan> {
     let (tracer, recorder) = recording_tracer();
-    let mut active = tracer.span("timed").start();
+    let builder = tracer.span("timed");
+    pause();
+    let before_start = SystemTime::now();
+    let mut active = builder.start();
     pause();
     active.add_event("event");
     pause();
@@ -43,7 +47,11 @@ fn time_span(is_dropped: bool) -> Option<TimedSpan> {
     if !is_dropped {
         let span = active.end();
         let after_end = SystemTime::now();
-        return Some(TimedSpan { span, after_end });
+        return Some(TimedSpan {
+            span,
+            before_start,
+            after_end,
+        });
     }
 
     drop(active);
@@ -52,7 +60,11 @@ fn time_span(is_dropped: bool) -> Option<TimedSpan> {
     tracer.flush();
 
     let span = recorder.spans().pop()?;
-    Some(TimedSpan { span, after_end })
+    Some(TimedSpan {
+        span,
+        before_start,
+        after_end,
+    })
 }
 
 /// Returns whether `time` is close to the current time, on either side.
@@ -77,6 +89,8 @@ pub(super) fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> {
 
     if !moments.iter().copied().all(is_current) {
         Some(WrongTime::NotCurrent)
+    } else if start + HALF_PAUSE < timed.before_start {
+        Some(WrongTime::EarlyStart)
     } else if end > timed.after_end + HALF_PAUSE {
         Some(WrongTime::LateEnd)
     } else if let Some(index) = moments.windows(2).position(|pair| pair[1] < pair[0] + HALF_PAUSE) {

@@ -176,6 +176,12 @@ pub fn traceparent_with_an_invalid_field_is_rejected(property: &mut PropertyRunn
     let parsing = header_with_an_invalid_field().prop_map(parse_traceparent);
 
     let mut invalid_headers = vec![format!("ff-{TRACE}-{SPAN}-01")];
+
+    // One field is too long and the next is too short, so the header has the right length.
+    invalid_headers.push(format!("00-{TRACE}1-{}-01", &SPAN[1..]));
+    invalid_headers.push(format!("00-{}-{SPAN}1-01", &TRACE[1..]));
+    invalid_headers.push(format!("00-{TRACE}-{SPAN}0-1"));
+
     for version in ["00", "cc"] {
         invalid_headers.extend(headers_with_a_wrong_byte(&format!("{version}-{TRACE}-{SPAN}-01")));
         invalid_headers.extend(headers_with_a_zero_id(version));

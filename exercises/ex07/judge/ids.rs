@@ -8,6 +8,7 @@ use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::generators::{scripts_of, span_id, trace_id};
+use crate::judge::{MANY, MANY_THREADS};
 
 /// More IDs than a generator with a state of 16 bits has.
 const LONG_RUN: u32 = 70_000;
@@ -41,12 +42,12 @@ pub fn from_hex_parses_the_output_of_to_hex(property: &mut PropertyRunner<Script
 
 /// R1: `generate` never returns an earlier ID, even across threads.
 pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
-    const THREADS: u8 = 2;
+    const THREADS: u16 = 2;
     /// Together the threads draw more than 4,096 span IDs, which shows a short period.
     const SPANS_PER_THREAD: u16 = 2100;
     const TRACES_PER_THREAD: u16 = 300;
 
-    let threads_and_count = || (1..=4_u8, 1..=128_u16);
+    let threads_and_count = || (1..=4_u16, 1..=128_u16);
     let drawing = prop_oneof![
         threads_and_count().prop_map(|(threads, count)| generate_traces(threads, count)),
         threads_and_count().prop_map(|(threads, count)| generate_spans(threads, count)),
@@ -56,10 +57,19 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
         generate_traces(THREADS, TRACES_PER_THREAD),
     ];
 
+    let long_run = |count| vec![count_repeated_ids(count)];
+
     property
         .cases(3)
         .forall(with_suffix(vec(drawing, 1..=4), &suffix), ids_are_distinct)
-        .and_then(|| property.burst(&[count_repeated_ids(LONG_RUN)], ids_have_no_period))
+        .and_then(|| property.burst(MANY.into(), LONG_RUN, long_run, ids_have_no_period))
+        .and_then(|| many_threads_get_distinct_ids(property))
+}
+
+/// Helper: checks the IDs that many threads generate.
+pub fn many_threads_get_distinct_ids(property: &mut PropertyRunner<Script>) -> Verdict {
+    let thread_number_wraps = |threads| vec![generate_spans(threads, 1), generate_traces(threads, 1)];
+    property.sizes(MANY_THREADS, thread_number_wraps, ids_are_distinct)
 }
 
 /// R1: `generate` never returns zero.

@@ -1,9 +1,10 @@
 //! Checks that a span is exported once, whether it ends by `end`, a drop or a panic.
 
 use ex07_protocol::{Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, shrink, with_suffix};
+use judge::{BURST, Case, PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::corners::{batches_of_any_size_are_exported, repeated_failures};
 use crate::judge::generators::{scripts_of, slot};
 use crate::judge::histories::{Shape, StepOn, histories};
 use crate::judge::model::{Rule, obeys};
@@ -48,13 +49,16 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
         ..Shape::default()
     };
     let tracers_share_a_queue = [two_tracers()];
-    let full_batch_is_lost = [export_many(MANY)];
+    let full_queue_drops_spans = |count| vec![export_many(count)];
 
     property
         .cases(80)
         .forall(lifecycles(&[drop_span]), exports_once)
         .and_then(|| property.cases(48).forall(histories(shape), obeys(&[Rule::Exports])))
-        .and_then(|| property.every(shrink::never([tracers_share_a_queue, full_batch_is_lost]), exports_all))
+        .and_then(|| property.every(shrink::never([tracers_share_a_queue]), &exports_all))
+        .and_then(|| property.burst(MANY, BURST, full_queue_drops_spans, &exports_all))
+        .and_then(|| batches_of_any_size_are_exported(property))
+        .and_then(|| repeated_failures(property, &[Rule::NoSurplusExports]))
 }
 
 /// R10: a span that a panic drops is exported once, like any other.

@@ -160,6 +160,10 @@ impl Model {
                     self.change_queued_spans_to(Export::Optional);
                 }
             }
+            Step::exporter_works_once {} => {
+                self.exporter_fails = true;
+                self.change_queued_spans_to(Export::Optional);
+            }
             Step::flush {} => self.change_queued_spans_to(Export::Required),
             _ => {}
         }

@@ -5,6 +5,7 @@ use judge::{Case, PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::SPAN_A;
+use crate::judge::corners::large_traces_form_a_tree;
 use crate::judge::histories::{Shape, histories};
 use crate::judge::model::{Rule, obeys};
 
@@ -28,7 +29,10 @@ pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Sc
         span_queries: &[span_ids],
         ..Shape::default()
     };
-    property.cases(64).forall(histories(shape), obeys(&[Rule::Lineage]))
+    property
+        .cases(64)
+        .forall(histories(shape), obeys(&[Rule::Lineage]))
+        .and_then(|| large_traces_form_a_tree(property))
 }
 
 /// Returns a script in which a request passes through `services` services. Each service has a

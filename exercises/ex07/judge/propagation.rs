@@ -2,14 +2,16 @@
 
 use ex07_protocol::PropagatorKind::{self, Custom, W3C};
 use ex07_protocol::{Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, ensure, matches_reference, shrink};
+use judge::generators::{Alphabet, texts};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::corners::unusual_contexts_pass_through_headers;
 use crate::judge::generators::{
     any_context, header_with_flags, one_of, scripts_of, set_traceparent, set_tracestate, slot,
 };
 use crate::judge::headers::valid_header;
-use crate::judge::{CTX_A, CTX_B, HEADERS, matches_if_specified};
+use crate::judge::{CTX_A, CTX_B, HEADERS, LONGEST_TEXT, matches_if_specified};
 
 const PROPAGATORS: &[PropagatorKind] = &[W3C, Custom(1), Custom(2), Custom(3)];
 
@@ -24,7 +26,10 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
             extract(HEADERS),
         ]
     });
-    property.cases(64).forall(scripts, matches_reference)
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| unusual_contexts_pass_through_headers(property))
 }
 
 /// R5: `extract` reads a valid `traceparent`, whatever the `tracestate` is.
@@ -33,7 +38,11 @@ pub fn extract_accepts_an_unusual_tracestate(property: &mut PropertyRunner<Scrip
     let states = ["é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many];
 
     let mut script = vec![set_traceparent(header_with_flags(0x01))];
-    for list in states {
+    for list in states
+        .map(str::to_owned)
+        .into_iter()
+        .chain(texts(Alphabet::Any, LONGEST_TEXT))
+    {
         script.extend([set_tracestate(list), extract(HEADERS)]);
     }
 
@@ -61,7 +70,37 @@ pub fn extract_reads_the_context(property: &mut PropertyRunner<Script>) -> Verdi
         3 => slot().prop_map(extract),
     ];
 
-    property.cases(128).forall(scripts_of(step, 10), matches_if_specified)
+    // Whether the parser rejects these headers is judged under R3.
+    let invalid_headers = [
+        "00-4BF92F3577B34DA6A3CE929D0E0E4736-00F067AA0BA902B7-01",
+        "00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01",
+        "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-00",
+    ];
+    let header_is_repaired = invalid_headers.map(|header| {
+        [
+            parse_traceparent(header.into()),
+            set_traceparent(header),
+            extract(HEADERS),
+        ]
+    });
+
+    property
+        .cases(128)
+        .forall(scripts_of(step, 10), matches_if_specified)
+        .and_then(|| property.every(shrink::never(header_is_repaired), rejects_what_the_parser_rejects))
+}
+
+/// Requires that `extract` returns `None` after `from_traceparent` has rejected the header.
+fn rejects_what_the_parser_rejects(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut is_rejected = false;
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::parse_traceparent(context) => is_rejected = context.is_none(),
+            Response::extract(Some(_)) => ensure!(!is_rejected, case.wrong_response(at)),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Generates the propagators of a composite.

@@ -2,7 +2,7 @@
 //!
 //! A dropped span is read from the exporter, and an ended span from the result of `end`.
 
-use ex07_protocol::{FixedContext, KEYS, Kind, Response, Script, Slot, Status, Step, TraceBits, Value, steps::*};
+use ex07_protocol::{FixedContext, Kind, Response, Script, Slot, Status, Step, TraceBits, Value, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
@@ -10,6 +10,9 @@ use proptest::prelude::*;
 use crate::judge::generators::{any_context, context_in, one_of};
 use crate::judge::histories::StepOn;
 use crate::judge::{CTX_A, CTX_B, SPAN_A};
+
+/// The attribute keys of generated scripts.
+const KEYS: [&str; 3] = ["cart", "user", "user.id"];
 
 /// The calls on the span [`SPAN_A`].
 #[derive(Debug, Clone, Default)]
@@ -144,7 +147,7 @@ pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
 fn link_to(targets: Vec<FixedContext>) -> Calls {
     let mut calls = Vec::new();
     for (context, mut fields) in (CTX_B..).zip(targets) {
-        // A design may merge links to the same span.
+        // `unusual_contents` has the links that share a span ID.
         fields.span = context.into();
         calls.extend([set_context(context, fields), with_link(SPAN_A, context)]);
     }
@@ -175,7 +178,7 @@ pub fn status_calls() -> [Calls; 3] {
 }
 
 /// Like `matches_reference`, but accepts any status if an unwritten setter was left out.
-fn matches_if_status_is_set(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn matches_if_status_is_set(case: &Case<'_, Script>) -> Result<(), Violation> {
     let is_set = case
         .steps()
         .any(|(_, step, _)| matches!(step, Step::set_status { .. } | Step::set_error { .. }));

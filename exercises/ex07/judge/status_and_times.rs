@@ -32,6 +32,7 @@ fn has_right_times(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Err(match mistake {
             WrongTime::NoEnd => Violation::new(at, "an ended span with an `end_time`", "no span, or no `end_time`"),
             WrongTime::NotCurrent => Violation::new(at, "current times", "a time is off by over a minute"),
+            WrongTime::EarlyStart => Violation::new(at, "`start_time` is read in `start`", format!("{mistake:?}")),
             WrongTime::LateEnd => Violation::new(
                 at,
                 "`end_time` is read when the span ends",

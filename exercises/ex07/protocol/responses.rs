@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use crate::{Event, Ids, Overlap, Remote, Status, Tally, TraceBits, WrongTime};
+use crate::{Event, Family, Ids, Overlap, Remote, Status, Tally, TraceBits, WrongTime};
 
 /// Formats hexadecimal `digits` as the calls show an ID, such as `0x1f`.
 fn hex_literal(digits: &str) -> String {
@@ -61,6 +61,7 @@ impl Debug for WrongTime {
         match self {
             Self::NoEnd => f.write_str("/* no span, or no `end_time` */"),
             Self::NotCurrent => f.write_str("/* a time is off by over a minute */"),
+            Self::EarlyStart => f.write_str("/* `start_time` is before the call of `start` */"),
             Self::LateEnd => f.write_str("/* `end_time` is after the end of the span */"),
             Self::TooClose(earlier, later) => write!(f, "{later} < {earlier} + 1 ms"),
         }
@@ -80,5 +81,12 @@ impl Debug for Overlap {
             f.write_str(" /* `flush` returned before the export ended */")?;
         }
         Ok(())
+    }
+}
+
+impl Debug for Family {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (started, exported) = (self.started.len(), self.exported.len());
+        write!(f, "spans started: {started}, exported: {exported}")
     }
 }

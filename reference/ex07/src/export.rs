@@ -41,9 +41,9 @@ impl SpanExporter for StdoutExporter {
             ..
         } in &spans
         {
-            let (trace, span) = (context.trace_id.to_hex(), context.span_id.to_hex());
+            let (trace, span) = (context.trace_id.0, context.span_id.0);
             let took = end_time.and_then(|end| end.duration_since(*start_time).ok());
-            writeln!(out, "{trace} {span} {name:?} {kind:?} {took:?} {status:?}")?;
+            writeln!(out, "{trace:032x} {span:016x} {name:?} {kind:?} {took:?} {status:?}")?;
         }
         Ok(out.flush()?)
     }

@@ -16,6 +16,8 @@ pub enum Rule {
     SampledFlag,
     /// Each dropped, sampled span is exported once, and no active or unsampled span is exported.
     Exports,
+    /// No span is exported twice, or while it is active.
+    NoSurplusExports,
 }
 
 /// Returns the property that all responses of a script obey `rules`.
@@ -46,7 +48,8 @@ impl Model {
             (Rule::SampledFlag, Step::sampled { context }, Response::sampled(flag)) => {
                 self.check_flag(at, *context, *flag)
             }
-            (Rule::Exports, _, Response::flush(exported)) => self.check_exports(at, exported),
+            (Rule::Exports, _, Response::flush(exported)) => self.check_exports(at, exported, true),
+            (Rule::NoSurplusExports, _, Response::flush(exported)) => self.check_exports(at, exported, false),
             _ => Ok(()),
         }
     }
@@ -156,17 +159,18 @@ impl Model {
         Ok(())
     }
 
-    /// Checks the sampled flag of the context in a slot, unless the statement leaves the flag open.
+    /// Checks the sampled flag of the context in a slot. Where the statement leaves the flag open,
+    /// the flag that was read decides whether the span is exported.
     fn check_flag(&mut self, at: usize, slot: Slot, flag: bool) -> Result<(), Violation> {
         let context = self.context_in(slot).id;
-        match self.contexts[context].sampled {
-            Some(expected) if flag != expected => Err(Violation::wrong_value(at, expected, flag)),
-            _ => Ok(()),
-        }
+        let expected = *self.contexts[context].sampled.get_or_insert(flag);
+        ensure!(flag == expected, Violation::wrong_value(at, expected, flag));
+        Ok(())
     }
 
-    /// Checks how often each name is among the `exported` names.
-    fn check_exports(&self, at: usize, exported: &[String]) -> Result<(), Violation> {
+    /// Checks how often each name is among the `exported` names. A missing span is a violation only
+    /// if `forbids_loss`.
+    fn check_exports(&self, at: usize, exported: &[String], forbids_loss: bool) -> Result<(), Violation> {
         let slots: BTreeSet<Slot> = self.spans.iter().map(|span| span.slot).collect();
 
         let mut explained_exports = 0;
@@ -175,8 +179,9 @@ impl Model {
             let actual = exported.iter().filter(|name| **name == span_name).count();
             explained_exports += actual;
 
-            let least = self.count_spans(slot, Export::Required);
-            let most = least + self.count_spans(slot, Export::Optional);
+            let required = self.count_spans(slot, Export::Required);
+            let least = if forbids_loss { required } else { 0 };
+            let most = required + self.count_spans(slot, Export::Optional);
             if !(least..=most).contains(&actual) {
                 let range = if least == most {
                     least.to_string()
