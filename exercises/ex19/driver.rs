@@ -15,7 +15,7 @@ mod threads;
 use ex19::*;
 use ex19_protocol::{
     Attributes, Context, Exported, Exporter, Headers, IdPair, Inherited, LayerCall, Lineage, OfSpan, Origin, Slot,
-    Status, Telemetry, Times,
+    Status, Telemetry, Thread, Times,
 };
 use ledger::{Ledger, Snapshot};
 use runner::schedule::{Raced, Schedule};
@@ -30,9 +30,16 @@ pub struct Driver {
     ledger: Ledger,
     logs: Vec<Arc<layers::Log>>,
     meters: meters::Meters,
+    /// The name of new spans, if the script has chosen one.
+    name: Option<String>,
 }
 
 impl Driver {
+    /// Returns the name that the script has chosen for new spans, or else `default`.
+    fn name_or(&self, default: String) -> String {
+        self.name.clone().unwrap_or(default)
+    }
+
     /// Runs `create` on the thread of `slot`, and puts the returned span, if any, in the slot.
     fn create(&mut self, slot: Slot, create: impl FnOnce(&Spans) -> Option<Span> + Send + 'static) {
         let created = self.threads.run(slot.thread, move |spans| {
@@ -71,29 +78,39 @@ impl Telemetry for Driver {
         ids::span_ids(threads, count)
     }
 
+    fn first_ids_recur(&mut self, count: u32) -> bool {
+        ids::first_ids_recur(count)
+    }
+
     fn race_ids(&mut self, schedule: Schedule) -> Raced<IdPair> {
         ids::race(schedule)
     }
 
+    fn use_name(&mut self, name: String) {
+        self.name = Some(name);
+    }
+
     fn new_span(&mut self, slot: Slot) {
-        let name = slot.name_without_tracer();
+        let name = self.name_or(slot.name_without_tracer());
         self.create(slot, move |_| Some(Span::new(&name, TraceId::generate(), None)));
     }
 
     fn open(&mut self, slot: Slot) {
-        self.create(slot, move |_| Some(open_span(&slot.name_without_tracer())));
+        let name = self.name_or(slot.name_without_tracer());
+        self.create(slot, move |_| Some(open_span(&name)));
     }
 
     fn open_under(&mut self, slot: Slot, parent: Slot) {
+        let name = self.name_or(slot.name_without_tracer());
         self.create(slot, move |spans| {
             let parent = spans.get(parent)?;
-            Some(open_child(&slot.name_without_tracer(), parent))
+            Some(open_child(&name, parent))
         });
     }
 
     fn start(&mut self, provider: u8, slot: Slot) {
         let provider = self.providers.share(provider);
-        let name = slot.to_string();
+        let name = self.name_or(slot.to_string());
         self.create(slot, move |_| {
             let tracer = provider.tracer(&name);
             Some(tracer.start(&name))
@@ -102,15 +119,36 @@ impl Telemetry for Driver {
 
     fn receive(&mut self, provider: u8, slot: Slot, flags: u8) {
         let provider = self.providers.share(provider);
-        let name = slot.to_string();
+        let name = self.name_or(slot.to_string());
         self.create(slot, move |_| {
             let tracer = provider.tracer(&name);
             Some(tracer.start_with_context(&name, &headers::caller(flags)))
         });
     }
 
+    fn receive_context(&mut self, context: Context) -> Origin {
+        let provider = self.providers.share(0);
+        let tracer = provider.tracer("service");
+        contents::origin(&tracer.start_with_context("child", &headers::to_span_context(context)))
+    }
+
+    fn start_and_end_many(&mut self, count: u16) {
+        let slot = Slot {
+            thread: Thread::Main,
+            number: 0,
+        };
+        for _ in 0..count {
+            self.start(0, slot);
+            self.end(slot);
+        }
+    }
+
+    fn enter_with(&mut self, slot: Slot, guard: Slot) {
+        self.threads.run(slot.thread, move |spans| spans.enter(slot, guard));
+    }
+
     fn enter(&mut self, slot: Slot) {
-        self.threads.run(slot.thread, move |spans| spans.enter(slot));
+        self.threads.run(slot.thread, move |spans| spans.enter(slot, slot));
     }
 
     fn leave(&mut self, slot: Slot) {
@@ -129,6 +167,7 @@ impl Telemetry for Driver {
     }
 
     fn set_attribute(&mut self, slot: Slot, key: String, value: String) {
+        self.ledger.record_key(key.clone());
         self.change(slot, move |span| {
             span.set_attribute(&key, &value);
         });
@@ -146,8 +185,13 @@ impl Telemetry for Driver {
         });
     }
 
+    fn name_of(&mut self, slot: Slot) -> OfSpan<String> {
+        self.read(slot, |span| span.name.clone())
+    }
+
     fn attributes(&mut self, slot: Slot) -> OfSpan<Attributes> {
-        self.read(slot, contents::attributes)
+        let OfSpan(attributes) = self.read(slot, contents::attributes);
+        OfSpan(attributes.map(|attributes| self.ledger.scripted(&attributes)))
     }
 
     fn events(&mut self, slot: Slot) -> OfSpan<Vec<String>> {
@@ -174,7 +218,7 @@ impl Telemetry for Driver {
         contents::times()
     }
 
-    fn root(&mut self, spans: u8, orphan: Option<u8>) -> Option<u8> {
+    fn root(&mut self, spans: u16, orphan: Option<u16>) -> Option<u16> {
         contents::root(spans, orphan)
     }
 
@@ -215,7 +259,13 @@ impl Telemetry for Driver {
     }
 
     fn round_trip(&mut self, context: Context) -> Option<Context> {
-        headers::round_trip(&headers::to_span_context(context))
+        headers::round_trip(&[headers::to_span_context(context)])
+    }
+
+    fn round_trip_after_caller(&mut self, flags: u8, context: Option<Context>) -> Option<Context> {
+        let mut contexts = vec![headers::caller(flags)];
+        contexts.extend(context.map(headers::to_span_context));
+        headers::round_trip(&contexts)
     }
 
     fn inject_caller(&mut self, flags: u8) -> Option<String> {

@@ -5,6 +5,7 @@
 //! `notes.md` lists the designs that must pass.
 
 mod contexts;
+mod corners;
 mod counters;
 mod exports;
 mod flags;
@@ -21,6 +22,7 @@ mod parents;
 mod percentiles;
 mod spans;
 mod unusual_headers;
+mod unusual_measurements;
 
 use ex19_protocol::{Response, Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
@@ -28,8 +30,11 @@ use runner::Protocol;
 
 judge::main!(crate::driver::Driver);
 
-/// More spans than a batch of 1,024 holds.
-const PAST_1024: u16 = 1100;
+/// The largest size at which a naive solution is quick.
+const MANY: u16 = 1025;
+
+/// The largest size for a script that takes quadratic time in a naive design.
+const FEW: u16 = 257;
 
 /// Compares the responses to a fixed `script` with the reference. Shrinking only removes steps.
 fn compare(property: &mut PropertyRunner<Script>, script: Vec<Step>) -> Verdict {

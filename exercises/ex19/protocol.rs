@@ -7,7 +7,7 @@ use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The attribute keys of scripts. A submission may add other keys.
+/// The attribute keys of generated scripts.
 pub const KEYS: [&str; 4] = ["http.method", "http.url", "user", "user.id"];
 
 /// The trace ID of a caller in another service.
@@ -17,6 +17,9 @@ pub const CALLER_SPAN: &str = "b7ad6b7169203331";
 
 /// The flags of the caller that has no `trace_state`.
 pub const FLAGS_WITHOUT_STATE: u8 = 3;
+
+/// The number of layers that a script installs.
+pub const LAYERS: u8 = 17;
 
 /// The start of the name of each span that no tracer has started.
 pub const WITHOUT_TRACER: &str = "work-";
@@ -171,6 +174,8 @@ pub enum Exporter {
     Working,
     /// Returns an error for every batch.
     Failing,
+    /// Returns an error for every batch, but notes each span that it was offered, once.
+    FailingAfterReading,
 }
 
 /// A span that an exporter received.
@@ -242,14 +247,20 @@ fn render_provide(provider: u8, exporters: &[Exporter]) -> String {
     for exporter in exporters {
         code += match exporter {
             Exporter::Working => ".with_exporter(..)",
-            Exporter::Failing => ".with_exporter(/* returns Err */)",
+            Exporter::Failing | Exporter::FailingAfterReading => ".with_exporter(/* returns Err */)",
         };
     }
     code + ".build();"
 }
 
 /// Renders the search for the root among `spans` spans, of which only `orphan` has no parent.
-fn render_root(spans: u8, orphan: Option<u8>) -> String {
+fn render_root(spans: u16, orphan: Option<u16>) -> String {
+    const MOST_LISTED: u16 = 4;
+
+    if spans > MOST_LISTED {
+        return format!("trace.root_span() /* its number among {spans} spans, where {orphan:?} has no parent */");
+    }
+
     let mut code = "let mut trace = Trace::new(); ".to_owned();
     for number in 0..spans {
         let parent = if Some(number) == orphan {
@@ -302,9 +313,13 @@ runner::protocol! {
         fn trace_ids(threads: u8, count: u16) -> Vec<String> => "TraceId::generate() // {count} calls per thread; threads: {threads}";
         /// Generates `count` span IDs on each of several threads.
         fn span_ids(threads: u8, count: u16) -> Vec<String> => "SpanId::generate() // {count} calls per thread; threads: {threads}";
+        /// Generates `count` IDs of each kind, and returns whether the first of a kind comes again.
+        fn first_ids_recur(count: u32) -> bool => "(TraceId::generate(), SpanId::generate()) // {count} times; whether a first ID comes again";
         /// Generates a trace ID and a span ID on each of two threads.
         fn race_ids(schedule: Schedule) -> Raced<IdPair> => "race(|| (TraceId::generate(), SpanId::generate()), || /* the same */)";
 
+        /// Gives this name to all later spans, in place of the names of their slots.
+        fn use_name(name: String) => "// From here on, each new span gets the name {name:?}.";
         /// Creates the root of a new trace with `Span::new`.
         fn new_span(slot: Slot) => { slot.assign(&format!("Span::new({:?}, TraceId::generate(), None)", slot.name_without_tracer())) };
         /// Creates a span with `info_span!`.
@@ -315,6 +330,13 @@ runner::protocol! {
         fn start(provider: u8, slot: Slot) => { slot.assign(&format!("provider{provider}.tracer(..).start(\"{slot}\")")) };
         /// Starts a span under the remote caller with these flags.
         fn receive(provider: u8, slot: Slot, flags: u8) => { render_receive(*provider, *slot, *flags) };
+        /// Starts a span under this context, and returns its name, trace and parent.
+        fn receive_context(context: Context) -> Origin => "provider0.tracer(..).start_with_context(\"child\", &{context:?})";
+        /// Starts and ends `count` spans of provider 0, one after the other.
+        fn start_and_end_many(count: u16) => "for _ in 0..{count} {{ provider0.tracer(..).start(\"s0\").end(); }}";
+        /// Enters a span with the guard of another slot, so that the span may be entered again or
+        /// end. Does nothing if the span has ended, or if the slot `guard` has a guard.
+        fn enter_with(slot: Slot, guard: Slot) => { slot.on_its_thread(&format!("let guard_{guard} = {slot}.enter();")) };
         /// Enters a span, unless the span has ended or its slot has a guard.
         fn enter(slot: Slot) => { slot.on_its_thread(&format!("let guard_{slot} = {slot}.enter();")) };
         /// Drops the guard of a slot.
@@ -330,6 +352,8 @@ runner::protocol! {
         fn add_event(slot: Slot, event: String) => "{slot}.add_event({event:?});";
         /// Sets the status of a span that has not ended.
         fn set_status(slot: Slot, status: Status) => { format!("{slot}.set_status({});", render_status(status)) };
+        /// Returns the name of a span.
+        fn name_of(slot: Slot) -> OfSpan<String> => "{slot}.name";
         /// Returns the attributes of a span.
         fn attributes(slot: Slot) -> OfSpan<Attributes> => "{slot}.attributes";
         /// Returns the names of the events of a span.
@@ -349,10 +373,10 @@ runner::protocol! {
             (span.start_time, span.events[1].timestamp, span.end_time, span.duration())";
         /// Builds a trace in which only the span number `orphan` has no parent. Returns the number
         /// of the trace's root.
-        fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => { render_root(*spans, *orphan) };
+        fn root(spans: u16, orphan: Option<u16>) -> Option<u16> => { render_root(*spans, *orphan) };
 
-        /// Starts to record the calls of two layers, which are installed once in each process.
-        fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1).init();";
+        /// Starts to record the calls of the [`LAYERS`] layers, which are installed once in each process.
+        fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1)/* .. */.with_layer(layer16).init();";
         /// Drops all spans, and returns the calls that a layer received.
         fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(/* all spans */); // the calls that layer{layer} has received, by span";
 
@@ -375,6 +399,12 @@ runner::protocol! {
         };
         /// Injects a context, and extracts it again.
         fn round_trip(context: Context) -> Option<Context> => { format!("{} propagator.extract(&headers)", render_inject(context)) };
+        /// Injects the remote caller with these flags and then any `context` into one carrier, and
+        /// extracts a context.
+        fn round_trip_after_caller(flags: u8, context: Option<Context>) -> Option<Context> => {
+            let second = context.as_ref().map(|context| render_inject(context) + " ").unwrap_or_default();
+            format!("{} propagator.inject(&caller, &mut headers); {second}propagator.extract(&headers)", render_caller(*flags))
+        };
         /// Returns the `traceparent` of the remote caller, whose flags may have unknown bits.
         fn inject_caller(flags: u8) -> Option<String> => {
             format!("{} propagator.inject(&caller, &mut headers); headers.get(\"traceparent\")", render_caller(*flags))

@@ -1,7 +1,7 @@
 //! Span contents as plain data, and traces as lists of spans.
 
 use ex19::{Span, SpanId, SpanStatus, Trace, TraceId};
-use ex19_protocol::{Attributes, CALLER_SPAN, CALLER_TRACE, KEYS, Origin, Status, Times};
+use ex19_protocol::{Attributes, CALLER_SPAN, CALLER_TRACE, Origin, Status, Times};
 use runner::sorting::sort;
 use std::time::{Duration, Instant};
 
@@ -12,8 +12,11 @@ fn root_span(name: &str) -> Span {
 
 /// Calls `Span::new`, and returns the fields that keep its arguments.
 pub(super) fn origin_of_new_span(name: &str, trace: String, parent: Option<String>) -> Origin {
-    let span = Span::new(name, TraceId(trace), parent.map(SpanId));
+    origin(&Span::new(name, TraceId(trace), parent.map(SpanId)))
+}
 
+/// Returns the name, the trace and the parent of `span`.
+pub(super) fn origin(span: &Span) -> Origin {
     // The fields are cloned, because nothing can be moved out of a span that implements `Drop`.
     Origin {
         name: span.name.clone(),
@@ -40,14 +43,11 @@ pub(super) fn status(span: &Span) -> Status {
     }
 }
 
-/// Returns the attributes that scripts set, sorted. The submission's own attributes are omitted.
+/// Returns the attributes of `span`, sorted.
 pub(super) fn attributes(span: &Span) -> Attributes {
     let mut attributes = Attributes::new();
     for (key, value) in &span.attributes {
-        let is_scripted = KEYS.contains(&key.as_str());
-        if is_scripted {
-            attributes.push((key.clone(), value.clone()));
-        }
+        attributes.push((key.clone(), value.clone()));
     }
 
     sort(&mut attributes);
@@ -90,7 +90,7 @@ pub(super) fn times() -> Times {
 
 /// Builds a trace of `spans` numbered spans, of which only `orphan` has no parent. Returns the
 /// number of the span that `root_span` finds.
-pub(super) fn root(spans: u8, orphan: Option<u8>) -> Option<u8> {
+pub(super) fn root(spans: u16, orphan: Option<u16>) -> Option<u16> {
     let mut trace = Trace::new();
     for number in 0..spans {
         let has_parent = Some(number) != orphan;

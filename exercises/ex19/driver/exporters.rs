@@ -29,7 +29,17 @@ impl SpanExporter for Recorder {
         }
 
         let mut received = self.inbox.0.lock().unwrap_or_else(PoisonError::into_inner);
-        received.extend(spans.iter().map(Snapshot::of));
-        Ok(())
+        if self.behaviour == Exporter::Working {
+            received.extend(spans.iter().map(Snapshot::of));
+            return Ok(());
+        }
+
+        // A design may offer a failed batch again.
+        for span in &spans {
+            if !received.iter().any(|earlier| earlier.span_id == span.span_id.0) {
+                received.push(Snapshot::of(span));
+            }
+        }
+        Err(ExportError("simulated failure".to_owned()))
     }
 }

@@ -78,9 +78,11 @@ pub(super) fn extract(traceparent: Option<String>, tracestate: Option<String>) -
     TraceContextPropagator::new().extract(&carrier).map(to_plain_context)
 }
 
-/// Injects `context` into an empty carrier, and extracts a context from that carrier.
-pub(super) fn round_trip(context: &SpanContext) -> Option<Context> {
+/// Injects `contexts` in turn into one carrier, and extracts a context from that carrier.
+pub(super) fn round_trip(contexts: &[SpanContext]) -> Option<Context> {
     let mut carrier = HashMap::new();
-    TraceContextPropagator::new().inject(context, &mut carrier);
+    for context in contexts {
+        TraceContextPropagator::new().inject(context, &mut carrier);
+    }
     TraceContextPropagator::new().extract(&carrier).map(to_plain_context)
 }

@@ -1,11 +1,9 @@
 //! Layers that record their calls.
 
 use ex19::{Layer, Span, TracingSubscriber};
-use ex19_protocol::LayerCall;
+use ex19_protocol::{LAYERS, LayerCall};
 use runner::sorting::sort_by_key;
 use std::sync::{Arc, Mutex, Once, PoisonError, Weak};
-
-const LAYERS: usize = 2;
 
 /// The logs of the running script. The layers stay installed after that script.
 static LOGS: Mutex<Vec<Weak<Log>>> = Mutex::new(Vec::new());
@@ -55,7 +53,7 @@ pub(super) fn install() -> Vec<Arc<Log>> {
     INSTALLED.call_once_force(|_| {
         let mut subscriber = TracingSubscriber::new();
         for layer in 0..LAYERS {
-            subscriber = subscriber.with_layer(CallLogger(layer));
+            subscriber = subscriber.with_layer(CallLogger(layer.into()));
         }
         subscriber.init();
     });

@@ -4,14 +4,14 @@ use super::contents;
 use ex19::Span;
 use ex19_protocol::{Attributes, CALLER_SPAN, CALLER_TRACE, Exported, Lineage, Slot, WITHOUT_TRACER};
 use runner::sorting::sort;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 /// The name, IDs and attributes of a span at some moment.
 #[derive(Clone)]
 pub struct Snapshot {
     pub(super) name: String,
     trace_id: String,
-    span_id: String,
+    pub(super) span_id: String,
     parent_id: Option<String>,
     attributes: Attributes,
 }
@@ -29,12 +29,13 @@ impl Snapshot {
 
     /// Describes this exported copy of the span `original`. A copy with a span ID that the script
     /// never saw has no original.
-    fn compare_with(&self, original: Option<&Self>) -> Exported {
+    fn compare_with(&self, original: Option<&Self>, ledger: &Ledger) -> Exported {
         let has_same_ids = |original: &Self| original.trace_id == self.trace_id && original.parent_id == self.parent_id;
         Exported {
             name: self.name.clone(),
             same_ids: original.is_some_and(has_same_ids),
-            same_attributes: original.is_some_and(|original| original.attributes == self.attributes),
+            same_attributes: original
+                .is_some_and(|original| ledger.scripted(&original.attributes) == ledger.scripted(&self.attributes)),
         }
     }
 }
@@ -58,9 +59,22 @@ enum State {
 #[derive(Default)]
 pub struct Ledger {
     entries: Vec<Entry>,
+    /// The attribute keys that the script has set. A submission may add other keys.
+    keys: HashSet<String>,
 }
 
 impl Ledger {
+    pub(super) fn record_key(&mut self, key: String) {
+        self.keys.insert(key);
+    }
+
+    /// Returns those of `attributes` whose keys the script has set.
+    pub(super) fn scripted(&self, attributes: &Attributes) -> Attributes {
+        let mut scripted = attributes.clone();
+        scripted.retain(|(key, _)| self.keys.contains(key));
+        scripted
+    }
+
     pub(super) fn record_creation(&mut self, slot: Slot, snapshot: Snapshot) {
         let state = State::Running;
         self.entries.push(Entry { slot, snapshot, state });
@@ -146,7 +160,7 @@ impl Ledger {
             if was_dropped || copy.name.starts_with(WITHOUT_TRACER) {
                 continue;
             }
-            exports.push(copy.compare_with(original.map(|entry| &entry.snapshot)));
+            exports.push(copy.compare_with(original.map(|entry| &entry.snapshot), self));
         }
 
         sort(&mut exports);

@@ -42,9 +42,10 @@ impl Spans {
         if held.has_ended { None } else { Some(&mut held.span) }
     }
 
-    /// Enters the span in `slot`, unless the span has ended or the slot has a guard.
-    pub(super) fn enter(&mut self, slot: Slot) {
-        if self.entered.contains(&slot) {
+    /// Enters the span in `slot`, and gives the guard to the slot `owner`. Does nothing if the span
+    /// has ended, or if `owner` has a guard.
+    pub(super) fn enter(&mut self, slot: Slot, owner: Slot) {
+        if self.entered.contains(&owner) {
             return;
         }
         let Some(span) = self.unended(slot) else {
@@ -52,8 +53,8 @@ impl Spans {
         };
 
         let guard = span.enter();
-        self.guards.push_front((slot, guard));
-        self.entered.push(slot);
+        self.guards.push_front((owner, guard));
+        self.entered.push(owner);
     }
 
     /// Drops the guard of `slot`, if there is such a guard.

@@ -78,7 +78,10 @@ pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<S
 
 /// R6: `from_span` returns the span's own IDs.
 pub fn from_span_returns_the_ids_of_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(64).forall(sampled_trees(), has_own_ids)
+    property
+        .cases(40)
+        .forall(sampled_trees(), has_own_ids)
+        .and_then(|| property.corners(|property| property.cases(16).forall(span_trees(), has_own_ids)))
 }
 
 /// Generates spans of sampled traces, and queries their contexts.
@@ -98,7 +101,7 @@ fn has_own_ids(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Checks that each context is sampled.
-fn is_sampled(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn is_sampled(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::inherited(OfSpan(Some(context))) = response {
             let violation = Violation::new(at, "trace_flags: /* sampled */", format!("{context:?}"));

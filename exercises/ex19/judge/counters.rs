@@ -1,8 +1,8 @@
 //! Checks of counters.
 
 use crate::judge::compare;
-use crate::judge::instruments::{HANDLES_ARE_DROPPED, add_to_a, count_of_a, instrument, one_kind_replaces_the_other};
-use ex19_protocol::{Script, Step, steps::*};
+use crate::judge::instruments::{HANDLES_ARE_DROPPED, count_of_a, instrument, one_kind_replaces_the_other};
+use ex19_protocol::{Script, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -19,14 +19,4 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
         .and_then(|| compare(property, one_kind_replaces_the_other(count_of_a())))
-        .and_then(|| compare(property, sum_has_too_few_bits()))
-}
-
-/// Returns a script whose sums fit in no `i32`, `u32` or `f64`, but in an `i64`.
-fn sum_has_too_few_bits() -> Vec<Step> {
-    let mut script = Vec::new();
-    for value in [1 << 31, 1 << 32, 1 << 53, 1, 1 << 62, 0] {
-        script.extend([add_to_a(value), count_of_a()]);
-    }
-    script
 }

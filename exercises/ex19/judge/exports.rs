@@ -1,8 +1,8 @@
 //! Checks of which spans reach which exporter.
 
+use crate::judge::compare;
 use crate::judge::generators::{FLAGS, main_slot};
 use crate::judge::histories::export_history;
-use crate::judge::{PAST_1024, compare};
 use ex19_protocol::Exporter::{self, Failing, Working};
 use ex19_protocol::{KEYS, Script, Slot, Status, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
@@ -32,15 +32,7 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
     let drops = [exported_after_drop(0), exported_after_drop(1)];
     let scripts = with_suffix(history_with(&[Working]), &drops);
 
-    let mut batch_is_lost = vec![provide(0, vec![Working])];
-    for _ in 0..PAST_1024 {
-        batch_is_lost.extend([start(0, SPAN), end(SPAN)]);
-    }
-    batch_is_lost.push(exported_after_drop(0));
-
-    compare(property, attribute_is_lost(&[Working]))
-        .and_then(|| property.cases(32).forall(scripts, matches_reference))
-        .and_then(|| property.burst(&batch_is_lost, matches_reference))
+    compare(property, attribute_is_lost(&[Working])).and_then(|| property.cases(32).forall(scripts, matches_reference))
 }
 
 /// R14: each exporter receives each ended span of its provider once, unchanged, even if another one

@@ -1,6 +1,7 @@
 //! Arguments of steps: slots, IDs, flags and texts.
 
 use ex19_protocol::{Slot, Status, Thread};
+use judge::generators::{Alphabet, texts};
 use proptest::{prelude::*, sample::select};
 
 /// The number of slots on a thread. There are few, so that steps often reuse a slot.
@@ -26,6 +27,15 @@ pub const fn first_slot(number: u16) -> Slot {
 /// Generates a slot on `thread`.
 pub fn slots_on(thread: Thread) -> impl Strategy<Value = Slot> + Clone {
     (0..SLOTS).prop_map(move |number| Slot { thread, number })
+}
+
+/// Returns the unusual texts, and the empty text.
+pub fn any_texts() -> Vec<String> {
+    const LONGEST_TEXT: usize = 1025;
+
+    let mut all = texts(Alphabet::Any, LONGEST_TEXT);
+    all.push(String::new());
+    all
 }
 
 pub fn one_of(texts: &[&str]) -> impl Strategy<Value = String> + use<> {

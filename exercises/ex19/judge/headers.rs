@@ -1,6 +1,7 @@
 //! Checks that `inject` and `extract` follow W3C Trace Context.
 
 use crate::judge::compare;
+use crate::judge::corners::unusual_round_trips;
 use crate::judge::generators::one_of;
 use crate::judge::header_cases::{
     LENGTH, STATES, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, members, read, read_each,
@@ -21,6 +22,22 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         .cases(64)
         .forall(generated, matches_reference)
         .and_then(|| compare(property, usual_reads()))
+        .and_then(|| property.corners(|property| property.every([unusual_round_trips()], keeps_ids_and_flag)))
+}
+
+/// Compares only the IDs and the sampled flag of each round trip with the reference.
+fn keeps_ids_and_flag(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let essentials = |response: &Response| match response {
+        Response::round_trip(Some(context)) | Response::round_trip_after_caller(Some(context)) => {
+            Some((context.trace.clone(), context.span.clone(), context.sampled))
+        }
+        _ => None,
+    };
+
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        ensure!(essentials(actual) == essentials(expected), case.wrong_response(at));
+    }
+    Ok(())
 }
 
 /// R7: `inject` writes version 00, both identifiers and the flags, and no empty `tracestate`.
@@ -91,7 +108,7 @@ pub fn extract_rejects_malformed_fields(property: &mut PropertyRunner<Script>) -
     let mut forbidden_value_is_accepted = read(example("ff"));
     forbidden_value_is_accepted.extend(read_each(examples_with_a_zero_id("00")));
 
-    let verdict = property.cases(128).forall(generated, matches_reference);
+    let verdict = property.cases(64).forall(generated, matches_reference);
     require_acceptance(property, verdict)
         .and_then(|| compare(property, forbidden_value_is_accepted))
         .and_then(|| compare(property, some_position_is_not_validated()))

@@ -1,6 +1,7 @@
 //! Checks of the format and the randomness of IDs. No message quotes an ID, because IDs differ from
 //! run to run.
 
+use crate::judge::MANY;
 use ex19_protocol::{Response, Script, steps::*};
 use judge::randomness::{SAMPLE, balanced_bits};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
@@ -10,9 +11,17 @@ use std::collections::BTreeSet;
 /// More IDs than a pool of 4,096 holds.
 const PAST_A_POOL: u16 = 4200;
 
+/// More IDs than a counter of 16 bits has.
+const LONG_RUN: u32 = 66_000;
+
+/// The most threads that take turns in one step.
+const MANY_THREADS: u8 = 65;
+
 const TRACE_DIGITS: usize = 32;
 const SPAN_DIGITS: usize = 16;
 const BITS_PER_DIGIT: usize = 4;
+
+type SampleCheck = fn(&Sample<'_>) -> Result<(), Violation>;
 
 /// The IDs that one step generated.
 struct Sample<'a> {
@@ -48,7 +57,7 @@ impl Sample<'_> {
 }
 
 /// Applies `check` to samples of trace IDs and of span IDs.
-fn check_samples(property: &mut PropertyRunner<Script>, check: fn(&Sample<'_>) -> Result<(), Violation>) -> Verdict {
+fn check_samples(property: &mut PropertyRunner<Script>, check: SampleCheck) -> Verdict {
     const THREADS: u8 = 4;
 
     let per_thread = SAMPLE / u16::from(THREADS);
@@ -58,17 +67,20 @@ fn check_samples(property: &mut PropertyRunner<Script>, check: fn(&Sample<'_>) -
         vec![span_ids(1, PAST_A_POOL)],
     ];
 
-    property.every(scripts, |case: &Case<'_, Script>| {
-        for (at, _, response) in case.steps() {
-            let (ids, digits) = match response {
-                Response::trace_ids(ids) => (ids, TRACE_DIGITS),
-                Response::span_ids(ids) => (ids, SPAN_DIGITS),
-                _ => continue,
-            };
-            check(&Sample { at, ids, digits })?;
-        }
-        Ok(())
-    })
+    property.every(scripts, |case| check_each_sample(case, check))
+}
+
+/// Applies `check` to the IDs of each step.
+fn check_each_sample(case: &Case<'_, Script>, check: SampleCheck) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let (ids, digits) = match response {
+            Response::trace_ids(ids) => (ids, TRACE_DIGITS),
+            Response::span_ids(ids) => (ids, SPAN_DIGITS),
+            _ => continue,
+        };
+        check(&Sample { at, ids, digits })?;
+    }
+    Ok(())
 }
 
 /// R1: `generate` returns 32 (trace) or 16 (span) lower-case hexadecimal digits, not all zero.
@@ -100,8 +112,35 @@ pub fn ids_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict
 /// R1: `generate` never repeats an ID, even across threads.
 pub fn ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Verdict {
     let race = vec![race_ids(Schedule::default())];
+    let counter_wraps = |count| vec![first_ids_recur(count)];
+
     check_samples(property, |sample| sample.check_distinct())
         .and_then(|| property.races(vec![race], threads_get_distinct_ids))
+        .and_then(|| many_threads_get_valid_ids(property, |sample| sample.check_distinct()))
+        .and_then(|| property.burst(MANY.into(), LONG_RUN, counter_wraps, no_id_recurs))
+}
+
+/// R1: `generate` returns valid and distinct IDs on many threads.
+pub fn ids_handle_many_threads(property: &mut PropertyRunner<Script>) -> Verdict {
+    many_threads_get_valid_ids(property, |sample| {
+        has_valid_format(sample)?;
+        sample.check_distinct()
+    })
+}
+
+/// Applies `check` to IDs that come from many threads.
+fn many_threads_get_valid_ids(property: &mut PropertyRunner<Script>, check: SampleCheck) -> Verdict {
+    let thread_number_wraps = |threads| vec![trace_ids(threads, 2), span_ids(threads, 2)];
+    property.sizes(MANY_THREADS, thread_number_wraps, |case| check_each_sample(case, check))
+}
+
+/// Checks that the first IDs of a long run do not come again.
+fn no_id_recurs(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let violation = Violation::new(at, "distinct IDs", "an ID is repeated");
+        ensure!(*response != Response::first_ids_recur(true), violation);
+    }
+    Ok(())
 }
 
 /// Checks that enough bits vary.

@@ -1,5 +1,6 @@
 //! Checks of the trace and the parent that a new span gets.
 
+use crate::judge::corners::{unusual_nesting_in_stack_order, unusual_parents_are_kept};
 use crate::judge::generators::{SAMPLED, UNSAMPLED, first_slot, flags, slots_on};
 use crate::judge::histories::{
     any_action, creation_without_a_current_span, history, in_stack_order, nested, with_queries,
@@ -45,13 +46,16 @@ pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>)
     let action = prop_oneof![4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
     let scripts = history(action, 8..30).prop_map(in_stack_order).prop_map(with_lineages);
 
-    property.cases(80).forall(scripts, |case: &Case<'_, Script>| {
-        if drops_in_stack_order(case) {
-            matches_reference(case)
-        } else {
-            Ok(())
-        }
-    })
+    property
+        .cases(56)
+        .forall(scripts, |case: &Case<'_, Script>| {
+            if drops_in_stack_order(case) {
+                matches_reference(case)
+            } else {
+                Ok(())
+            }
+        })
+        .and_then(|| unusual_nesting_in_stack_order(property))
 }
 
 /// Returns whether each thread drops only its innermost guard. Shrinking can break this order.
@@ -88,7 +92,10 @@ fn replace_guard() -> impl Strategy<Value = Vec<Step>> {
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(creation_without_a_current_span(), 1..12).prop_map(with_lineages);
 
-    property.cases(64).forall(scripts, matches_reference)
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| unusual_parents_are_kept(property))
 }
 
 /// Generates scripts that open two root spans, enter the first, and create spans with `creation`.

@@ -1,4 +1,4 @@
-//! Checks of `percentile`, which may follow any usual definition. All scripts use one histogram.
+//! Checks of `percentile`, which may follow any usual definition.
 
 use crate::judge::ends_with;
 use crate::judge::histogram_steps::{percentile_of_a, record_in_a, values_of_a};
@@ -6,6 +6,7 @@ use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 /// The rounding error that interpolation may have, relative to the largest magnitude of a value.
@@ -39,15 +40,38 @@ pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Sc
 }
 
 /// Checks each percentile against the values that were recorded before it.
-fn is_near_its_rank(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut recorded = Vec::new();
+pub fn is_near_its_rank(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut histograms = BTreeMap::<(u8, &str), Vec<f64>>::new();
 
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::record { value, .. }, _) => recorded.push(*value),
-            (Step::percentile { percent, .. }, Response::percentile(actual)) => {
+            (
+                Step::record {
+                    meter,
+                    histogram,
+                    value,
+                },
+                _,
+            ) => {
+                histograms.entry((*meter, histogram)).or_default().push(*value);
+            }
+            (Step::record_many { count }, _) => {
+                histograms
+                    .entry((0, "a"))
+                    .or_default()
+                    .extend((1..=*count).map(f64::from));
+            }
+            (
+                Step::percentile {
+                    meter,
+                    histogram,
+                    percent,
+                },
+                Response::percentile(actual),
+            ) => {
+                let recorded = histograms.entry((*meter, histogram)).or_default();
                 recorded.sort_by(f64::total_cmp);
-                check_percentile(at, &recorded, *percent, *actual)?;
+                check_percentile(at, recorded, *percent, *actual)?;
             }
             _ => {}
         }

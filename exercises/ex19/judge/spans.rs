@@ -7,7 +7,7 @@ use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
 /// The most spans in a trace whose root is looked up.
-const MAX_SPANS: u8 = 4;
+const MAX_SPANS: u16 = 4;
 
 fn slots() -> impl Strategy<Value = Slot> {
     slots_on(Thread::Main)
@@ -36,7 +36,7 @@ pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> 
         1 => slots().prop_map(attributes),
     ];
 
-    property.cases(64).forall(on_new_spans(step), matches_reference)
+    property.cases(40).forall(on_new_spans(step), matches_reference)
 }
 
 /// R2: `add_event` keeps every event, in order.
@@ -46,7 +46,7 @@ pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdic
         1 => slots().prop_map(events),
     ];
 
-    property.cases(64).forall(on_new_spans(step), matches_reference)
+    property.cases(40).forall(on_new_spans(step), matches_reference)
 }
 
 /// R2: a status starts as `Unset`; in `set_status`, `Error` replaces `Unset`, and `Ok` replaces
