@@ -2,6 +2,8 @@
 
 mod merges;
 
+use std::mem;
+
 use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
 use ex28::{CRDTCounter, fail_point};
 use ex28_protocol::{Law, Merge, Slot, Testing};
@@ -15,6 +17,8 @@ pub struct Driver {
     registry: Option<FailPointRegistry>,
     handles: VecMap<Slot, Option<FailPoint>>,
     database: Option<DatabaseService>,
+    other_registry: Option<FailPointRegistry>,
+    other_database: Option<DatabaseService>,
 }
 
 /// Returns 7, unless the fail point returns an error first.
@@ -88,6 +92,11 @@ impl Testing for Driver {
         merges::states_drawn(cases)
     }
 
+    fn swap_instances(&mut self) {
+        mem::swap(&mut self.registry, &mut self.other_registry);
+        mem::swap(&mut self.database, &mut self.other_database);
+    }
+
     fn cfg(&mut self, name: String, enabled: bool) {
         FailPointRegistry::cfg(self.registry(), &name, enabled);
     }
@@ -109,6 +118,14 @@ impl Testing for Driver {
 
     fn macro_with_return(&mut self, name: String) -> Option<u32> {
         guarded(self.registry(), &name).ok()
+    }
+
+    #[allow(unreachable_patterns, reason = "a submission may add variants")]
+    fn triggered_name(&mut self, name: String) -> Option<String> {
+        match guarded(self.registry(), &name).err()? {
+            FailPointError::Triggered(name) => Some(name),
+            _ => None,
+        }
     }
 
     fn macro_with_action(&mut self, name: String) -> u32 {

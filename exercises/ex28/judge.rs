@@ -3,15 +3,20 @@
 //! Each fixed script is named after the mistake that it catches. `notes.md` lists the designs that
 //! must pass.
 
+mod corners;
 mod counters;
 mod databases;
 mod fail_points;
 mod laws;
 
 use ex28_protocol::Script;
+use judge::{Case, Violation};
 use proptest::{prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
+
+/// A property of the responses to a script.
+type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
 /// Generates one of `texts`.
 fn one_of(texts: &'static [&'static str]) -> impl Strategy<Value = String> {

@@ -130,6 +130,9 @@ runner::protocol! {
         /// Counts the states that `broken_laws` draws for a correct merge.
         fn states_drawn(cases: u32) -> u32 => "broken_laws(states, {cases}); // the number of states drawn";
 
+        /// Sets the registry and the database aside, and brings back those that were set aside before.
+        /// The first time, these are new.
+        fn swap_instances() => "// From here on, the calls go to the other registry and the other database.";
         /// Enables or disables a point.
         fn cfg(name: String, enabled: bool) => "registry.cfg({name:?}, {enabled});";
         /// Returns whether a point is enabled, or `None` if the point is unknown.
@@ -140,6 +143,9 @@ runner::protocol! {
         fn handle_is_enabled(handle: Slot) -> Option<bool> => "h{handle}.map(|point| point.is_enabled())";
         /// Calls a function that has this fail point and otherwise returns 7.
         fn macro_with_return(name: String) -> Option<u32> => "(|| {{ fail_point!(registry, {name:?}); Ok(7) }})().ok()";
+        /// Returns the name in the error of a function that has this fail point.
+        fn triggered_name(name: String) -> Option<String> =>
+            "(|| {{ fail_point!(registry, {name:?}); Ok(7) }})().err() // the name in `Triggered`";
         /// Counts the runs of a fail point's action.
         fn macro_with_action(name: String) -> u32 =>
             "{{ let mut runs = 0; fail_point!(registry, {name:?}, runs += 1); runs }}";
