@@ -5,12 +5,15 @@ mod failpoints;
 mod faults;
 mod invariants;
 mod network;
+mod rare_outcomes;
 mod scenarios;
 mod symptoms;
 
-use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
+use ex10::{
+    ChaosConfig, ChaosRunner, ChaosScenario, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode,
+};
 use ex10_protocol::{
-    Action, AffectedPair, BlockedLink, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan,
+    Action, AffectedPair, BlockedLink, Chance, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan,
     Reading, Report, Sent, Symptom,
 };
 use runner::aio::{Flavor, Runtime};
@@ -45,6 +48,8 @@ pub struct Driver {
     calls: Arc<AtomicU64>,
     /// The end of the latest partition, if its lifetime was given in milliseconds.
     partition_end: Option<Instant>,
+    /// The names that the script has given to the nodes from 0 on.
+    node_names: Vec<String>,
 }
 
 impl Default for Driver {
@@ -60,6 +65,7 @@ impl Default for Driver {
             runner: OnceCell::new(),
             calls: Arc::default(),
             partition_end: None,
+            node_names: Vec::new(),
         }
     }
 }
@@ -95,6 +101,12 @@ impl Driver {
             real_time::report_stall();
         }
         is_in_time
+    }
+
+    /// Returns the name that the script has given to `node`, or else its usual name.
+    fn name(&self, node: Node) -> String {
+        let given = self.node_names.get(usize::from(node)).cloned();
+        given.unwrap_or_else(|| network::name(node))
     }
 
     fn registry(&self) -> &Arc<FailpointRegistry> {
@@ -165,7 +177,12 @@ async fn call_network(network: &NetworkSimulator, op: Op) -> bool {
     match op {
         Op::Check | Op::Disable => {}
         Op::Separate(node) => {
-            let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
+            let partition = network::partition(
+                vec![network::name(0)],
+                vec![network::name(node)],
+                Kind::Bidirectional,
+                Lifetime::Forever,
+            );
             network.partition(partition).await;
         }
         Op::HealExpired => heal_expired(network).await,
@@ -233,6 +250,10 @@ impl Chaos for Driver {
         failpoints::count_errors(self, &name, times)
     }
 
+    fn condition_has_both_outcomes(&mut self, rate: f64) -> bool {
+        rare_outcomes::of_condition(self, rate)
+    }
+
     fn hit_count(&mut self, name: String) -> u64 {
         self.runtime.block_on(self.registry().hit_count(&name))
     }
@@ -251,6 +272,26 @@ impl Chaos for Driver {
         self.runner = OnceCell::new();
     }
 
+    fn name_nodes(&mut self, names: Vec<String>) {
+        self.node_names = names;
+    }
+
+    fn use_another_network(&mut self, seed: u64) {
+        const LOSS_PERCENT: u8 = 50;
+
+        let other = network::create(seed, LOSS_PERCENT, 0, 0);
+        let _ = self.runtime.block_on(other.send(&self.name(0), &self.name(1), 0_u16));
+    }
+
+    fn network_has_both_outcomes(&mut self, chance: Chance, rate: f64) -> bool {
+        rare_outcomes::of_network(self, chance, rate)
+    }
+
+    fn can_communicate(&mut self, from: Node, to: Node) -> bool {
+        self.runtime
+            .block_on(self.network().can_communicate(&self.name(from), &self.name(to)))
+    }
+
     fn partition(&mut self, a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) {
         // Partitions here can be one-way and overlap, which `trace::partition` cannot show.
         let names = |group: &[Node]| Vec::from_iter(group.iter().copied().map(network::name)).join(", ");
@@ -265,6 +306,7 @@ impl Chaos for Driver {
             _ => None,
         };
 
+        let [a, b] = [a, b].map(|group| group.into_iter().map(|node| self.name(node)).collect());
         let partition = network::partition(a, b, kind, life);
         self.runtime.block_on(self.network().partition(partition));
     }
@@ -305,6 +347,14 @@ impl Chaos for Driver {
         })
     }
 
+    fn advance_repeatedly(&mut self, time: Duration, times: u32) -> Reading {
+        clock::measure(self, time * times, || {
+            for _ in 0..times {
+                self.runtime.block_on(self.clock().advance(time));
+            }
+        })
+    }
+
     fn sleep(&mut self, time: u32) -> bool {
         clock::sleep(self, millis(time))
     }
@@ -328,7 +378,7 @@ impl Chaos for Driver {
     fn set_skew(&mut self, node: Node, millis: i64) {
         trace::local(format_args!("n{node}"), format_args!("set_clock_skew({millis})"));
         self.runtime
-            .block_on(self.clock().set_clock_skew(&network::name(node), millis));
+            .block_on(self.clock().set_clock_skew(&self.name(node), millis));
     }
 
     fn run_built(&mut self, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
@@ -355,6 +405,12 @@ impl Chaos for Driver {
         clock::measure(self, millis(time), || scenarios::wait(self, millis(time)))
     }
 
+    fn wait_repeatedly(&mut self, time: Duration, times: u32) -> Reading {
+        clock::measure(self, time * times, || {
+            let _ = scenarios::run(self, vec![Plan::Loop(times, vec![Plan::Wait(time)])]);
+        })
+    }
+
     fn wait_in_real_time(&mut self, time: u32) -> bool {
         let config = ChaosConfig {
             mode: SimulationMode::RealTime,
@@ -372,6 +428,16 @@ impl Chaos for Driver {
 
     fn run(&mut self, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {
         scenarios::run(self, plan)
+    }
+
+    fn run_named(&mut self, name: String) -> Result<String, ErrorVariant> {
+        let steps = Vec::new();
+        let report = scenarios::run_scenario(self, ChaosScenario { name, steps })?;
+        Ok(report.name)
+    }
+
+    fn run_until_injected(&mut self, rate: f64) -> bool {
+        rare_outcomes::of_injection(self, rate)
     }
 
     fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Result<Report, ErrorVariant> {

@@ -14,16 +14,20 @@ mod comparison;
 mod conditions;
 mod determinism;
 mod events;
+mod failpoint_corners;
 mod failpoint_limits;
 mod failpoints;
+mod fault_corners;
 mod faults;
 mod generators;
 mod latency;
 mod losses;
 mod model;
+mod network_corners;
 mod network_safety;
 mod partitions;
 mod plans;
+mod scenario_corners;
 mod scenarios;
 mod statistics;
 mod violations;
@@ -47,3 +51,14 @@ const HALF: u8 = 50;
 
 /// The latency of a rule whose size does not matter.
 const DELAY_MICROS: u32 = 1500;
+
+/// The largest size at which a naive solution is quick.
+const MANY: u16 = 1025;
+/// The largest size for a script that takes quadratic time in a naive design.
+const FEW: u16 = 257;
+/// The deepest nesting of actions or of steps.
+const DEEPEST: u16 = 33;
+
+/// Probabilities that rounding makes 0 or 1. A correct submission misses the rarer outcome in
+/// [`ex10_protocol::MOST_DRAWS`] draws with a probability below 1e-12.
+const EXTREME_RATES: [f64; 2] = [0.0009, 0.9991];

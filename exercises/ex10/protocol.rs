@@ -3,6 +3,7 @@
 //! Probabilities are in percent. The clock has scale 1, and may start at any time.
 
 use std::fmt;
+use std::time::Duration;
 
 use runner::errors::ErrorVariant;
 use runner::schedule::{Raced, Schedule};
@@ -151,7 +152,7 @@ pub enum Fault {
     /// `NetworkDrop`, in percent.
     NetworkDrop(u8),
     /// `ClockSkew`, in hours.
-    ClockSkew(u8),
+    ClockSkew(i8),
     /// `ProcessCrash`.
     ProcessCrash,
     /// `ProcessPause`.
@@ -182,6 +183,8 @@ pub enum Target {
     FirstOfPair(Pair),
     /// `Nodes`, with both nodes of a pair.
     BothOfPair(Pair),
+    /// `Nodes`, with this many nodes that are in no pair, and then both nodes of pair 0.
+    OthersAndFirstPair(u16),
     /// `Random`, with a count of 1.
     Random,
 }
@@ -193,7 +196,7 @@ pub enum Symptom {
     LostMessages,
     /// `get_latency` is long on some such link.
     LongLatency,
-    /// The clock of the pair's first node is ahead.
+    /// The clock of the pair's first node is off by over half an hour.
     SkewedClock,
     /// The failpoint `fault<pair>` gives an error.
     FailpointError,
@@ -209,7 +212,7 @@ pub struct Injection {
     /// The fault's target.
     pub target: Target,
     /// The fault's duration, if it has one.
-    pub minutes: Option<u32>,
+    pub duration: Option<Duration>,
     /// The probability of the injection.
     pub percent: u8,
 }
@@ -217,8 +220,8 @@ pub struct Injection {
 /// A step of a scenario.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Plan {
-    /// `Wait`, in minutes.
-    Wait(u32),
+    /// `Wait`.
+    Wait(Duration),
     /// `InjectFault`.
     InjectFault(Injection),
     /// `RemoveFault`.
@@ -281,6 +284,8 @@ pub struct Report {
     pub name: String,
     /// The events.
     pub events: Vec<Event>,
+    /// Whether the timestamps of the events never decrease.
+    pub is_in_order: bool,
     /// The names of the violated invariants.
     pub violations: Vec<String>,
     /// Whether the run was a success.
@@ -288,6 +293,22 @@ pub struct Report {
     /// The seed.
     pub seed: u64,
 }
+
+/// A rate or a probability of the network.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Chance {
+    /// `base_drop_rate`.
+    BaseDropRate,
+    /// The `drop_rate` of a rule.
+    DropRate,
+    /// The `corrupt_rate` of a rule.
+    CorruptRate,
+    /// The `probability` of a latency rule.
+    LatencyProbability,
+}
+
+/// The most draws in which a step looks for a rare outcome.
+pub const MOST_DRAWS: u32 = 32_000;
 
 /// A call that runs on a thread of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -351,6 +372,9 @@ runner::protocol! {
         /// Hits a failpoint repeatedly and counts the errors.
         fn count_errors(name: String, times: u16) -> u32
             => "registry.maybe_fail({name:?}).await // number of errors in {times} calls";
+        /// Hits a new failpoint with this probability. Returns whether hits both fail and pass.
+        fn condition_has_both_outcomes(rate: f64) -> bool
+            => "registry.maybe_fail(..).await // with `WithProbability({rate:?})`: both outcomes in {MOST_DRAWS} calls?";
         /// Returns the hit count.
         fn hit_count(name: String) -> u64 => "registry.hit_count({name:?}).await";
         /// Sets all hits to zero.
@@ -361,6 +385,15 @@ runner::protocol! {
         /// Replaces the network, the clock and the runner. `latency` and `jitter` are in microseconds.
         fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32)
             => { text::new_network(*seed, *loss, *latency, *jitter) };
+        /// Gives these names to the nodes from 0 on, in direct calls to the network and the clock.
+        fn name_nodes(names: Vec<String>) => { text::node_names(names) };
+        /// Creates another network with this seed, and sends a message on it.
+        fn use_another_network(seed: u64)
+            => "NetworkSimulator::new(.., Some({seed})).send(n0, n1, message).await; // another network";
+        /// Draws on a new network with one `chance`. Returns whether both outcomes occur.
+        fn network_has_both_outcomes(chance: Chance, rate: f64) -> bool => { text::rare_outcome(*chance, *rate) };
+        /// Returns whether a link is open.
+        fn can_communicate(from: Node, to: Node) -> bool => "network.can_communicate(n{from}, n{to}).await";
         /// Adds a partition.
         fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => {
             let [a, b] = [a, b].map(|group| text::nodes(group));
@@ -392,6 +425,10 @@ runner::protocol! {
         /// Advances the clock, and compares the change of `now` with `millis`.
         fn advance(millis: u32) -> Reading => "let before = clock.now().await; clock.advance({millis}ms).await; \
                 (clock.now().await - before).cmp({millis}ms)";
+        /// Advances the clock `times` times, and compares the change of `now` with the sum.
+        fn advance_repeatedly(time: Duration, times: u32) -> Reading
+            => "let before = clock.now().await; for _ in 0..{times} {{ clock.advance({time:?}).await; }} \
+                (clock.now().await - before).cmp({times} * {time:?})";
         /// Sleeps on the clock. Returns whether that much simulated or real time has passed.
         fn sleep(millis: u32) -> bool => "clock.sleep({millis}ms).await // has that time passed?";
         /// Returns the whole hours on the clock since the first such step.
@@ -410,6 +447,10 @@ runner::protocol! {
         fn wait_simulated(millis: u32) -> Reading
             => "let before = clock.now().await; runner.run(steps: [Wait({millis}ms)]).await; \
                 (clock.now().await - before).cmp({millis}ms)";
+        /// Runs a loop of simulated waits, and compares the change of `now` with their sum.
+        fn wait_repeatedly(time: Duration, times: u32) -> Reading
+            => "let before = clock.now().await; runner.run(steps: [Loop {{ count: {times}, steps: [Wait({time:?})] }}]).await; \
+                (clock.now().await - before).cmp({times} * {time:?})";
         /// Runs a wait in `RealTime` mode. Returns whether the run took that long.
         fn wait_in_real_time(millis: u32) -> bool
             => "let runner = ChaosRunner::new(ChaosConfig {{ mode: RealTime, .. }}, ..); \
@@ -427,6 +468,12 @@ runner::protocol! {
         fn check_all() -> bool => "runner.check_all_invariants().await.is_ok()";
         /// Runs a scenario.
         fn run(plan: Vec<Plan>) -> Result<Report, ErrorVariant> => { text::run(plan) };
+        /// Runs a scenario without steps, and returns the name in its report.
+        fn run_named(name: String) -> Result<String, ErrorVariant>
+            => "runner.run(ChaosScenario {{ name: {name:?}, .. }}).await.map(|report| report.scenario_name)";
+        /// Runs faults with this probability on new runners. Returns whether some fault is injected.
+        fn run_until_injected(rate: f64) -> bool
+            => "runner.run(steps: [InjectFault(.., probability: {rate:?}), ..]).await // any injection in {MOST_DRAWS} attempts?";
         /// Runs a scenario on a new runner with this seed.
         fn run_seeded(seed: u64, plan: Vec<Plan>) -> Result<Report, ErrorVariant>
             => { format!("let runner = ChaosRunner::new(ChaosConfig {{ seed: Some({seed}), .. }}, ..); {}", text::run(plan)) };

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use ex10_protocol::{Node, Reading};
 use tokio::time::timeout;
 
-use super::{Driver, network};
+use super::Driver;
 
 /// The rounding error that a reading may have, in seconds.
 const SLACK: f64 = 0.005;
@@ -52,8 +52,6 @@ pub(super) fn sleep(driver: &Driver, time: Duration) -> bool {
 pub(super) fn compare_skew(driver: &Driver, node: Node, skew_ms: i64) -> Reading {
     let start = Instant::now();
     let expected = seconds_now(driver) + skew_ms as f64 / 1000.0;
-    let actual = driver
-        .runtime
-        .block_on(driver.clock().now_for_node(&network::name(node)));
+    let actual = driver.runtime.block_on(driver.clock().now_for_node(&driver.name(node)));
     compare(actual.as_secs_f64(), expected, start)
 }

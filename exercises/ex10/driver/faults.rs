@@ -3,7 +3,6 @@
 use super::{HOUR, network, probability};
 use ex10::{ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig};
 use ex10_protocol::{Fault, Injection, Pair, Plan, Target};
-use std::time::Duration;
 
 /// The size of a `MemoryPressure`, which has no effect of its own.
 const PRESSURE_BYTES: u32 = 1 << 20;
@@ -25,10 +24,6 @@ pub(super) fn name(id: u32) -> String {
     format!("fault{id}")
 }
 
-pub(super) fn minutes(count: u32) -> Duration {
-    Duration::from_secs(60) * count
-}
-
 pub(super) fn nodes_of(pair: Pair) -> [String; 2] {
     [2 * pair + 1, 2 * pair + 2].map(network::name)
 }
@@ -37,6 +32,11 @@ fn target(target: Target) -> FaultTarget {
     match target {
         Target::FirstOfPair(pair) => FaultTarget::Node(nodes_of(pair)[0].clone()),
         Target::BothOfPair(pair) => FaultTarget::Nodes(nodes_of(pair).to_vec()),
+        Target::OthersAndFirstPair(others) => {
+            let mut nodes: Vec<String> = (0..others).map(|number| format!("other{number}")).collect();
+            nodes.extend(nodes_of(0).into_iter().rev());
+            FaultTarget::Nodes(nodes)
+        }
         Target::Random => FaultTarget::Random { count: 1 },
     }
 }
@@ -46,7 +46,7 @@ pub(super) fn spec(injection: Injection) -> FaultSpec {
         id: name(injection.id),
         fault_type: fault_type(&injection.fault),
         target: target(injection.target),
-        duration: injection.minutes.map(minutes),
+        duration: injection.duration,
         probability: probability(injection.percent),
     }
 }
@@ -58,7 +58,7 @@ pub(super) fn steps(plan: Vec<Plan>) -> Vec<ChaosStep> {
 /// Converts one step of a plan, with the steps nested in it, to the submission's type.
 fn step(plan: Plan) -> ChaosStep {
     match plan {
-        Plan::Wait(time) => ChaosStep::Wait(minutes(time)),
+        Plan::Wait(time) => ChaosStep::Wait(time),
         Plan::InjectFault(injection) => ChaosStep::InjectFault(spec(injection)),
         Plan::RemoveFault(id) => ChaosStep::RemoveFault(name(id)),
         Plan::CheckInvariant(name) => ChaosStep::CheckInvariant(name),

@@ -41,7 +41,7 @@ pub(super) fn partition_type(kind: Kind) -> PartitionType {
 }
 
 /// Returns a partition between two groups. It starts now, unless it is to have expired already.
-pub(super) fn partition(group_a: Vec<Node>, group_b: Vec<Node>, kind: Kind, life: Lifetime) -> NetworkPartition {
+pub(super) fn partition(group_a: Vec<String>, group_b: Vec<String>, kind: Kind, life: Lifetime) -> NetworkPartition {
     const EXPIRED_DURATION: Duration = Duration::from_millis(40);
     const EXPIRED_AGE: Duration = Duration::from_millis(50);
 
@@ -59,8 +59,8 @@ pub(super) fn partition(group_a: Vec<Node>, group_b: Vec<Node>, kind: Kind, life
     };
 
     NetworkPartition {
-        group_a: group_a.into_iter().map(name).collect(),
-        group_b: group_b.into_iter().map(name).collect(),
+        group_a: group_a.into_iter().collect(),
+        group_b: group_b.into_iter().collect(),
         partition_type: partition_type(kind),
         duration,
         created_at,
@@ -73,7 +73,12 @@ pub(super) fn blocked_links(driver: &Driver) -> Vec<BlockedLink> {
         let mut blocked = Vec::new();
         for from in 0..NODES {
             for to in 0..NODES {
-                if from == to || driver.network().can_communicate(&name(from), &name(to)).await {
+                if from == to
+                    || driver
+                        .network()
+                        .can_communicate(&driver.name(from), &driver.name(to))
+                        .await
+                {
                     continue;
                 }
                 blocked.push(BlockedLink(from, to));
@@ -103,8 +108,8 @@ pub(super) fn latency(delay: Delay) -> LatencyConfig {
 
 pub(super) fn add_latency(driver: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
     let rule = LatencyRule {
-        from: from.map(name),
-        to: to.map(name),
+        from: from.map(|node| driver.name(node)),
+        to: to.map(|node| driver.name(node)),
         latency: latency(delay),
         probability: probability(percent),
     };
@@ -113,8 +118,8 @@ pub(super) fn add_latency(driver: &Driver, from: Option<Node>, to: Option<Node>,
 
 pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
     let rule = DropRule {
-        from: from.map(name),
-        to: to.map(name),
+        from: from.map(|node| driver.name(node)),
+        to: to.map(|node| driver.name(node)),
         drop_rate: probability(dropped),
         corrupt_rate: probability(corrupted),
     };
@@ -123,8 +128,8 @@ pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node
 
 /// Draws `times` latencies of a link, in whole microseconds.
 pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {
-    let from = name(from);
-    let to = name(to);
+    let from = driver.name(from);
+    let to = driver.name(to);
 
     driver.runtime.block_on(async {
         let mut latencies = Vec::new();
@@ -138,8 +143,8 @@ pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Ve
 
 /// Sends `times` numbered messages over a link, and returns the result of each.
 pub(super) fn send(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
-    let sender = name(from);
-    let receiver = name(to);
+    let sender = driver.name(from);
+    let receiver = driver.name(to);
 
     let mut results = Vec::new();
     driver.runtime.block_on(async {

@@ -43,13 +43,14 @@ pub(super) fn run_built(driver: &Driver, plan: Vec<Plan>) -> Result<Report, Erro
     run_scenario(driver, builder.build())
 }
 
-fn run_scenario(driver: &Driver, scenario: ChaosScenario) -> Result<Report, ErrorVariant> {
+pub(super) fn run_scenario(driver: &Driver, scenario: ChaosScenario) -> Result<Report, ErrorVariant> {
     let result = driver.runtime.block_on(driver.runner().run(scenario));
     let report = result.map_err(|error| AnyError(&error).variant())?;
 
     Ok(Report {
         name: report.scenario_name,
         events: report.events.iter().map(convert_event).collect(),
+        is_in_order: report.events.is_sorted_by_key(|event| event.timestamp),
         violations: report
             .invariant_violations
             .into_iter()
@@ -69,7 +70,7 @@ pub(super) fn event_log(driver: &Driver) -> Vec<Event> {
 fn add_steps(mut builder: ScenarioBuilder, plan: Vec<Plan>) -> ScenarioBuilder {
     for step in plan {
         builder = match step {
-            Plan::Wait(time) => builder.wait(faults::minutes(time)),
+            Plan::Wait(time) => builder.wait(time),
             Plan::InjectFault(injection) => builder.inject(faults::spec(injection)),
             Plan::RemoveFault(id) => builder.remove_fault(faults::name(id)),
             Plan::CheckInvariant(name) => builder.check_invariant(name),

@@ -49,7 +49,7 @@ impl Watcher {
                     is_affected |= self.is_slow(from, to).await;
                 }
             }
-            Symptom::SkewedClock => is_affected = self.is_ahead(pair).await,
+            Symptom::SkewedClock => is_affected = self.is_skewed(pair).await,
             Symptom::FailpointError => {
                 is_affected = self.registry.maybe_fail(&faults::name(pair.into())).await.is_err();
             }
@@ -61,9 +61,9 @@ impl Watcher {
         self.network.get_latency(&from, &to).await > HOUR / 2
     }
 
-    async fn is_ahead(&self, pair: Pair) -> bool {
+    async fn is_skewed(&self, pair: Pair) -> bool {
         let node_time = self.clock.now_for_node(&faults::nodes_of(pair)[0]).await;
-        node_time > self.clock.now().await + HOUR / 2
+        node_time.abs_diff(self.clock.now().await) > HOUR / 2
     }
 
     fn affected_pairs(&self, runtime: &Runtime) -> Vec<AffectedPair> {

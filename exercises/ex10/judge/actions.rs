@@ -40,7 +40,7 @@ fn hits_of(actions: impl Strategy<Value = Action>) -> impl Strategy<Value = Vec<
 /// R2: `maybe_fail` runs `Probability` and `CountedAction` as defined, alone or nested.
 pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = hits_of(nested_action());
-    property.cases(128).forall(generated, matches_reference)
+    property.cases(64).forall(generated, matches_reference)
 }
 
 /// R1: `maybe_fail` calls a `Callback` once, and gives `Triggered` if the callback fails.

@@ -9,7 +9,7 @@ use crate::judge::Case;
 /// The time by which tokio's timers may round a sleep.
 const TIMER_SLACK_MS: u64 = 5;
 
-type Predicate = fn(&Case<'_>) -> Result<(), Violation>;
+pub type Predicate = fn(&Case<'_>) -> Result<(), Violation>;
 
 /// Checks each script without shrinking, which could make its results unspecified.
 pub fn check_each(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], predicate: Predicate) -> Verdict {
@@ -53,6 +53,19 @@ pub fn same_arrivals(case: &Case<'_>) -> Result<(), Violation> {
         let arrivals = results.iter().filter(|sent| **sent == Sent::Arrived).count();
         format!("{arrivals} of {} messages arrive", results.len())
     })
+}
+
+/// Requires that each search for a rare outcome succeeds.
+pub fn finds_rare_outcomes(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::condition_has_both_outcomes(is_found)
+        | Response::network_has_both_outcomes(is_found)
+        | Response::run_until_injected(is_found) = response
+        {
+            ensure!(*is_found, Violation::wrong_value(at, true, is_found));
+        }
+    }
+    Ok(())
 }
 
 /// Returns whether `whole` has the items of `part` in order, possibly among other items.

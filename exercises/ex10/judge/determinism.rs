@@ -10,7 +10,7 @@ use crate::judge::calls::lossy_network;
 use crate::judge::comparison::check_each;
 use crate::judge::generators::{RULE_NODES, TWO_WAY, effective_partition, endpoint};
 use crate::judge::plans::{check_invariant, injections, loss, run_plan};
-use crate::judge::{CERTAIN, Case, DELAY_MICROS, HALF, SEED, SEEDS};
+use crate::judge::{CERTAIN, Case, DELAY_MICROS, FEW, HALF, SEED, SEEDS};
 
 /// So many draws at one half that two sequences never agree by chance.
 const COIN_FLIPS: u16 = 40;
@@ -35,7 +35,11 @@ fn second_network_repeats_the_first(case: &Case<'_>) -> Result<(), Violation> {
     };
 
     let first_calls = case.steps().take(second_start).skip(first_start);
-    let second_calls = case.steps().skip(second_start);
+    let is_on_this_network = |step: &Step| !matches!(step, Step::use_another_network { .. });
+    let second_calls = case
+        .steps()
+        .skip(second_start)
+        .filter(|(_, step, _)| is_on_this_network(step));
     for ((_, first_step, first), (at, second_step, second)) in first_calls.zip(second_calls) {
         if first_step != second_step {
             break;
@@ -120,7 +124,8 @@ pub fn same_seed_gives_same_network_behaviour(property: &mut PropertyRunner<Scri
     let generated = draws_between_changes().prop_map(twice);
 
     let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
-        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first));
+        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first))
+        .and_then(|| unusual_draws_are_seeded(property));
 
     let loses_a_message = |response: &Response| match response {
         Response::send(results) => results.iter().any(|sent| *sent != Sent::Arrived),
@@ -129,6 +134,25 @@ pub fn same_seed_gives_same_network_behaviour(property: &mut PropertyRunner<Scri
     let lossy_sends = [noisy_network(SEED), send(0, 1, MESSAGES)];
     let progress = Progress::new(&lossy_sends, "no message is ever lost", loses_a_message);
     property.require_progress(verdict, progress)
+}
+
+/// Helper: checks each distribution, long series of draws, and a network beside another network.
+fn unusual_draws_are_seeded(property: &mut PropertyRunner<Script>) -> Verdict {
+    // One script for each distribution, so that an unfinished distribution hides no other.
+    let mut scripts = Vec::new();
+    for delay in [UNIFORM_DELAY].into_iter().chain(UNBOUNDED_DELAYS) {
+        scripts.push(twice(every_kind_of_draw(SEED, &[delay])));
+    }
+
+    let draws = |count| vec![noisy_network(SEED), send(0, 1, count), latencies(0, 1, count)];
+    let mut beside_another = draws(MESSAGES);
+    beside_another.insert(1, use_another_network(SEED + 1));
+    let networks_share_a_generator = [draws(MESSAGES), beside_another].concat();
+    scripts.push(networks_share_a_generator);
+
+    property
+        .corners(|property| check_each(property, &scripts, second_network_repeats_the_first))
+        .and_then(|| property.sizes(FEW, |count| twice(draws(count)), second_network_repeats_the_first))
 }
 
 /// R7: the same seed and calls give the same latencies and corrupted messages.

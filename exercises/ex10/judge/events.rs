@@ -4,7 +4,7 @@ use ex10_protocol::{Event, EventKind, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::comparison::is_subsequence;
-use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, long_loop, run_plan};
+use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, run_plan};
 use crate::judge::{Case, SEEDS};
 
 /// R10: `run` reports the scenario's name, the seed and the events, and `event_log` keeps the
@@ -17,14 +17,12 @@ pub fn report_and_log_record_the_run(property: &mut PropertyRunner<Script>) -> V
     let with_a_fault = SEEDS.map(|seed| vec![run_seeded(seed, vec![brief_fault(1)]), event_log(), event_log()]);
     let with_a_check = [vec![holding(HOLDS), run_plan(&[check_invariant(HOLDS)]), event_log()]];
     let with_a_violation = [vec![failing(FAILS), run_plan(&[check_invariant(FAILS)]), event_log()]];
-    let long_run = [run_plan(&[long_loop()]), event_log()];
 
     let whole_run = &[ScenarioStarted, FaultInjected, FaultRemoved, ScenarioCompleted];
     property
         .every(shrink::never(with_a_fault), records(whole_run))
         .and_then(|| property.every(shrink::never(with_a_check), records(&[InvariantChecked])))
         .and_then(|| property.every(shrink::never(with_a_violation), records(&[InvariantViolated])))
-        .and_then(|| property.burst(&long_run, records(whole_run)))
 }
 
 /// Returns the property that each report and log has the `kinds` of event, in order.
@@ -40,6 +38,10 @@ fn records(kinds: &'static [EventKind]) -> impl Fn(&Case<'_>) -> Result<(), Viol
                     check_events(at, &report.events, kinds)?;
                 }
                 (_, Response::run(Ok(report))) => check_events(at, &report.events, kinds)?,
+                // Only a violation may make a run fail.
+                (_, Response::run(Err(_)) | Response::run_seeded(Err(_))) => {
+                    ensure!(kinds.contains(&EventKind::InvariantViolated), case.wrong_response(at));
+                }
                 (_, Response::event_log(events)) => check_events(at, events, kinds)?,
                 _ => {}
             }

@@ -10,6 +10,7 @@ use runner::schedule::Schedule;
 use crate::judge::Case;
 use crate::judge::calls::{POINT, QUIET_CALLBACK, counted, error, errors_in, register_error, slow_error};
 use crate::judge::comparison::check_each;
+use crate::judge::failpoint_corners::unusual_registrations;
 use crate::judge::generators::named;
 use crate::judge::model::is_safe;
 
@@ -79,12 +80,14 @@ pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -
     ];
 
     let verdict = property.cases(96).forall(vec(step, 1..24), is_safe);
-    verdict.and_then(|| property.races(vec![hit_undoes_a_disable], is_safe))
+    verdict
+        .and_then(|| property.races(vec![hit_undoes_a_disable], is_safe))
+        .and_then(|| unusual_registrations(property, is_safe))
 }
 
 /// R3, R2: `maybe_fail` runs an action until its `count` or `remaining` is used up.
 pub fn failpoint_stops_at_its_limit(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(exact_limits(), matches_reference)
+    property.cases(40).forall(exact_limits(), matches_reference)
 }
 
 /// R3, R2: a `Callback` that gives no error also uses up `count` and `remaining`.

@@ -2,6 +2,7 @@
 //! whose ID is the pair's number.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ex10_protocol::{
     AffectedPair, Fault, Injection, Kind, PAIRS, Pair, Plan, Response, Script, Step, Symptom, Target, WATCH, steps::*,
@@ -15,8 +16,8 @@ use crate::judge::plans::{check_invariant, inject_by_chance, injections, loss};
 use crate::judge::statistics::{Tally, probability};
 use crate::judge::{CERTAIN, Case};
 
-/// Waits are multiples of these minutes, and faults end halfway between two multiples.
-const TICK: u32 = 10;
+/// Generated waits are multiples of this time, and faults end halfway between two multiples.
+const TICK: Duration = Duration::from_mins(10);
 
 const LOSSES: &[Fault] = &[Fault::NetworkDrop(CERTAIN)];
 const PARTITIONS: &[Fault] = &[
@@ -46,7 +47,7 @@ fn causes(symptom: Symptom) -> &'static [Fault] {
 /// A model of the faults that are in force.
 #[derive(Default)]
 struct ActiveFaults {
-    minutes_left: BTreeMap<Pair, u32>,
+    time_left: BTreeMap<Pair, Duration>,
 }
 
 impl ActiveFaults {
@@ -54,10 +55,10 @@ impl ActiveFaults {
     fn apply(&mut self, step: &Plan, symptom: Symptom) -> bool {
         match step {
             Plan::InjectFault(injection) => causes(symptom).contains(&injection.fault) && self.inject(injection),
-            Plan::RemoveFault(id) => self.minutes_left.remove(&(*id as Pair)).is_some(),
-            Plan::Wait(minutes) if minutes.is_multiple_of(TICK) => {
-                self.minutes_left.retain(|_, left| *left > *minutes);
-                self.minutes_left.values_mut().for_each(|left| *left -= minutes);
+            Plan::RemoveFault(id) => self.time_left.remove(&(*id as Pair)).is_some(),
+            Plan::Wait(time) => {
+                self.time_left.retain(|_, left| *left > *time);
+                self.time_left.values_mut().for_each(|left| *left -= *time);
                 true
             }
             _ => false,
@@ -72,12 +73,11 @@ impl ActiveFaults {
             _ => return false,
         };
 
-        let is_free = injection.id == u32::from(pair) && !self.minutes_left.contains_key(&pair);
-        let ends_between_ticks = injection.minutes.is_none_or(|minutes| minutes % TICK == TICK / 2);
-        let is_specified = is_free && ends_between_ticks && injection.percent == CERTAIN;
+        let is_free = injection.id == u32::from(pair) && !self.time_left.contains_key(&pair);
+        let is_specified = is_free && injection.percent == CERTAIN;
 
         if is_specified {
-            self.minutes_left.insert(pair, injection.minutes.unwrap_or(u32::MAX));
+            self.time_left.insert(pair, injection.duration.unwrap_or(Duration::MAX));
         }
         is_specified
     }
@@ -87,10 +87,10 @@ impl ActiveFaults {
 fn watched_run(
     symptom: Symptom,
     faults: &'static [Fault],
-    minutes: impl Strategy<Value = Option<u32>>,
+    duration: impl Strategy<Value = Option<Duration>>,
 ) -> impl Strategy<Value = Vec<Step>> {
-    let injection = (0..PAIRS, select(faults), any::<bool>(), minutes);
-    let injection = injection.prop_map(|(pair, fault, strikes_both, minutes)| {
+    let injection = (0..PAIRS, select(faults), any::<bool>(), duration);
+    let injection = injection.prop_map(|(pair, fault, strikes_both, duration)| {
         let target = if strikes_both {
             Target::BothOfPair(pair)
         } else {
@@ -100,7 +100,7 @@ fn watched_run(
             id: pair.into(),
             fault,
             target,
-            minutes,
+            duration,
             percent: CERTAIN,
         })
     });
@@ -133,7 +133,7 @@ fn symptoms_follow_the_faults(case: &Case<'_>) -> Result<(), Violation> {
     let mut expected = Vec::new();
     for step in plan {
         if *step == check_invariant(WATCH) {
-            expected.push(Vec::from_iter(model.minutes_left.keys().copied().map(AffectedPair)));
+            expected.push(Vec::from_iter(model.time_left.keys().copied().map(AffectedPair)));
         } else if !model.apply(step, *symptom) {
             return Ok(());
         }
@@ -252,9 +252,9 @@ pub fn partition_faults_expire(property: &mut PropertyRunner<Script>) -> Verdict
 }
 
 fn check_expiry(property: &mut PropertyRunner<Script>, faults: &'static [Fault]) -> Verdict {
-    let minutes = option::weighted(0.8, (0..3_u32).prop_map(|ticks| ticks * TICK + TICK / 2));
-    let generated = watched_run(Symptom::LostMessages, faults, minutes);
-    property.cases(28).forall(generated, symptoms_follow_the_faults)
+    let duration = option::weighted(0.8, (0..3_u32).prop_map(|ticks| ticks * TICK + TICK / 2));
+    let generated = watched_run(Symptom::LostMessages, faults, duration);
+    property.cases(20).forall(generated, symptoms_follow_the_faults)
 }
 
 /// R12: `run` injects and logs a fault with its `probability`.

@@ -1,6 +1,7 @@
 //! Generators that several checks share.
 
 use ex10_protocol::{Kind, Lifetime, Node, Plan, Step, steps::*};
+use judge::generators::{Alphabet, texts};
 use proptest::sample::select;
 use proptest::{collection::vec, option, prelude::*};
 
@@ -14,6 +15,13 @@ pub const ONE_WAY: &[Kind] = &[Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
 pub const PROBED_NODES: Node = 4;
 /// The number of nodes that generated rules name. With so few nodes, rules often overlap.
 pub const RULE_NODES: Node = 3;
+
+/// Returns names that careless code changes or confuses.
+pub fn unusual_names() -> Vec<String> {
+    const LONGEST_NAME: usize = 257;
+
+    texts(Alphabet::Any, LONGEST_NAME)
+}
 
 /// Generates one of `names`.
 pub fn named(names: &'static [&'static str]) -> impl Strategy<Value = String> {

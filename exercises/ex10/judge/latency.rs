@@ -29,23 +29,38 @@ pub fn latency_rule_delays_only_matching_messages(property: &mut PropertyRunner<
     property.cases(64).forall(generated, follows_a_matching_rule)
 }
 
+/// Returns the only value that `delay` can take, or `None` if it varies.
+fn constant_micros(delay: Delay) -> Option<u32> {
+    match delay {
+        Delay::Fixed(micros) | Delay::Normal(micros, 0) => Some(micros),
+        Delay::Uniform(min, max) if min == max => Some(min),
+        Delay::Exponential(0) => Some(0),
+        _ => None,
+    }
+}
+
 /// Requires a latency between the shortest matching rule and the base plus all such rules.
-fn follows_a_matching_rule(case: &Case<'_>) -> Result<(), Violation> {
+pub fn follows_a_matching_rule(case: &Case<'_>) -> Result<(), Violation> {
     let mut base = 0;
     let mut rules = Vec::new();
 
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::new_network { latency, .. }, _) => base = *latency,
+            (Step::new_network { latency, .. }, _) => {
+                base = *latency;
+                rules.clear();
+            }
             (
                 Step::add_latency {
                     from,
                     to,
-                    delay: Delay::Fixed(micros),
+                    delay,
                     percent: CERTAIN,
                 },
                 _,
-            ) => rules.push((*from, *to, *micros)),
+            ) => {
+                rules.extend(constant_micros(*delay).map(|micros| (*from, *to, micros)));
+            }
             (Step::latencies { from, to, .. }, Response::latencies(latencies)) => {
                 let mut delays = Vec::new();
                 for &(sender, receiver, micros) in &rules {

@@ -50,6 +50,9 @@ impl Model {
             (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
                 self.check_hit(at, name, *outcome != Outcome::Passed)
             }
+            (Step::count_errors { name, times }, Response::count_errors(errors)) => {
+                self.failpoints.check_hits(at, name, u32::from(*times), *errors)
+            }
             (Step::check_together { name, tasks }, Response::check_together(errors)) => {
                 self.failpoints.check_hits(at, name, u32::from(*tasks), *errors)
             }

@@ -8,9 +8,12 @@ use runner::schedule::Schedule;
 
 use crate::judge::calls::{delay_all, drop_all, lossy_network, send_one, separate};
 use crate::judge::comparison::same_arrivals;
-use crate::judge::generators::{ALL_KINDS, ONE_WAY, PROBED_NODES, TWO_WAY, effective_partition, probe_links};
+use crate::judge::generators::{
+    ALL_KINDS, ONE_WAY, PROBED_NODES, TWO_WAY, effective_partition, probe_links, unusual_names,
+};
 use crate::judge::model::is_safe;
-use crate::judge::{CERTAIN, DELAY_MICROS, HALF, SEED};
+use crate::judge::network_corners::{many_partitions_are_healed, unusual_partitions};
+use crate::judge::{CERTAIN, DELAY_MICROS, FEW, HALF, SEED};
 
 const CONCURRENCY_RULE: &str = "R13: a partition holds during and after a concurrent `partition` or `heal_expired`.";
 
@@ -103,14 +106,18 @@ fn fragile_losses() -> Vec<Vec<Step>> {
 pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = histories(TWO_WAY);
 
-    let mut oldest_partition_is_evicted = vec![separate(0, 1, Lifetime::Forever)];
-    oldest_partition_is_evicted.extend(vec![separate(2, 3, Lifetime::Forever); BURST.into()]);
-    oldest_partition_is_evicted.push(send_one(0, 1));
+    let oldest_partition_is_evicted = |later: u16| {
+        let mut script = vec![separate(0, 1, Lifetime::Forever)];
+        script.extend(vec![separate(2, 3, Lifetime::Forever); later.into()]);
+        script.push(send_one(0, 1));
+        script
+    };
 
     let verdict = property
         .every(fragile_partitions(), is_safe)
-        .and_then(|| property.cases(40).forall(generated, is_safe))
-        .and_then(|| property.burst(&oldest_partition_is_evicted, is_safe));
+        .and_then(|| property.cases(32).forall(generated, is_safe))
+        .and_then(|| unusual_partitions(property, TWO_WAY, is_safe))
+        .and_then(|| property.burst(FEW, BURST, oldest_partition_is_evicted, is_safe));
     require_arrival(property, verdict)
 }
 
@@ -133,7 +140,8 @@ pub fn one_way_partition_stops_its_messages(property: &mut PropertyRunner<Script
 
     let verdict = property
         .every(fixed, is_safe)
-        .and_then(|| property.cases(32).forall(generated, is_safe));
+        .and_then(|| property.cases(24).forall(generated, is_safe))
+        .and_then(|| unusual_partitions(property, ONE_WAY, is_safe));
     require_arrival(property, verdict)
 }
 
@@ -145,9 +153,21 @@ pub fn certain_loss_stops_every_message(property: &mut PropertyRunner<Script>) -
         [vec![network], changes, probe_links()].concat()
     });
 
+    // Only the even nodes have rules, and most have a name that resembles that of an odd node.
+    let nodes = 0..unusual_names().len() as Node;
+    let mut unusual_node_escapes = vec![lossy_network(SEED, CERTAIN), name_nodes(unusual_names())];
+    unusual_node_escapes.extend(
+        nodes
+            .clone()
+            .step_by(2)
+            .map(|node| add_drop_rule(Some(node), None, 0, 0)),
+    );
+    unusual_node_escapes.extend(nodes.map(|node| send_one(node, Node::MAX)));
+
     let verdict = property
         .every(fragile_losses(), is_safe)
-        .and_then(|| property.cases(16).forall(generated, is_safe));
+        .and_then(|| property.cases(16).forall(generated, is_safe))
+        .and_then(|| property.corners(|property| property.every([unusual_node_escapes], is_safe)));
     require_arrival(property, verdict)
 }
 
@@ -166,7 +186,8 @@ pub fn heal_all_ends_every_partition(property: &mut PropertyRunner<Script>) -> V
     let verdict = property
         .cases(16)
         .forall(generated, same_arrivals)
-        .and_then(|| property.every(shrink::never([some_partition_is_kept]), same_arrivals));
+        .and_then(|| property.every(shrink::never([some_partition_is_kept]), same_arrivals))
+        .and_then(|| many_partitions_are_healed(property));
 
     let blocked_send = [separate(0, 1, Lifetime::Forever), send_one(0, 1)];
     property.require_progress(verdict, Progress::checked_by(&blocked_send, is_safe))

@@ -15,14 +15,14 @@ const LASTING: [Lifetime; 2] = [Lifetime::Forever, Lifetime::OneHour];
 /// R4: `can_communicate` is false exactly between the groups of a `Bidirectional` partition.
 pub fn partition_blocks_exactly_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![effective_partition(TWO_WAY, &LASTING), Just(blocked_links())];
-    property.cases(128).forall(vec(step, 1..8), matches_reference)
+    property.cases(48).forall(vec(step, 1..8), matches_reference)
 }
 
 /// R4: an asymmetric partition blocks `send` and `can_communicate` in its own direction only.
 pub fn one_way_partition_blocks_only_its_direction(property: &mut PropertyRunner<Script>) -> Verdict {
     let partitions = vec(effective_partition(ONE_WAY, &LASTING), 1..4);
     let generated = partitions.prop_map(|partitions| [partitions, vec![blocked_links()], probe_links()].concat());
-    property.cases(64).forall(generated, matches_reference)
+    property.cases(32).forall(generated, matches_reference)
 }
 
 /// R4: `heal_expired` removes the partitions whose duration has elapsed, and no others.

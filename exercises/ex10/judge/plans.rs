@@ -1,5 +1,7 @@
 //! Short forms of the steps of scenarios, and of the calls that run them.
 
+use std::time::Duration;
+
 use ex10_protocol::{EventKind, Fault, Injection, Plan, Report, Step, Target, steps::*};
 
 use crate::judge::{CERTAIN, HALF};
@@ -8,6 +10,10 @@ use crate::judge::{CERTAIN, HALF};
 pub const HOLDS: &str = "holds";
 /// The name of an invariant that never holds.
 pub const FAILS: &str = "fails";
+
+pub fn wait_minutes(minutes: u32) -> Plan {
+    Plan::Wait(Duration::from_mins(minutes.into()))
+}
 
 pub fn check_invariant(name: &str) -> Plan {
     Plan::CheckInvariant(name.into())
@@ -19,7 +25,7 @@ pub fn loss(id: u32) -> Injection {
         id,
         fault: Fault::NetworkDrop(HALF),
         target: Target::FirstOfPair(0),
-        minutes: None,
+        duration: None,
         percent: CERTAIN,
     }
 }
@@ -34,9 +40,9 @@ pub fn brief_fault(id: u32) -> Plan {
     Plan::Loop(1, vec![Plan::InjectFault(loss(id)), Plan::RemoveFault(id)])
 }
 
-/// Returns a step that causes more than 10,000 events.
-pub fn long_loop() -> Plan {
-    Plan::Loop(5001, vec![brief_fault(0)])
+/// Returns a step that injects and removes a fault in each of its `rounds`.
+pub fn long_loop(rounds: u32) -> Plan {
+    Plan::Loop(rounds, vec![brief_fault(0)])
 }
 
 /// Runs a scenario with these steps.

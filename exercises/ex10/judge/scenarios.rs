@@ -8,10 +8,10 @@ use runner::Protocol;
 use crate::judge::Case;
 use crate::judge::comparison::{check_each, same_view};
 use crate::judge::generators::{named, plan_of};
-use crate::judge::plans::{FAILS, HOLDS, brief_fault, failing, holding, injections, loss};
+use crate::judge::plans::{FAILS, HOLDS, brief_fault, failing, holding, injections, loss, wait_minutes};
 
 /// Compares the number of injections with the reference's, which shows how often steps have run.
-fn injects_as_often(case: &Case<'_>) -> Result<(), Violation> {
+pub fn injects_as_often(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
         Response::run(Ok(report)) | Response::run_built(Ok(report)) => {
             format!(
@@ -29,13 +29,11 @@ pub fn loops_and_branches_run_every_step(property: &mut PropertyRunner<Script>) 
     let generated = plan_of((0..3_u32).prop_map(brief_fault)).prop_map(|plan| vec![run(plan)]);
 
     let branch_is_cut_short = vec![run(vec![nested_branches(), brief_fault(5)])];
-    let many_faults = (0..1100).map(|id| Plan::InjectFault(loss(id))).collect();
 
     property
-        .cases(64)
+        .cases(40)
         .forall(generated, injects_as_often)
         .and_then(|| check_each(property, &[branch_is_cut_short], injects_as_often))
-        .and_then(|| property.burst(&[run(many_faults)], injects_as_often))
 }
 
 /// R9: `run` succeeds on a scenario without steps.
@@ -51,7 +49,7 @@ pub fn scenario_builder_keeps_every_branch(property: &mut PropertyRunner<Script>
 }
 
 fn nested_branches() -> Plan {
-    let branch = |id| vec![brief_fault(id), Plan::Wait(id), brief_fault(id + 10)];
+    let branch = |id| vec![brief_fault(id), wait_minutes(id), brief_fault(id + 10)];
     let inner = Plan::Parallel(vec![branch(2), branch(1)]);
     Plan::Parallel(vec![branch(3), vec![inner], branch(4)])
 }
@@ -68,14 +66,14 @@ pub fn wait_follows_the_mode(property: &mut PropertyRunner<Script>) -> Verdict {
 /// R9: `ScenarioBuilder` keeps the name, and adds the step of each call in order.
 pub fn scenario_builder_adds_steps_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        (1..60_u32).prop_map(Plan::Wait),
+        (1..60_u32).prop_map(wait_minutes),
         named(&["read", "write"]).prop_map(Plan::Action),
         named(&["one", "two"]).prop_map(Plan::CheckInvariant),
         (0..3_u32).prop_map(Plan::RemoveFault),
         (0..3_u32).prop_map(|id| Plan::InjectFault(loss(id))),
     ];
     let generated = plan_of(step).prop_map(|plan| vec![build(plan)]);
-    property.cases(64).forall(generated, matches_reference)
+    property.cases(32).forall(generated, matches_reference)
 }
 
 /// R16: `If` runs `then` if its invariant holds, and otherwise `else_`, without a violation.

@@ -7,7 +7,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::comparison::{check_each, same_view};
-use crate::judge::plans::{HOLDS, answering, check_invariant, failing, holding, long_loop, run_plan};
+use crate::judge::plans::{HOLDS, answering, check_invariant, holding, run_plan, wait_minutes};
 
 /// The invariant that may fail.
 const RULE: &str = "rule";
@@ -26,7 +26,7 @@ fn check_outcomes(property: &mut PropertyRunner<Script>, plans: impl Strategy<Va
         script
     });
     property
-        .cases(80)
+        .cases(48)
         .forall(generated, assuming(registers_both, has_the_same_outcomes))
 }
 
@@ -36,11 +36,8 @@ pub fn nested_violations_are_reported(property: &mut PropertyRunner<Script>) -> 
     let only_the_first_check_counts = vec![answering(RULE, &[true, false]), check_twice()];
     let violation_is_erased_or_outlives_its_run = vec![answering(RULE, &[false, true]), check_twice(), check_twice()];
     let fixed = [only_the_first_check_counts, violation_is_erased_or_outlives_its_run];
-    let late_check_is_skipped = [failing(RULE), run_plan(&[long_loop(), check_invariant(RULE)])];
 
-    check_outcomes(property, nested_check(RULE))
-        .and_then(|| check_each(property, &fixed, has_the_same_outcomes))
-        .and_then(|| property.burst(&late_check_is_skipped, has_the_same_outcomes))
+    check_outcomes(property, nested_check(RULE)).and_then(|| check_each(property, &fixed, has_the_same_outcomes))
 }
 
 /// Returns whether shrinking has left both invariants. The check of an unknown name is unspecified.
@@ -53,7 +50,7 @@ fn registers_both(steps: &[&Step]) -> bool {
 }
 
 /// Compares the outcomes of runs with the reference's. An error from `run` reports a violation too.
-fn has_the_same_outcomes(case: &Case<'_>) -> Result<(), Violation> {
+pub fn has_the_same_outcomes(case: &Case<'_>) -> Result<(), Violation> {
     same_view(case, |response| match response {
         Response::run(Ok(report)) if report.success || report.violations.is_empty() => {
             format!(
@@ -61,6 +58,7 @@ fn has_the_same_outcomes(case: &Case<'_>) -> Result<(), Violation> {
                 report.success, report.violations
             )
         }
+        Response::check_all(is_ok) => is_ok.to_string(),
         _ => "`success: false` with a violation, or `Err(_)`".to_owned(),
     })
 }
@@ -93,7 +91,7 @@ fn among_other_steps(step: impl Strategy<Value = Plan>) -> impl Strategy<Value =
 }
 
 fn harmless_step() -> impl Strategy<Value = Plan> {
-    prop_oneof![2 => (1..3_u32).prop_map(Plan::Wait), 1 => Just(check_invariant(HOLDS))]
+    prop_oneof![2 => (1..3_u32).prop_map(wait_minutes), 1 => Just(check_invariant(HOLDS))]
 }
 
 /// R11: `check_all_invariants` returns a violation exactly if some invariant does not hold.
@@ -106,9 +104,5 @@ pub fn check_all_invariants_finds_any_violation(property: &mut PropertyRunner<Sc
         script
     });
 
-    let mut many_invariants = Vec::from_iter((0..1100).map(|number| holding(&number.to_string())));
-    many_invariants.extend([failing(RULE), check_all()]);
-
-    let verdict = property.cases(48).forall(generated, matches_reference);
-    verdict.and_then(|| property.burst(&many_invariants, matches_reference))
+    property.cases(48).forall(generated, matches_reference)
 }

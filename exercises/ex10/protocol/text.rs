@@ -3,11 +3,10 @@
 //! `Op` and `Symptom` keep their derived `Debug`, in which `[side]` looks for variants.
 
 use std::fmt::{self, Debug, Formatter};
-use std::time::Duration;
 
 use crate::{
-    Action, AffectedPair, BlockedLink, Condition, Delay, Event, EventKind, Fault, Injection, Lifetime, Node, Outcome,
-    Plan, Reading, Report, Sent, Symptom, Target, WATCH, Window,
+    Action, AffectedPair, BlockedLink, Chance, Condition, Delay, Event, EventKind, Fault, Injection, Lifetime,
+    MOST_DRAWS, Node, Outcome, Plan, Reading, Report, Sent, Symptom, Target, WATCH, Window,
 };
 
 fn rate(percent: u8) -> f64 {
@@ -16,10 +15,6 @@ fn rate(percent: u8) -> f64 {
 
 fn list(items: impl Iterator<Item = String>) -> String {
     format!("[{}]", Vec::from_iter(items).join(", "))
-}
-
-fn minutes(count: u32) -> Duration {
-    Duration::from_secs(60) * count
 }
 
 pub(crate) fn nodes(group: &[Node]) -> String {
@@ -46,6 +41,21 @@ pub(crate) fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32) -> Str
         rate(loss)
     );
     format!("let network = NetworkSimulator::new(NetworkConfig {{ {fields}, .. }}, Some({seed}));")
+}
+
+pub(crate) fn node_names(names: &[String]) -> String {
+    let variables = list((0..names.len()).map(|node| format!("n{node}")));
+    format!("let {variables} = {names:?};")
+}
+
+pub(crate) fn rare_outcome(chance: Chance, rate: f64) -> String {
+    let (method, field) = match chance {
+        Chance::BaseDropRate => ("send", "base_drop_rate"),
+        Chance::DropRate => ("send", "drop_rate"),
+        Chance::CorruptRate => ("send", "corrupt_rate"),
+        Chance::LatencyProbability => ("get_latency", "probability"),
+    };
+    format!("network.{method}(..).await // with `{field}: {rate:?}`: both outcomes in {MOST_DRAWS} calls?")
 }
 
 /// Shows the fields `from` and `to` of a rule.
@@ -120,7 +130,7 @@ pub(crate) fn watched_run(symptom: Symptom, plan: &[Plan]) -> String {
     let observation = match symptom {
         Symptom::LostMessages => "// at each `watch`, the pairs of nodes for which `send` fails",
         Symptom::LongLatency => "// at each `watch`, the pairs of nodes with a long `get_latency`",
-        Symptom::SkewedClock => "// at each `watch`, the pairs whose first node is ahead in `now_for_node`",
+        Symptom::SkewedClock => "// at each `watch`, the pairs whose first node is skewed in `now_for_node`",
         Symptom::FailpointError => "// at each `watch`, the pairs of nodes whose fault's ID makes `maybe_fail` fail",
     };
     format!("{code}runner.run(steps).await {observation}")
@@ -129,7 +139,7 @@ pub(crate) fn watched_run(symptom: Symptom, plan: &[Plan]) -> String {
 /// Shows the calls of `ScenarioBuilder` that add `plan`. The builder has no method for `If`.
 pub(crate) fn builder_calls(plan: &[Plan]) -> String {
     let calls = plan.iter().map(|step| match step {
-        Plan::Wait(time) => format!(".wait({:?})", minutes(*time)),
+        Plan::Wait(time) => format!(".wait({time:?})"),
         Plan::InjectFault(injection) => format!(".inject({injection:?})"),
         Plan::RemoveFault(id) => format!(".remove_fault(\"fault{id}\")"),
         Plan::CheckInvariant(name) => format!(".check_invariant({name:?})"),
@@ -244,7 +254,7 @@ impl Debug for Fault {
             Self::NetworkPartition(kind) => write!(f, "NetworkPartition({kind:?})"),
             Self::NetworkLatency => f.write_str("NetworkLatency(Fixed(1h))"),
             Self::NetworkDrop(percent) => write!(f, "NetworkDrop({:?})", rate(*percent)),
-            Self::ClockSkew(hours) => write!(f, "ClockSkew({})", u32::from(*hours) * 3_600_000),
+            Self::ClockSkew(hours) => write!(f, "ClockSkew({})", i64::from(*hours) * 3_600_000),
             Self::ProcessCrash => f.write_str("ProcessCrash"),
             Self::ProcessPause => f.write_str("ProcessPause"),
             Self::DiskFull => f.write_str("DiskFull"),
@@ -258,6 +268,7 @@ impl Debug for Target {
         match *self {
             Self::FirstOfPair(pair) => write!(f, "Node(n{})", 2 * pair + 1),
             Self::BothOfPair(pair) => write!(f, "Nodes([n{}, n{}])", 2 * pair + 1, 2 * pair + 2),
+            Self::OthersAndFirstPair(others) => write!(f, "Nodes([/* {others} other nodes */ n2, n1])"),
             Self::Random => f.write_str("Random { count: 1 }"),
         }
     }
@@ -267,8 +278,8 @@ impl Debug for Injection {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "\"fault{}\", {:?}, {:?}", self.id, self.fault, self.target)?;
 
-        if let Some(time) = self.minutes {
-            write!(f, ", duration: Some({:?})", minutes(time))?;
+        if let Some(time) = self.duration {
+            write!(f, ", duration: Some({time:?})")?;
         }
         if self.percent < 100 {
             write!(f, ", probability: {:?}", rate(self.percent))?;
@@ -281,7 +292,7 @@ impl Debug for Plan {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let in_loop = |count: u32, body: &[Plan]| format!("Loop {{ count: {count}, steps: {} }}", step_list(body));
         match self {
-            Self::Wait(time) => write!(f, "Wait({:?})", minutes(*time)),
+            Self::Wait(time) => write!(f, "Wait({time:?})"),
             Self::InjectFault(injection) => write!(f, "InjectFault({injection:?})"),
             Self::RemoveFault(id) => write!(f, "RemoveFault(\"fault{id}\")"),
             Self::CheckInvariant(name) => write!(f, "CheckInvariant({name:?})"),

@@ -259,6 +259,10 @@ impl Run<'_> {
             }
             ChaosStep::InjectFault(fault) => {
                 self.inject(fault).await;
+                // The fault's duration counts on the clock, which real time has moved past `from`.
+                if fault.duration.is_some() {
+                    now = from.max(self.runner.clock.reading());
+                }
                 self.log_event(ChaosEventType::StepExecuted, "");
             }
             ChaosStep::RemoveFault(id) => {

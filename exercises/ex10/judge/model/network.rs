@@ -10,6 +10,9 @@ const PARTITION_RULE: &str =
     "R4: a partition blocks `send` and `can_communicate` until it expires or `heal_all` is called.";
 const LOSS_RULE: &str = "R6: `send` loses every message to which a `drop_rate` or `base_drop_rate` of 1 applies.";
 
+/// A lifetime that outlasts every script.
+const MINUTE_MS: u64 = 60_000;
+
 /// The way of a message.
 #[derive(Clone, Copy)]
 pub struct Link {
@@ -79,7 +82,10 @@ impl Network {
 
     /// Records a partition. Only a partition that outlasts the script must block messages.
     fn add_partition(&mut self, group_a: &[Node], group_b: &[Node], kind: Kind, life: Lifetime) {
-        let outlasts_the_script = matches!(life, Lifetime::Forever | Lifetime::OneHour);
+        let outlasts_the_script = matches!(
+            life,
+            Lifetime::Forever | Lifetime::OneHour | Lifetime::Millis(MINUTE_MS..)
+        );
         if outlasts_the_script {
             self.partitions.push(Partition {
                 group_a: group_a.to_vec(),
