@@ -51,6 +51,6 @@ impl PaxosInstance {
             }
         }
 
-        self.acceptors.acceptor_with_id(id)
+        field!(acceptors: Acceptor).acceptor_with_id(id)
     }
 }

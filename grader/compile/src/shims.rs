@@ -10,6 +10,9 @@
 //! ```text
 //! struct Node { data: u8 }    =>    struct Node { pub data: u8 } impl Node { pub fn len(..) {..} }
 //! ```
+//!
+//! In a method, `field!(peers: Peer)` stands for `self.peers`, or if the struct has no such field, for
+//! its only field whose type mentions `Peer`.
 
 use std::collections::BTreeMap;
 
@@ -108,12 +111,39 @@ fn plan_one<'a>(shim: &Shim, items: &[(&'a str, &Item)], files: &Files) -> Vec<E
             Shim::Method { .. } if has_method => {}
             // Placed next to the struct, the method sees its private fields in any module layout.
             Shim::Method { code, .. } => {
+                let code = find_field(code, item, &files[file]);
                 let end = item.bytes.end;
                 edits.push((file, (end..end, format!(" impl {owner} {{ {code} }}"))));
             }
         }
     }
     edits
+}
+
+/// Replaces `field!(NAME: TYPE)` in the `code` of a method by a field of its `owner`, a struct in
+/// `text`. If no field fits, the result does not compile.
+fn find_field(code: &str, owner: &Item, text: &str) -> String {
+    let Some((before, rest)) = code.split_once("field!(") else {
+        return code.to_owned();
+    };
+    let (arguments, after) = rest.split_once(')').unwrap_or_default();
+    let (usual_name, type_name) = arguments.split_once(':').unwrap_or_default();
+
+    let mut fitting = Vec::new();
+    for field in &owner.fields {
+        let written_type = &text[field.type_start..field.bytes.end];
+        let mut words = written_type.split(|it: char| !it.is_alphanumeric() && it != '_');
+        if words.any(|word| word == type_name.trim()) {
+            fitting.push(field.name.as_str());
+        }
+    }
+
+    let has_usual_name = owner.fields.iter().any(|field| field.name == usual_name);
+    let name = match fitting[..] {
+        [only] if !has_usual_name => only,
+        _ => usual_name,
+    };
+    format!("{before}self.{name}{after}")
 }
 
 /// Returns a copy of `files` with the `edits` made.

@@ -69,3 +69,23 @@ fn an_unsupported_item_is_reported_with_its_line() {
             .starts_with("shims.rs:2: unsupported item")
     );
 }
+
+#[test]
+fn a_renamed_field_is_found_by_its_type() {
+    let shims = shims(
+        "shims.rs",
+        "impl Ring { fn first(&self) { field!(peers: Peer)[0] } }",
+    );
+    for (fields, expected) in [
+        ("ids: Vec<PeerId>, members: Vec<Peer>", "self.members[0]"),
+        ("spare: Peer, peers: Vec<Peer>", "self.peers[0]"),
+        ("spare: Peer, members: Vec<Peer>", "self.peers[0]"),
+    ] {
+        let files = Files::from([("lib.rs".to_owned(), format!("struct Ring {{ {fields} }}"))]);
+
+        let edited = apply(shims.as_ref().unwrap(), &files, |it| Ok::<_, ()>(Some(it)));
+
+        let text = &edited.unwrap().unwrap()["lib.rs"];
+        assert!(text.contains(expected), "{text}");
+    }
+}
