@@ -3,7 +3,7 @@
 mod races;
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
-use ex01_protocol::{Config, Node, NodeNumber, Rings, Slot, key, node, node_id};
+use ex01_protocol::{Config, Found, Keys, Node, NodeNumber, Rings, Slot, node, node_id};
 use runner::collections::{VecMap, VecSet, to_btree_map};
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
@@ -66,16 +66,25 @@ fn holder_ids(primary: PhysicalNode, replicas: Vec<PhysicalNode>) -> Vec<String>
     ids
 }
 
-/// Returns `count` keys: `key_0`, `key_1` and so on.
-fn first_keys(count: u16) -> Vec<String> {
-    (0..count).map(key).collect()
+/// Returns how often each of the `ids` occurs.
+fn count_each(ids: Vec<String>) -> BTreeMap<String, u64> {
+    let mut counts = BTreeMap::new();
+    for id in ids {
+        *counts.entry(id).or_default() += 1;
+    }
+    counts
 }
 
 impl Rings for Driver {
-    fn create(&mut self, slot: Slot, virtual_nodes: u16, replication: u8) {
+    fn create(&mut self, slot: Slot, virtual_nodes: u16, replication: u32) {
         self.rings
             .insert(slot, new_ring(Config::new(virtual_nodes, replication)));
         self.created.insert(slot);
+    }
+
+    fn default_config(&mut self) -> (usize, usize) {
+        let config = ConsistentHashConfig::default();
+        (config.virtual_nodes, config.replication_factor)
     }
 
     fn add_node(&mut self, slot: Slot, number: NodeNumber) {
@@ -111,22 +120,33 @@ impl Rings for Driver {
         self.ring(slot).lookup_hash(hash).map(|found| found.primary.id)
     }
 
-    fn owner_of_hashed_key(&mut self, slot: Slot, key: String) -> Option<String> {
-        self.ring(slot)
-            .lookup_hash(hash_key(&key))
-            .map(|found| found.primary.id)
+    fn both_lookups(&mut self, slot: Slot, key: String) -> [Option<Found>; 2] {
+        let ring = self.ring(slot);
+
+        [ring.lookup(&key), ring.lookup_hash(hash_key(&key))].map(|result| {
+            result.map(|found| Found {
+                ring_position: found.ring_position,
+                holders: holder_ids(found.primary, found.replicas),
+            })
+        })
     }
 
-    fn owners(&mut self, slot: Slot, keys: u16) -> Vec<Option<String>> {
-        (0..keys).map(|index| self.owner(slot, key(index))).collect()
+    fn owners(&mut self, slot: Slot, keys: Keys) -> Vec<Option<String>> {
+        keys.list().into_iter().map(|key| self.owner(slot, key)).collect()
     }
 
-    fn count_owners(&mut self, slot: Slot, keys: u16) -> BTreeMap<String, u64> {
-        let mut counts = BTreeMap::new();
-        for owner in self.owners(slot, keys).into_iter().flatten() {
-            *counts.entry(owner).or_default() += 1;
+    fn count_owners(&mut self, slot: Slot, keys: Keys) -> BTreeMap<String, u64> {
+        count_each(self.owners(slot, keys).into_iter().flatten().collect())
+    }
+
+    fn count_holders(&mut self, slot: Slot, keys: Keys) -> BTreeMap<String, u64> {
+        let mut ids = Vec::new();
+        for key in keys.list() {
+            if let Some(found) = self.ring(slot).lookup(&key) {
+                ids.extend(holder_ids(found.primary, found.replicas));
+            }
         }
-        counts
+        count_each(ids)
     }
 
     fn holders(&mut self, slot: Slot, key: String) -> Option<Vec<Node>> {
@@ -148,8 +168,8 @@ impl Rings for Driver {
         self.ring(slot).lookup_hash(hash).map(|found| found.ring_position)
     }
 
-    fn keys_per_node(&mut self, slot: Slot, keys: u16) -> BTreeMap<String, u64> {
-        let keys = first_keys(keys);
+    fn keys_per_node(&mut self, slot: Slot, keys: Keys) -> BTreeMap<String, u64> {
+        let keys = keys.list();
         let counts: HashMap<String, usize> = self.ring(slot).distribution_stats(&keys).keys_per_node;
 
         // The statement lets a submission list or omit the nodes without keys.
@@ -157,26 +177,30 @@ impl Rings for Driver {
         to_btree_map(nonzero_counts.map(|(id, count)| (id, count as u64)))
     }
 
-    fn standard_deviation(&mut self, slot: Slot, keys: u16) -> f64 {
-        self.ring(slot).distribution_stats(&first_keys(keys)).standard_deviation
+    fn standard_deviation(&mut self, slot: Slot, keys: Keys) -> f64 {
+        self.ring(slot).distribution_stats(&keys.list()).standard_deviation
     }
 
-    fn coefficient_of_variation(&mut self, slot: Slot, keys: u16) -> f64 {
+    fn coefficient_of_variation(&mut self, slot: Slot, keys: Keys) -> f64 {
         self.ring(slot)
-            .distribution_stats(&first_keys(keys))
+            .distribution_stats(&keys.list())
             .coefficient_of_variation
     }
 
-    fn simulate_add(&mut self, slot: Slot, number: NodeNumber, keys: u16) -> f64 {
-        self.ring(slot).simulate_add(&physical_node(number), &first_keys(keys))
+    fn simulate_add(&mut self, slot: Slot, number: NodeNumber, keys: Keys) -> f64 {
+        self.ring(slot).simulate_add(&physical_node(number), &keys.list())
     }
 
-    fn simulate_remove(&mut self, slot: Slot, number: NodeNumber, keys: u16) -> f64 {
-        self.ring(slot).simulate_remove(&node_id(number), &first_keys(keys))
+    fn simulate_remove(&mut self, slot: Slot, number: NodeNumber, keys: Keys) -> f64 {
+        self.ring(slot).simulate_remove(&node_id(number), &keys.list())
     }
 
     fn hash_key(&mut self, key: String) -> u64 {
         hash_key(&key)
+    }
+
+    fn hash_vnode(&mut self, id: String, index: u32) -> u64 {
+        hash_vnode(&id, index as usize)
     }
 
     fn hash_vnodes(&mut self, id: String, count: u16) -> Vec<u64> {

@@ -2,8 +2,8 @@
 //!
 //! Key placement depends on labels that each submission chooses, so only membership is compared
 //! with the reference. Other responses are compared with each other and with the points that the
-//! submission reports. Most checks run random scripts on small rings, then the fixed scripts of
-//! [`scenarios`]. The critical checks share the random scripts of [`histories`].
+//! submission reports. Most checks run random scripts on small rings, and [`corners`] has the checks
+//! of unusual inputs. The critical checks share the scripts of [`histories`] and [`scenarios`].
 //!
 //! # Designs that must pass
 //!
@@ -14,6 +14,7 @@
 //! - Nodes that compare equal by ID: the checks compare every field instead of using `==`.
 
 mod concurrency;
+mod corners;
 mod determinism;
 mod distribution;
 mod generators;
@@ -47,11 +48,9 @@ const RING: Slot = 0;
 const OTHER_RING: Slot = 1;
 
 // Replication factors.
-const ONE_COPY: u8 = 1;
-const TWO_COPIES: u8 = 2;
-const THREE_COPIES: u8 = 3;
-/// More copies than a bit mask of 64 nodes can describe.
-const MANY_COPIES: u8 = 70;
+const ONE_COPY: u32 = 1;
+const TWO_COPIES: u32 = 2;
+const THREE_COPIES: u32 = 3;
 
 /// With this many points, both halves of the circle have some under any labelling.
 const MANY_POINTS: u16 = 64;
@@ -72,7 +71,7 @@ const EQUAL_NODES: [NodeNumber; 2] = [0, 3];
 const ROUNDING_ERROR: f64 = 1e-6;
 
 /// Returns the steps that create a ring in `slot` and add `nodes` to the ring.
-fn ring(slot: Slot, virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) -> Vec<Step> {
+fn ring(slot: Slot, virtual_nodes: u16, replication: u32, nodes: &[NodeNumber]) -> Vec<Step> {
     let mut steps = vec![create(slot, virtual_nodes, replication)];
     for &number in nodes {
         steps.push(add_node(slot, number));

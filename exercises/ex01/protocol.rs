@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub type Slot = u8;
 
 /// The number from which [`node`] makes a node.
-pub type NodeNumber = u16;
+pub type NodeNumber = u32;
 
 /// A physical node, as plain data.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -64,48 +64,52 @@ impl Config {
     };
 
     /// Returns the configuration for the arguments of a `create` step. Zero counts as one.
-    pub fn new(virtual_nodes: u16, replication: u8) -> Self {
+    pub fn new(virtual_nodes: u16, replication: u32) -> Self {
         Self {
             virtual_nodes: usize::from(virtual_nodes.max(1)),
-            replication_factor: usize::from(replication.max(1)),
+            replication_factor: replication.max(1) as usize,
         }
     }
 }
 
 /// Nodes with similar IDs. They share one address.
-pub const SIMILAR: Range<NodeNumber> = 1000..1016;
+pub const SIMILAR: Range<NodeNumber> = 10_000..10_000 + (SIMILAR_IDS.len() + 2 * LONG_IDS.len()) as NodeNumber;
 
-/// The IDs of the first [`SIMILAR`] nodes. The other IDs are long, and differ only at the end.
-const SIMILAR_IDS: [&str; 12] = [
-    "db", "DB", "db ", "db.eu", "xdb", "db#a", "db:a", "db/a", "db-a", "db_a", "dé", "dè",
+/// The IDs of the first [`SIMILAR`] nodes.
+const SIMILAR_IDS: [&str; 19] = [
+    "db", "DB", "db ", " db", "db.eu", "xdb", "db#1", "db:1", "db/1", "db-1", "db_1", "db@1", "db|1", "dé", "dè",
+    "日本", "7", "007", "",
 ];
 
-/// The node whose weight is [`HEAVY_WEIGHT`].
-pub const HEAVY: NodeNumber = 2000;
+/// The lengths of the other IDs of [`SIMILAR`] nodes. Two IDs have each length, and differ only at
+/// the end.
+const LONG_IDS: [usize; 2] = [70, 300];
 
-/// A weight that gives a node more than 1024 points.
-pub const HEAVY_WEIGHT: u32 = 1030;
+/// The address of the [`SIMILAR`] nodes, which code that parses or normalises an address changes.
+const SHARED_ADDRESS: &str = "Hôte-1.Example.ORG:08080/";
+
+/// The number from which a node's weight is part of its number.
+const FIRST_HEAVY: NodeNumber = 100_000;
+
+/// Returns the number of a node with this `weight`.
+pub fn heavy(weight: u32) -> NodeNumber {
+    FIRST_HEAVY + weight
+}
 
 /// Returns the node with this `number`. Ordinary nodes are named `n0`, `n1` and so on, and their
 /// weights are 1, 2 and 3 in turn.
 pub fn node(number: NodeNumber) -> Node {
-    let host = if SIMILAR.contains(&number) {
-        SIMILAR.start
+    let address = if SIMILAR.contains(&number) {
+        SHARED_ADDRESS.to_owned()
     } else {
-        number
-    };
-    let [subnet, machine] = host.to_be_bytes();
-
-    let weight = if number == HEAVY {
-        HEAVY_WEIGHT
-    } else {
-        u32::from(number % 3) + 1
+        let [_, network, subnet, machine] = number.to_be_bytes();
+        format!("10.{network}.{subnet}.{machine}:8080")
     };
 
     Node {
         id: node_id(number),
-        address: format!("10.0.{subnet}.{machine}:8080"),
-        weight,
+        address,
+        weight: number.checked_sub(FIRST_HEAVY).unwrap_or(number % 3 + 1),
     }
 }
 
@@ -115,11 +119,13 @@ pub fn node_id(number: NodeNumber) -> String {
         return format!("n{number}");
     }
 
-    let index = usize::from(number - SIMILAR.start);
-    match SIMILAR_IDS.get(index) {
-        Some(id) => (*id).to_owned(),
-        None => format!("{number:x>70}"),
+    let index = (number - SIMILAR.start) as usize;
+    if let Some(id) = SIMILAR_IDS.get(index) {
+        return (*id).to_owned();
     }
+
+    let length = LONG_IDS[(index - SIMILAR_IDS.len()) / 2];
+    format!("{number:x>length$}")
 }
 
 /// Returns the key with this `index`, such as `key_7`.
@@ -127,12 +133,49 @@ pub fn key(index: u16) -> String {
     format!("key_{index}")
 }
 
-/// Renders the first `count` keys as an array, without the middle of a long array.
-fn keys_code(count: u16) -> String {
-    match count {
-        0..=2 => format!("{:?}", Vec::from_iter((0..count).map(key))),
-        _ => format!("[{:?}, .., {:?}]", key(0), key(count - 1)),
+/// A sample of keys.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Keys {
+    /// This many keys: `key_0`, `key_1` and so on.
+    First(u16),
+    /// This many keys, of which `key_0` comes once, `key_1` three times, `key_2` five times, and so
+    /// on.
+    Repeated(u16),
+    /// The IDs of the [`SIMILAR`] nodes.
+    Unusual,
+}
+
+impl Keys {
+    /// Returns the keys of the sample.
+    pub fn list(self) -> Vec<String> {
+        match self {
+            Self::First(count) => (0..count).map(key).collect(),
+            Self::Repeated(count) => (0..count).map(|index| key(index.isqrt())).collect(),
+            Self::Unusual => SIMILAR.map(node_id).collect(),
+        }
     }
+}
+
+/// Renders the keys as an array, without the middle of a long array.
+impl fmt::Display for Keys {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self, &self.list()[..]) {
+            (Self::First(_), [first, _, .., last]) => write!(formatter, "[{first:?}, .., {last:?}]"),
+            (Self::Repeated(_), [first, second, third, _, .., last]) => {
+                write!(formatter, "[{first:?}, {second:?}, {third:?}, .., {last:?}]")
+            }
+            (_, keys) => write!(formatter, "{keys:?}"),
+        }
+    }
+}
+
+/// A `LookupResult`, with IDs for nodes.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Found {
+    /// The primary, then the sorted replicas.
+    pub holders: Vec<String>,
+    /// The place on the ring.
+    pub ring_position: f64,
 }
 
 /// The rings that exist without a `create` step.
@@ -182,16 +225,18 @@ fn has_nothing_to_do(script: &[Step], responses: &[Response]) -> Option<bool> {
 runner::protocol! {
     /// Rings by number. A ring that was not created has the default configuration, and no node
     /// joins it, so shrinking keeps the set-up.
-    /// Bulk steps use the keys `key_0`, `key_1`..
     pub trait Rings {
         /// A ring without nodes, in place of the one in the slot.
-        fn create(slot: Slot, virtual_nodes: u16, replication: u8) => {
+        fn create(slot: Slot, virtual_nodes: u16, replication: u32) => {
             let Config { virtual_nodes, replication_factor } = Config::new(*virtual_nodes, *replication);
             format!(
                 "let mut ring{slot} = new({{ \
                  virtual_nodes: {virtual_nodes}, replication_factor: {replication_factor} }});"
             )
         };
+        /// The `virtual_nodes` and the `replication_factor` of the default configuration.
+        fn default_config() -> (usize, usize) =>
+            "let config = ConsistentHashConfig::default(); (config.virtual_nodes, config.replication_factor)";
         /// A node joins.
         fn add_node(slot: Slot, number: NodeNumber) => {
             format!("ring{slot}.add_node({:?});", node(*number))
@@ -214,17 +259,18 @@ runner::protocol! {
         /// The primary of a position.
         fn owner_of_hash(slot: Slot, hash: u64) -> Option<String> =>
             "ring{slot}.lookup_hash({hash}).map(|found| found.primary.id)";
-        /// The primary of the position of a key.
-        fn owner_of_hashed_key(slot: Slot, key: String) -> Option<String> =>
-            "ring{slot}.lookup_hash(hash_key({key:?})).map(|found| found.primary.id)";
-        /// The primary of each of the first keys.
-        fn owners(slot: Slot, keys: u16) -> Vec<Option<String>> => {
-            format!("{}.map(|key| ring{slot}.lookup(key)) /* primaries */", keys_code(*keys))
-        };
-        /// How many of the first keys each node is the primary of.
-        fn count_owners(slot: Slot, keys: u16) -> BTreeMap<String, u64> => {
-            format!("{}.map(|key| ring{slot}.lookup(key)) /* keys per primary */", keys_code(*keys))
-        };
+        /// The results of `lookup`, and of `lookup_hash` at the position of the key.
+        fn both_lookups(slot: Slot, key: String) -> [Option<Found>; 2] =>
+            "[ring{slot}.lookup({key:?}), ring{slot}.lookup_hash(hash_key({key:?}))]";
+        /// The primary of each of the keys.
+        fn owners(slot: Slot, keys: Keys) -> Vec<Option<String>> =>
+            "{keys}.map(|key| ring{slot}.lookup(key)) /* primaries */";
+        /// How many of the keys each node is the primary of.
+        fn count_owners(slot: Slot, keys: Keys) -> BTreeMap<String, u64> =>
+            "{keys}.map(|key| ring{slot}.lookup(key)) /* keys per primary */";
+        /// How many of the keys each node holds, as the primary or as a replica.
+        fn count_holders(slot: Slot, keys: Keys) -> BTreeMap<String, u64> =>
+            "{keys}.map(|key| ring{slot}.lookup(key)) /* keys per holder */";
         /// The holders of a key: the primary, then the sorted replicas.
         fn holders(slot: Slot, key: String) -> Option<Vec<Node>> =>
             "ring{slot}.lookup({key:?})";
@@ -241,28 +287,27 @@ runner::protocol! {
             "ring{slot}.lookup_hash({hash}).map(|found| found.ring_position)";
 
         /// The number of keys per node. Zero counts are optional, and therefore omitted.
-        fn keys_per_node(slot: Slot, keys: u16) -> BTreeMap<String, u64> => {
-            format!("ring{slot}.distribution_stats(&{}).keys_per_node", keys_code(*keys))
-        };
+        fn keys_per_node(slot: Slot, keys: Keys) -> BTreeMap<String, u64> =>
+            "ring{slot}.distribution_stats(&{keys}).keys_per_node";
         /// The standard deviation of the key counts.
-        fn standard_deviation(slot: Slot, keys: u16) -> f64 => {
-            format!("ring{slot}.distribution_stats(&{}).standard_deviation", keys_code(*keys))
-        };
+        fn standard_deviation(slot: Slot, keys: Keys) -> f64 =>
+            "ring{slot}.distribution_stats(&{keys}).standard_deviation";
         /// The standard deviation divided by the mean.
-        fn coefficient_of_variation(slot: Slot, keys: u16) -> f64 => {
-            format!("ring{slot}.distribution_stats(&{}).coefficient_of_variation", keys_code(*keys))
+        fn coefficient_of_variation(slot: Slot, keys: Keys) -> f64 =>
+            "ring{slot}.distribution_stats(&{keys}).coefficient_of_variation";
+        /// The fraction of the keys that would move if a node joined.
+        fn simulate_add(slot: Slot, number: NodeNumber, keys: Keys) -> f64 => {
+            format!("ring{slot}.simulate_add(&{:?}, &{keys})", node(*number))
         };
-        /// The fraction of the first keys that would move if a node joined.
-        fn simulate_add(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
-            format!("ring{slot}.simulate_add(&{:?}, &{})", node(*number), keys_code(*keys))
-        };
-        /// The fraction of the first keys that would move if a node left.
-        fn simulate_remove(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
-            format!("ring{slot}.simulate_remove({:?}, &{})", node_id(*number), keys_code(*keys))
+        /// The fraction of the keys that would move if a node left.
+        fn simulate_remove(slot: Slot, number: NodeNumber, keys: Keys) -> f64 => {
+            format!("ring{slot}.simulate_remove({:?}, &{keys})", node_id(*number))
         };
 
         /// The position of a key.
         fn hash_key(key: String) -> u64 => "hash_key({key:?})";
+        /// The position of a virtual node.
+        fn hash_vnode(id: String, index: u32) -> u64 => "hash_vnode({id:?}, {index})";
         /// The positions of the first `count` virtual nodes.
         fn hash_vnodes(id: String, count: u16) -> Vec<u64> =>
             "(0..{count}).map(|i| hash_vnode({id:?}, i))";

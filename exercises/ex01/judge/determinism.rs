@@ -2,22 +2,26 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{NodeNumber, Script, Step, key, steps::*};
+use ex01_protocol::{Keys, NodeNumber, Script, Step, key, steps::*};
 use judge::generators::related_names;
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
+use crate::judge::corners::unusual_texts;
 use crate::judge::histories::histories;
-use crate::judge::model::queries;
+use crate::judge::model::{queries, without_undersized_queries};
 use crate::judge::progress::require_spread;
 use crate::judge::{
     ABSENT_NODE, AMBIGUOUS_NODES, FEW_CASES, ONE_COPY, OTHER_RING, RING, TWO_COPIES, TWO_DIGIT_POINTS, ring, scenarios,
 };
 
-/// The number of keys that are looked up after each change.
-const KEYS: u16 = 24;
+/// The keys that are looked up after each change.
+const KEYS: Keys = Keys::First(24);
 /// Enough keys to fall on the arcs of a few points among many.
-const MANY_KEYS: u16 = 96;
+const MANY_KEYS: Keys = Keys::First(96);
+
+/// The most keys that any design looks up quickly.
+const QUICK_KEYS: u16 = 1025;
 
 /// The members and the virtual nodes of the rings in fixed scripts.
 const MEMBERS: [NodeNumber; 4] = [0, 1, 2, 3];
@@ -28,17 +32,18 @@ pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script
     let lookups = |slot| vec![owners(slot, KEYS)];
     let scripts = histories().prop_map(move |history| history.ordinary_script(lookups));
 
-    let mut fixed = vec![labels_collide()];
-    fixed.extend(scenarios::ordinary(TWO_COPIES, &lookups(RING)));
-
+    let ids_match_by_prefix = without_undersized_queries(scenarios::prefixed_ids(TWO_COPIES, &lookups(RING)));
+    let mut fixed = vec![labels_collide(), ids_match_by_prefix];
     fixed.extend(queries_change_the_ring());
-    fixed.push(cache_confuses_similar_keys());
 
+    let holds = same_members_give_same_primaries;
     let verdict = property
         .cases(FEW_CASES)
-        .forall(scripts, same_members_give_same_primaries);
-    let verdict = verdict.and_then(|| property.every(fixed, same_members_give_same_primaries));
-    let verdict = verdict.and_then(|| property.burst(&full_cache_goes_stale(), same_members_give_same_primaries));
+        .forall(scripts, holds)
+        .and_then(|| property.every(fixed, holds))
+        .and_then(|| scenarios::check_corners(property, TWO_COPIES, &lookups(RING), holds))
+        .and_then(|| property.corners(|property| property.every([cache_confuses_similar_keys()], holds)))
+        .and_then(|| property.burst(QUICK_KEYS, BURST, full_cache_goes_stale, holds));
     require_spread(property, verdict)
 }
 
@@ -81,7 +86,7 @@ fn cache_confuses_similar_keys() -> Vec<Step> {
     /// With this many groups of similar keys, some group has several primaries under any labelling.
     const GROUPS: u16 = 16;
 
-    let mut keys = Vec::new();
+    let mut keys = unusual_texts();
     for index in 0..GROUPS {
         keys.extend(related_names(&key(index)));
     }
@@ -94,17 +99,18 @@ fn cache_confuses_similar_keys() -> Vec<Step> {
     script
 }
 
-/// Returns a script that fills any cache with lookups, and then compares the ring with a new ring,
+/// Returns a script that fills a cache with `count` lookups, and then compares the ring with a new ring,
 /// before and after a node leaves.
-fn full_cache_goes_stale() -> Vec<Step> {
-    const SAMPLE_INTERVAL: usize = 200;
+fn full_cache_goes_stale(count: u16) -> Vec<Step> {
+    const SAMPLE_SIZE: usize = 50;
 
-    let sample: Vec<String> = (0..BURST).rev().step_by(SAMPLE_INTERVAL).map(key).collect();
+    let interval = usize::from(count).div_ceil(SAMPLE_SIZE);
+    let sample: Vec<String> = (0..count).rev().step_by(interval).map(key).collect();
     let look_up_sample = |slot| sample.iter().map(move |key| owner(slot, key.clone()));
     let [leaving, staying @ ..] = MEMBERS;
 
     let mut script = ring(RING, VIRTUAL_NODES, ONE_COPY, &MEMBERS);
-    script.push(owners(RING, BURST));
+    script.push(owners(RING, Keys::First(count)));
     script.extend(ring(OTHER_RING, VIRTUAL_NODES, ONE_COPY, &MEMBERS));
     script.extend(look_up_sample(OTHER_RING));
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{Response, Script, Slot, Step, steps::*};
+use ex01_protocol::{Keys, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
@@ -14,8 +14,8 @@ use crate::judge::{ABSENT_NODE, FEW_CASES, NODES, ONE_COPY, RING};
 /// The number of keys per node ID, without the nodes that have no keys.
 type Counts = BTreeMap<String, u64>;
 
-/// Makes the step that reads one statistic, from the slot and the number of keys.
-type Statistic = fn(Slot, u16) -> Step;
+/// Makes the step that reads one statistic, from the slot and the sample.
+type Statistic = fn(Slot, Keys) -> Step;
 
 /// R9: `keys_per_node` counts each given key for the primary that `lookup` returns.
 pub fn statistics_count_every_key(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -39,7 +39,7 @@ pub fn coefficient_of_variation_matches_the_key_counts(property: &mut PropertyRu
 /// replicas, because the course text does not say whether replicas count.
 fn check_statistic(property: &mut PropertyRunner<Script>, statistic: Statistic) -> Verdict {
     let rings = rings_of(4..=20_u16, Just(ONE_COPY), NODES.collect());
-    let scripts = (rings, 1..=120_u16).prop_map(move |(ring, keys)| {
+    let scripts = (rings, (1..=120_u16).prop_map(Keys::First)).prop_map(move |(ring, keys)| {
         let comparison = [count_owners(RING, keys), statistic(RING, keys)];
 
         let mut script = ring.then(comparison.clone());
@@ -50,13 +50,19 @@ fn check_statistic(property: &mut PropertyRunner<Script>, statistic: Statistic) 
     property.cases(FEW_CASES).forall(scripts, statistics_match_lookups)
 }
 
-/// Compares each statistic with the counts that `lookup` gave earlier for the same ring and keys.
-fn statistics_match_lookups(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut lookup_counts = BTreeMap::new();
+/// Compares each statistic with the counts that `lookup` gave earlier for the same ring and keys. The
+/// counts are those of the primaries, or those of all holders if the script has read them.
+pub fn statistics_match_lookups(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut primary_counts = BTreeMap::new();
+    let mut holder_counts = BTreeMap::new();
+
     for query in queries(case) {
         match (query.step, query.response) {
             (Step::count_owners { keys, .. }, Response::count_owners(counts)) => {
-                lookup_counts.insert((query.ring, *keys), counts);
+                primary_counts.insert((query.ring, *keys), counts);
+            }
+            (Step::count_holders { keys, .. }, Response::count_holders(counts)) => {
+                holder_counts.insert((query.ring, *keys), counts);
             }
             (
                 Step::keys_per_node { keys, .. }
@@ -64,8 +70,19 @@ fn statistics_match_lookups(case: &Case<'_, Script>) -> Result<(), Violation> {
                 | Step::coefficient_of_variation { keys, .. },
                 _,
             ) => {
-                if let Some(counts) = lookup_counts.get(&(query.ring.clone(), *keys)) {
-                    compare_with_counts(&query, *keys, counts)?;
+                let sample = (query.ring.clone(), *keys);
+                let key_count = keys.list().len();
+                let Some(of_primaries) = primary_counts.get(&sample) else {
+                    continue;
+                };
+
+                let may_count_replicas = match holder_counts.get(&sample) {
+                    Some(counts) => compare_with_counts(&query, key_count * query.ring.holder_count(), counts).is_ok(),
+                    // Shrinking has removed the step that tells.
+                    None => query.ring.holder_count() > 1,
+                };
+                if !may_count_replicas {
+                    compare_with_counts(&query, key_count, of_primaries)?;
                 }
             }
             _ => {}
@@ -74,8 +91,8 @@ fn statistics_match_lookups(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Compares the statistic that `query` read with the `counts` from looking up that many `keys`.
-fn compare_with_counts(query: &Query<'_>, keys: u16, counts: &Counts) -> Result<(), Violation> {
+/// Compares the statistic that `query` read with the `counts` of lookups, which must sum to `keys`.
+fn compare_with_counts(query: &Query<'_>, keys: usize, counts: &Counts) -> Result<(), Violation> {
     // The statement leaves the statistics of an empty ring open.
     if query.ring.members.is_empty() {
         return Ok(());
@@ -94,7 +111,7 @@ fn compare_with_counts(query: &Query<'_>, keys: u16, counts: &Counts) -> Result<
                 )
             );
 
-            let counts_every_key = actual.values().sum::<u64>() == u64::from(keys);
+            let counts_every_key = actual.values().sum::<u64>() == keys as u64;
             ensure!(
                 counts_every_key,
                 Violation::new(query.at, format!("counts that sum to {keys}"), format!("{actual:?}"))
@@ -120,12 +137,8 @@ struct Spread {
 }
 
 /// Returns the spread of `counts` under each allowed definition: population or sample, with or
-/// without the members that have no keys. Returns none if fewer than two members have keys.
+/// without the members that have no keys.
 fn allowed_spreads(member_count: usize, counts: &Counts) -> Vec<Spread> {
-    if counts.len() < 2 {
-        return Vec::new();
-    }
-
     let mut spreads = Vec::new();
     for size in BTreeSet::from([member_count.max(counts.len()), counts.len()]) {
         let mut values: Vec<f64> = counts.values().map(|&count| count as f64).collect();
@@ -134,7 +147,8 @@ fn allowed_spreads(member_count: usize, counts: &Counts) -> Vec<Spread> {
         let mean = values.iter().sum::<f64>() / size as f64;
         let squares: f64 = values.iter().map(|value| (value - mean).powi(2)).sum();
 
-        let sample_divisor = size - 1;
+        // The sample deviation of one count is not a number.
+        let sample_divisor = size.saturating_sub(1);
         for divisor in BTreeSet::from([size, sample_divisor]) {
             let deviation = (squares / divisor as f64).sqrt();
             spreads.push(Spread { mean, deviation });
@@ -143,14 +157,17 @@ fn allowed_spreads(member_count: usize, counts: &Counts) -> Vec<Spread> {
     spreads
 }
 
-/// Fails at step `at` unless `actual` is an `allowed` number, up to rounding. An empty list allows
-/// every number. The message shows the `counts`.
+/// Fails at step `at` unless `actual` is an `allowed` number, up to rounding. The message shows
+/// the `counts`.
 fn require_one_of(at: usize, actual: f64, allowed: &[f64], counts: &Counts) -> Result<(), Violation> {
     const RELATIVE_ERROR: f64 = 1e-6;
 
-    let is_close = |number: &f64| (actual - number).abs() <= RELATIVE_ERROR * number.max(1.0);
+    let is_close = |number: &f64| {
+        let are_both_undefined = actual.is_nan() && number.is_nan();
+        are_both_undefined || (actual - number).abs() <= RELATIVE_ERROR * number.max(1.0)
+    };
     ensure!(
-        allowed.is_empty() || allowed.iter().any(is_close),
+        allowed.iter().any(is_close),
         Violation::new(at, format!("one of {allowed:?}, for the counts {counts:?}"), actual)
     );
     Ok(())

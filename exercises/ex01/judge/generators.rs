@@ -12,7 +12,7 @@ const KEY_POOL: u16 = 200;
 #[derive(Debug, Clone)]
 pub struct SmallRing {
     pub virtual_nodes: u16,
-    pub replication: u8,
+    pub replication: u32,
     /// At least three nodes, in the order of joining.
     pub nodes: Vec<NodeNumber>,
 }
@@ -27,7 +27,7 @@ impl SmallRing {
 }
 
 /// Generates a ring of three to five [`NODES`] with few points.
-pub fn small_rings(replication: impl Strategy<Value = u8>) -> impl Strategy<Value = SmallRing> {
+pub fn small_rings(replication: impl Strategy<Value = u32>) -> impl Strategy<Value = SmallRing> {
     rings_of(few_points(), replication, NODES.collect())
 }
 
@@ -35,14 +35,14 @@ pub fn small_rings(replication: impl Strategy<Value = u8>) -> impl Strategy<Valu
 /// factor is lowered to the number of nodes, if necessary.
 pub fn rings_of(
     virtual_nodes: impl Strategy<Value = u16>,
-    replication: impl Strategy<Value = u8>,
+    replication: impl Strategy<Value = u32>,
     candidates: Vec<NodeNumber>,
 ) -> impl Strategy<Value = SmallRing> {
     let nodes = subsequence(candidates, 3..=5).prop_shuffle();
 
     (virtual_nodes, replication, nodes).prop_map(|(virtual_nodes, replication, nodes)| SmallRing {
         virtual_nodes,
-        replication: replication.min(nodes.len() as u8),
+        replication: replication.min(nodes.len() as u32),
         nodes,
     })
 }
@@ -55,11 +55,6 @@ pub fn few_points() -> impl Strategy<Value = u16> {
 /// Generates a key such as `key_7`.
 pub fn numbered_key() -> impl Strategy<Value = String> {
     (0..KEY_POOL).prop_map(key)
-}
-
-/// Generates a key such as `key_7`, or an arbitrary string.
-pub fn any_key() -> impl Strategy<Value = String> {
-    prop_oneof![numbered_key(), any::<String>()]
 }
 
 /// Generates a position, with extra weight on both ends of the hash space.

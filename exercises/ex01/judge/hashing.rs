@@ -8,23 +8,18 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
 
 use crate::judge::FEW_CASES;
+use crate::judge::generators::numbered_key;
 
 /// The number of bytes in a position.
 const POSITION_BYTES: usize = size_of::<u64>();
 
 /// R1: `hash_key` returns eight consecutive bytes of the key's SHA-256, always from the same place.
 pub fn a_key_hashes_to_its_sha256(property: &mut PropertyRunner<Script>) -> Verdict {
-    const SEVERAL_BLOCKS: usize = 200;
+    let scripts = vec(numbered_key().prop_map(hash_key), 1..8);
 
-    let key = prop_oneof![
-        1 => Just(String::new()),
-        1 => Just("abc".to_owned()),
-        1 => Just("a".repeat(SEVERAL_BLOCKS)),
-        4 => any::<String>(),
-    ];
-    let scripts = vec(key.prop_map(hash_key), 1..8);
-
-    property.forall(scripts, hashes_are_one_part_of_the_digest)
+    property
+        .cases(FEW_CASES)
+        .forall(scripts, hashes_are_one_part_of_the_digest)
 }
 
 /// A choice of eight consecutive digest bytes and of their order.
@@ -65,7 +60,7 @@ impl Truncation {
 }
 
 /// Requires that one truncation of SHA-256 explains all results of `hash_key`.
-fn hashes_are_one_part_of_the_digest(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn hashes_are_one_part_of_the_digest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut truncations = Truncation::all();
     for (at, step, response) in case.steps() {
         let (Step::hash_key { key }, Response::hash_key(hash)) = (step, response) else {
@@ -97,14 +92,18 @@ pub fn hash_vnode_returns_distinct_positions(property: &mut PropertyRunner<Scrip
 }
 
 /// Requires that no two different virtual nodes have the same position.
-fn positions_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn positions_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut first_at_position = BTreeMap::new();
     for (at, step, response) in case.steps() {
-        let (Step::hash_vnodes { id, .. }, Response::hash_vnodes(positions)) = (step, response) else {
-            continue;
+        let (id, first_index, positions) = match (step, response) {
+            (Step::hash_vnodes { id, .. }, Response::hash_vnodes(positions)) => (id, 0, &positions[..]),
+            (Step::hash_vnode { id, index }, Response::hash_vnode(position)) => {
+                (id, u64::from(*index), std::slice::from_ref(position))
+            }
+            _ => continue,
         };
 
-        for (index, position) in positions.iter().enumerate() {
+        for (index, position) in (first_index..).zip(positions) {
             let (other_id, other_index) = *first_at_position.entry(position).or_insert((id, index));
 
             let is_same_virtual_node = other_id == id && other_index == index;

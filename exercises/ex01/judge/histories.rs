@@ -3,7 +3,7 @@
 //! Several changes may pass without a query, which exposes caches and indexes that are refreshed
 //! late. Each history ends with a comparison with a new ring of the same members.
 
-use ex01_protocol::{NodeNumber, SIMILAR, Slot, Step, steps::*};
+use ex01_protocol::{NodeNumber, Slot, Step, steps::*};
 use proptest::bool::weighted;
 use proptest::sample::{Index, subsequence};
 use proptest::{collection::vec, prelude::*};
@@ -27,7 +27,7 @@ const QUERY_PROBABILITY: f64 = 0.6;
 #[derive(Debug, Clone)]
 pub struct History {
     virtual_nodes: u16,
-    replication: u8,
+    replication: u32,
     /// The nodes that take part.
     candidates: Vec<NodeNumber>,
     /// Selects how many candidates are members before the first change.
@@ -50,7 +50,7 @@ pub fn histories() -> impl Strategy<Value = History> {
         5 => TWO_DIGIT_POINTS..=2 * TWO_DIGIT_POINTS,
         1 => Just(DEFAULT_POINTS),
     ];
-    let replication = prop_oneof![2 => 1..=3_u8, 1 => 4..=6_u8];
+    let replication = prop_oneof![2 => 1..=3_u32, 1 => 4..=6_u32];
     let changes = vec(change(), 1..12);
 
     let fields = (virtual_nodes, replication, candidates(), any::<Index>(), changes);
@@ -65,14 +65,13 @@ pub fn histories() -> impl Strategy<Value = History> {
     )
 }
 
-/// Generates a few nodes of one family: with plain IDs, with prefixes, or with similar IDs.
+/// Generates a few nodes of one family: with plain IDs, or with prefixes.
 fn candidates() -> impl Strategy<Value = Vec<NodeNumber>> {
     let some_of = |family: Vec<NodeNumber>| subsequence(family, 3..=6).prop_shuffle();
 
     prop_oneof![
         2 => some_of(NODES.collect()),
         1 => some_of(PREFIXED_NODES.into()),
-        1 => some_of(SIMILAR.collect()),
     ]
 }
 
@@ -93,7 +92,7 @@ impl History {
     /// Like [`Self::script`], but queries no undersized ring. Lowers the replication factor below the
     /// number of candidates, so that some queries remain.
     pub fn ordinary_script(mut self, queries: impl Fn(Slot) -> Vec<Step>) -> Vec<Step> {
-        let most_copies = self.candidates.len() as u8 - 1;
+        let most_copies = self.candidates.len() as u32 - 1;
         self.replication = self.replication.min(most_copies);
         without_undersized_queries(self.script(queries))
     }

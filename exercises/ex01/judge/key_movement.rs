@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{HEAVY, NodeNumber, Response, SIMILAR, Script, Slot, Step, key, node_id, steps::*};
+use ex01_protocol::{Keys, NodeNumber, Response, SIMILAR, Script, Slot, Step, heavy, key, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
@@ -12,8 +12,8 @@ use crate::judge::model::without_undersized_queries;
 use crate::judge::progress::require_spread;
 use crate::judge::{FEW_CASES, RING, TWO_COPIES, scenarios};
 
-/// The number of keys whose primaries are tracked.
-const KEYS: u16 = 40;
+/// The keys whose primaries are tracked.
+const KEYS: Keys = Keys::First(40);
 
 /// R6: after `add_node`, each key keeps its primary or moves to the new node.
 pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -21,21 +21,22 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
     const ORDINARY_NODES: NodeNumber = 20;
 
     let scripts =
-        small_rings(1..=2_u8).prop_map(|ring| join_one_by_one(ring.virtual_nodes, ring.replication, &ring.nodes));
+        small_rings(1..=2_u32).prop_map(|ring| join_one_by_one(ring.virtual_nodes, ring.replication, &ring.nodes));
 
-    let all_kinds: Vec<NodeNumber> = (0..ORDINARY_NODES).chain(SIMILAR).chain([HEAVY]).collect();
+    let heavy_node = heavy(scenarios::MANY_POINTS_OF_A_NODE.into());
+    let all_kinds: Vec<NodeNumber> = (0..ORDINARY_NODES).chain(SIMILAR).chain([heavy_node]).collect();
     let unusual_node_moves_others = join_one_by_one(VIRTUAL_NODES, TWO_COPIES, &all_kinds);
-    let full_ring_is_rebuilt = scenarios::growth(TWO_COPIES, &[owners(RING, KEYS)]);
+    let lookups = [owners(RING, KEYS)];
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
-    let verdict = require_spread(property, verdict);
-    let verdict = verdict.and_then(|| property.every([unusual_node_moves_others], only_affected_keys_move));
-    verdict.and_then(|| property.burst(&full_ring_is_rebuilt, only_affected_keys_move))
+    require_spread(property, verdict)
+        .and_then(|| property.corners(|property| property.every([unusual_node_moves_others], only_affected_keys_move)))
+        .and_then(|| scenarios::check_growth(property, TWO_COPIES, &lookups, only_affected_keys_move))
 }
 
 /// Returns a script that adds `nodes` to a new ring, and looks up the tracked keys after each join
 /// that leaves the ring large enough.
-fn join_one_by_one(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) -> Vec<Step> {
+fn join_one_by_one(virtual_nodes: u16, replication: u32, nodes: &[NodeNumber]) -> Vec<Step> {
     let mut script = vec![create(RING, virtual_nodes, replication)];
     for &number in nodes {
         script.extend([add_node(RING, number), owners(RING, KEYS)]);
@@ -47,11 +48,12 @@ fn join_one_by_one(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) ->
 pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookups = |slot| vec![owners(slot, KEYS)];
     let scripts = histories().prop_map(move |history| history.ordinary_script(lookups));
-    let fixed = scenarios::ordinary(TWO_COPIES, &lookups(RING));
+    let ids_match_by_prefix = without_undersized_queries(scenarios::prefixed_ids(TWO_COPIES, &lookups(RING)));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
-    let verdict = require_spread(property, verdict);
-    verdict.and_then(|| property.every(fixed, only_affected_keys_move))
+    require_spread(property, verdict)
+        .and_then(|| property.every([ids_match_by_prefix], only_affected_keys_move))
+        .and_then(|| scenarios::check_corners(property, TWO_COPIES, &lookups(RING), only_affected_keys_move))
 }
 
 /// The primaries that a ring last reported, and the IDs that have joined or left since then.

@@ -1,6 +1,6 @@
 //! Checks that each node's share of the keys follows its weight.
 
-use ex01_protocol::{NodeNumber, Response, Script, Step, steps::*};
+use ex01_protocol::{Keys, NodeNumber, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
@@ -18,7 +18,7 @@ pub fn loads_are_proportional_to_weights(property: &mut PropertyRunner<Script>) 
     let mut script = Vec::new();
     for (slot, members) in (RING..).zip(MEMBERSHIPS) {
         script.extend(ring(slot, VIRTUAL_NODES, ONE_COPY, members));
-        script.push(count_owners(slot, KEYS));
+        script.push(count_owners(slot, Keys::First(KEYS)));
     }
     property.cases(1).forall(Just(script), shares_follow_weights)
 }
@@ -26,7 +26,14 @@ pub fn loads_are_proportional_to_weights(property: &mut PropertyRunner<Script>) 
 /// Requires that each member's shares of the keys and of the weight agree within [`tolerance`].
 fn shares_follow_weights(case: &Case<'_, Script>) -> Result<(), Violation> {
     for query in queries(case) {
-        let (&Step::count_owners { keys, .. }, Response::count_owners(counts)) = (query.step, query.response) else {
+        let (
+            &Step::count_owners {
+                keys: Keys::First(keys),
+                ..
+            },
+            Response::count_owners(counts),
+        ) = (query.step, query.response)
+        else {
             continue;
         };
         let tolerance = tolerance(query.ring.point_count(), keys);

@@ -3,30 +3,42 @@
 use std::collections::BTreeMap;
 
 use ex01_protocol::{Response, Script, Step, steps::*};
-use judge::generators::related_names;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::determinism::same_members_give_same_primaries;
-use crate::judge::generators::{any_key, position, small_rings};
+use crate::judge::generators::{numbered_key, position, small_rings};
 use crate::judge::model::queries;
 use crate::judge::progress::require_spread;
 use crate::judge::{EQUAL_NODES, FEW_CASES, MANY_POINTS, ONE_COPY, RING, ring};
 
-/// R3: `lookup(key)` returns the same primary as `lookup_hash(hash_key(key))`.
+/// R3: `lookup(key)` returns the same nodes and position as `lookup_hash(hash_key(key))`.
 pub fn lookup_agrees_with_lookup_hash(property: &mut PropertyRunner<Script>) -> Verdict {
-    let keys = prop_oneof![7 => vec(any_key(), 1..6), 1 => Just(related_names("key"))];
-    let scripts = (small_rings(Just(ONE_COPY)), keys).prop_map(|(ring, keys)| {
-        let mut lookups = Vec::new();
-        for key in keys {
-            lookups.push(owner(RING, key.clone()));
-            lookups.push(owner_of_hashed_key(RING, key));
-        }
-        ring.then(lookups)
-    });
+    let lookups = vec(numbered_key().prop_map(|key| both_lookups(RING, key)), 4..16);
+    let scripts = (small_rings(1..=3_u32), lookups).prop_map(|(ring, lookups)| ring.then(lookups));
 
-    let verdict = property.forall(scripts, same_members_give_same_primaries);
+    let verdict = property.cases(FEW_CASES).forall(scripts, both_lookups_agree);
     require_spread(property, verdict)
+}
+
+/// Requires that `lookup` and `lookup_hash` give the same result.
+pub fn both_lookups_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let Response::both_lookups(results) = response else {
+            continue;
+        };
+
+        // A position that is not a number is left to the check of positions.
+        let [by_key, by_hash] = results.each_ref().map(|result| {
+            result
+                .as_ref()
+                .map(|found| (&found.holders, found.ring_position.to_bits()))
+        });
+        ensure!(
+            by_key == by_hash,
+            Violation::new(at, "two equal results", format!("{results:?}"))
+        );
+    }
+    Ok(())
 }
 
 /// R3: `ring_position` is between 0.0 and 1.0, and differs for hashes half a turn apart.
@@ -44,7 +56,7 @@ pub fn ring_position_is_between_zero_and_one(property: &mut PropertyRunner<Scrip
 
 /// Requires that each `ring_position` is from 0.0 to 1.0. On a ring with [`MANY_POINTS`], also
 /// requires different values for opposite hashes.
-fn ring_positions_are_fractions(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn ring_positions_are_fractions(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut fraction_of_hash = BTreeMap::new();
     for query in queries(case) {
         let (&Step::ring_position { hash, .. }, &Response::ring_position(fraction)) = (query.step, query.response)
@@ -52,7 +64,10 @@ fn ring_positions_are_fractions(case: &Case<'_, Script>) -> Result<(), Violation
             continue;
         };
 
-        let is_in_range = fraction.is_none_or(|fraction| (0.0..=1.0).contains(&fraction));
+        let is_in_range = match fraction {
+            Some(fraction) => (0.0..=1.0).contains(&fraction),
+            None => query.ring.members.is_empty(),
+        };
         ensure!(
             is_in_range,
             Violation::new(query.at, "a number from 0.0 to 1.0", format!("{fraction:?}"))

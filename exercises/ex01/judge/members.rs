@@ -11,7 +11,7 @@ use crate::judge::{FEW_CASES, ONE_COPY, RING, ring, scenarios};
 pub fn nodes_lists_the_current_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let list_members = |slot| vec![nodes(slot)];
     let scripts = histories().prop_map(move |history| history.script(list_members));
-    let fixed = scenarios::all(ONE_COPY, &list_members(RING));
+    let fixed = [scenarios::prefixed_ids(ONE_COPY, &list_members(RING))];
 
     let verdict = property.cases(FEW_CASES).forall(scripts, matches_reference);
     verdict.and_then(|| property.every(fixed, matches_reference))
@@ -29,7 +29,7 @@ pub fn node_count_counts_the_members(property: &mut PropertyRunner<Script>) -> V
         Just(node_count(RING)),
     ];
     let scripts = vec(call, 1..24).prop_map(|calls| [ring(RING, VIRTUAL_NODES, ONE_COPY, &[]), calls].concat());
-    let fixed = scenarios::all(ONE_COPY, &[node_count(RING)]);
+    let fixed = [scenarios::prefixed_ids(ONE_COPY, &[node_count(RING)])];
 
     let verdict = property.cases(FEW_CASES).forall(scripts, matches_reference);
     verdict.and_then(|| property.every(fixed, matches_reference))

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{Config, Node, NodeNumber, Response, Script, Slot, Step, key, node, node_id};
+use ex01_protocol::{Config, Node, NodeNumber, Response, Script, Slot, Step, node, node_id};
 use judge::Case;
 
 /// The configuration and the members of a ring. Equal values must give equal answers.
@@ -122,13 +122,9 @@ impl Query<'_> {
     /// Returns each key that the step looked up, with the ID of the primary that the step found.
     pub fn primaries(&self) -> Vec<(String, Option<String>)> {
         match (self.step, self.response) {
-            (Step::owner { key, .. }, Response::owner(owner))
-            | (Step::owner_of_hashed_key { key, .. }, Response::owner_of_hashed_key(owner)) => {
-                vec![(key.clone(), owner.clone())]
-            }
-            (_, Response::owners(owners)) => {
-                let keys = (0..).map(key);
-                keys.zip(owners.iter().cloned()).collect()
+            (Step::owner { key, .. }, Response::owner(owner)) => vec![(key.clone(), owner.clone())],
+            (Step::owners { keys, .. }, Response::owners(owners)) => {
+                keys.list().into_iter().zip(owners.iter().cloned()).collect()
             }
             _ => Vec::new(),
         }
@@ -171,7 +167,8 @@ fn queried_slot(step: &Step) -> Option<Slot> {
         Step::points { slot }
         | Step::owner { slot, .. }
         | Step::owner_of_hash { slot, .. }
-        | Step::owner_of_hashed_key { slot, .. }
+        | Step::both_lookups { slot, .. }
+        | Step::count_holders { slot, .. }
         | Step::owners { slot, .. }
         | Step::owners_near_points { slot }
         | Step::count_owners { slot, .. }

@@ -25,14 +25,14 @@ pub fn points_are_virtual_nodes_times_weight(property: &mut PropertyRunner<Scrip
         script
     });
 
-    let fixed = scenarios::all(TWO_COPIES, &[points(RING)]);
+    let fixed = [scenarios::prefixed_ids(TWO_COPIES, &[points(RING)])];
 
     let verdict = property.cases(FEW_CASES).forall(scripts, point_count_matches);
     verdict.and_then(|| property.every(fixed, point_count_matches))
 }
 
 /// Requires that `ring_debug` lists as many points as the model has.
-fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
     for query in queries(case) {
         let Response::points(positions) = query.response else {
             continue;

@@ -1,14 +1,14 @@
 //! Guards against vacuous passes by rings that give every key to one node or to none, or whose
 //! nodes all have the same points.
 
-use ex01_protocol::{Response, Script, steps::*};
+use ex01_protocol::{Keys, Response, Script, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 
 use crate::judge::{EQUAL_NODES, MANY_POINTS, ONE_COPY, RING, ring};
 
 /// Fails a passing `verdict` unless each of two equal nodes is the primary of some key.
 pub fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    const KEYS: u16 = 200;
+    const KEYS: Keys = Keys::First(200);
 
     let mut script = ring(RING, MANY_POINTS, ONE_COPY, &EQUAL_NODES);
     script.push(count_owners(RING, KEYS));

@@ -4,14 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
 use ex01_protocol::{NodeNumber, Response, Script, Slot, Step, key, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{any_key, numbered_key, position, small_rings};
+use crate::judge::generators::{numbered_key, position, small_rings};
 use crate::judge::histories::histories;
-use crate::judge::model::{Query, queries};
+use crate::judge::model::{Query, queries, without_undersized_queries};
 use crate::judge::progress::require_spread;
-use crate::judge::{FEW_CASES, MANY_COPIES, MORE_CASES, RING, THREE_COPIES, scenarios};
+use crate::judge::scenarios::{FEW_NODES, Holds, ONE_POINT};
+use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, ring, scenarios};
 
 const ENOUGH_HOLDERS: &str = "R5: a key is held by `replication_factor` distinct members, or by all of them.";
 pub const SAME_HOLDERS: &str = "R4: rings with the same members give the same answers.";
@@ -19,7 +21,7 @@ pub const SAME_HOLDERS: &str = "R4: rings with the same members give the same an
 /// Generates a ring followed by lookups. The replication factor may be below or at the number of
 /// nodes.
 fn ring_with_lookups(lookup: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    (small_rings(1..=5_u8), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
+    (small_rings(1..=5_u32), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
 }
 
 /// R5: `lookup` returns `replication_factor` distinct nodes.
@@ -57,14 +59,35 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
         .prop_map(|(history, keys)| history.ordinary_script(|slot| look_up_keys(slot, &keys)));
 
     let lookups = look_up_keys(RING, &[key(0), key(1)]);
-    let mut fixed = scenarios::ordinary(THREE_COPIES, &lookups);
-    fixed.extend(scenarios::ordinary(MANY_COPIES, &lookups));
-    let full_ring_drops_points = scenarios::growth(THREE_COPIES, &lookups);
+    let ids_match_by_prefix = without_undersized_queries(scenarios::prefixed_ids(THREE_COPIES, &lookups));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
-    let verdict = verdict.and_then(|| property.every(fixed, keys_have_enough_holders));
-    let verdict = require_spread(property, verdict);
-    verdict.and_then(|| property.burst(&full_ring_drops_points, keys_have_enough_holders))
+    let verdict = verdict.and_then(|| property.every([ids_match_by_prefix], keys_have_enough_holders));
+    require_spread(property, verdict)
+        .and_then(|| scenarios::check_corners(property, THREE_COPIES, &lookups, keys_have_enough_holders))
+        .and_then(|| check_replication_factors(property, keys_have_enough_holders))
+        .and_then(|| scenarios::check_growth(property, THREE_COPIES, &lookups, keys_have_enough_holders))
+}
+
+/// Helper: checks `holds` on lookups with large replication factors, on large and on small rings.
+pub fn check_replication_factors(property: &mut PropertyRunner<Script>, holds: Holds) -> Verdict {
+    /// The largest factor for which a design may reserve memory.
+    const HUGE_FACTOR: u32 = 65_537;
+
+    let look_up_on = |replication, members: NodeNumber| {
+        let mut script = ring(RING, ONE_POINT, replication, &Vec::from_iter(0..members));
+        script.extend(look_up_keys(RING, &[key(0), key(1)]));
+        script
+    };
+
+    let copies_are_limited = |replication| look_up_on(replication, replication + 1);
+    let factor_is_narrowed = boundary_values(1..=HUGE_FACTOR)
+        .into_iter()
+        .map(|factor| look_up_on(factor, 4));
+
+    property
+        .sizes(FEW_NODES, copies_are_limited, holds)
+        .and_then(|| property.corners(|property| property.every(factor_is_narrowed, holds)))
 }
 
 /// Returns the steps that ask the ring in `slot` for the holders of each key.
@@ -77,8 +100,10 @@ pub fn lookup_hash_finds_enough_distinct_members(property: &mut PropertyRunner<S
     const CASES: u32 = 24;
 
     let around_the_ring = scenarios::around_the_ring(|hash| holders_of_hash(RING, hash));
-    let mut fixed = scenarios::small(THREE_COPIES, &around_the_ring);
-    fixed.push(walk_skips_its_starting_point());
+    let fixed = [
+        scenarios::prefixed_ids(THREE_COPIES, &around_the_ring),
+        walk_skips_its_starting_point(),
+    ];
 
     let scripts = (histories(), vec(position(), 3))
         .prop_map(|(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
@@ -89,7 +114,6 @@ pub fn lookup_hash_finds_enough_distinct_members(property: &mut PropertyRunner<S
 /// Returns a script that looks up the exact position of each point of a growing ring. Each node has
 /// a single point, so a walk that skips the point misses a holder.
 fn walk_skips_its_starting_point() -> Vec<Step> {
-    const ONE_POINT: u16 = 1;
     const NODES_OF_WEIGHT_ONE: [NodeNumber; 4] = [0, 3, 6, 9];
 
     let lookups = NODES_OF_WEIGHT_ONE.map(|number| holders_of_vnode(RING, number));
@@ -194,14 +218,14 @@ fn sufficient_holders(query: &Query<'_>) -> Result<BTreeSet<String>, Violation> 
 
 /// R5: `lookup` returns members with the address and the weight that `add_node` got.
 pub fn lookup_returns_the_address_and_weight_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = ring_with_lookups(any_key().prop_map(|key| holders(RING, key)));
+    let scripts = ring_with_lookups(numbered_key().prop_map(|key| holders(RING, key)));
 
-    let verdict = property.forall(scripts, holders_equal_members);
+    let verdict = property.cases(FEW_CASES).forall(scripts, holders_equal_members);
     require_spread(property, verdict)
 }
 
 /// Requires that each holder equals a member in all fields.
-fn holders_equal_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn holders_equal_members(case: &Case<'_, Script>) -> Result<(), Violation> {
     for query in queries(case) {
         let Response::holders(Some(holders)) = query.response else {
             continue;

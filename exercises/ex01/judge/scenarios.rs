@@ -1,49 +1,69 @@
-//! Fixed scripts for inputs that random scripts lack: uneven weights, many nodes, long histories,
-//! and all similar IDs at once. Each script runs the caller's queries between membership changes.
+//! Fixed scripts for inputs that random scripts lack: unusual IDs, uneven weights, many nodes and
+//! long histories. Each script runs the caller's queries between membership changes.
 
-use ex01_protocol::{HEAVY, NodeNumber, SIMILAR, Step, steps::*};
+use ex01_protocol::{NodeNumber, SIMILAR, Script, Step, heavy, steps::*};
+use judge::generators::sizes;
+use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::model::without_undersized_queries;
 use crate::judge::{RING, ring};
 
-/// More nodes, or rounds of changes, than a `u8` counts.
-const PAST_U8: u16 = 260;
+/// The most nodes that a design which rebuilds its ring at each change handles quickly.
+pub const FEW_NODES: NodeNumber = 257;
+/// More nodes than a buffer of 1024 holds.
+pub const MANY_NODES: NodeNumber = 1025;
+/// More points of one node than a buffer of 1024 holds.
+pub const MANY_POINTS_OF_A_NODE: u16 = 1025;
 
 /// One virtual node per unit of weight, which keeps large rings cheap.
-const ONE_POINT: u16 = 1;
+pub const ONE_POINT: u16 = 1;
 
-/// Returns all scenarios, each named after the mistake that it catches. Small rings come first.
-pub fn all(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let walk_or_removal_is_bounded = uneven_weights(replication, queries);
-    let node_index_wraps = membership_phases(ONE_POINT, replication, &Vec::from_iter(0..PAST_U8), queries);
-    let change_counter_wraps = many_rejoins(replication, queries);
+/// A property of scripts.
+pub type Holds = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
-    let mut scripts = small(replication, queries);
-    scripts.extend([walk_or_removal_is_bounded, node_index_wraps, change_counter_wraps]);
-    scripts
+/// Checks `holds` on the `queries` of rings with unusual IDs, uneven weights, many nodes and long
+/// histories. Lookups on undersized rings are left out, because they have checks of their own.
+pub fn check_corners(
+    property: &mut PropertyRunner<Script>,
+    replication: u32,
+    queries: &[Step],
+    holds: Holds,
+) -> Verdict {
+    let ids_are_normalised = without_undersized_queries(unusual_ids(replication, queries));
+    let walk_or_removal_is_bounded = |points| without_undersized_queries(uneven_weights(points, replication, queries));
+    let node_index_wraps = |count| without_undersized_queries(many_nodes(count, replication, queries));
+    let change_counter_wraps = |count| without_undersized_queries(many_changes(count, replication, queries));
+
+    property
+        .corners(|property| property.every([ids_are_normalised], holds))
+        .and_then(|| property.sizes(MANY_POINTS_OF_A_NODE, walk_or_removal_is_bounded, holds))
+        .and_then(|| property.sizes(FEW_NODES, node_index_wraps, holds))
+        .and_then(|| property.sizes(FEW_NODES, change_counter_wraps, holds))
 }
 
-/// Like [`all`], but queries no undersized ring.
-pub fn ordinary(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let scripts = all(replication, queries);
-    scripts.into_iter().map(without_undersized_queries).collect()
+/// Returns the scenario of a small ring in which one ID starts with another ID.
+pub fn prefixed_ids(replication: u32, queries: &[Step]) -> Vec<Step> {
+    empty_and_refill(replication, &[0, 1, 10, 11], queries)
 }
 
-/// Returns the scenarios with small rings, which are also emptied and used again.
-pub fn small(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let ids_match_by_prefix = empty_and_refill(replication, &[0, 1, 10, 11], queries);
-    let ids_are_normalised = empty_and_refill(replication, &Vec::from_iter(SIMILAR), queries);
-    vec![ids_match_by_prefix, ids_are_normalised]
+/// Returns the scenario of a ring with all [`SIMILAR`] nodes.
+pub fn unusual_ids(replication: u32, queries: &[Step]) -> Vec<Step> {
+    empty_and_refill(replication, &Vec::from_iter(SIMILAR), queries)
 }
 
-/// Returns the scenario in which one of four nodes has nearly all points.
-pub fn uneven_weights(replication: u8, queries: &[Step]) -> Vec<Step> {
-    membership_phases(ONE_POINT, replication, &[0, 3, 6, HEAVY], queries)
+/// Returns the scenario in which one of four nodes has this `weight`, and so nearly all points.
+pub fn uneven_weights(weight: u16, replication: u32, queries: &[Step]) -> Vec<Step> {
+    membership_phases(ONE_POINT, replication, &[0, 3, 6, heavy(weight.into())], queries)
+}
+
+/// Returns the scenario of a ring with `count` nodes.
+pub fn many_nodes(count: NodeNumber, replication: u32, queries: &[Step]) -> Vec<Step> {
+    membership_phases(ONE_POINT, replication, &Vec::from_iter(0..count), queries)
 }
 
 /// Returns [`membership_phases`], after which all `nodes` leave and two join again. `queries` run
 /// after each of these changes.
-fn empty_and_refill(replication: u8, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
+fn empty_and_refill(replication: u32, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
     const VIRTUAL_NODES: u16 = 3;
 
     let mut script = membership_phases(VIRTUAL_NODES, replication, nodes, queries);
@@ -60,7 +80,7 @@ fn empty_and_refill(replication: u8, nodes: &[NodeNumber], queries: &[Step]) -> 
 
 /// Returns a script that builds a ring of `nodes`, makes each kind of membership change, and runs
 /// `queries` after each phase.
-fn membership_phases(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
+pub fn membership_phases(virtual_nodes: u16, replication: u32, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
     let first = nodes[0];
     let second = nodes[1];
     let last = nodes[nodes.len() - 1];
@@ -79,43 +99,66 @@ fn membership_phases(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber], 
     script
 }
 
-/// Returns a script that runs `queries` before and after the members leave and rejoin many times.
-fn many_rejoins(replication: u8, queries: &[Step]) -> Vec<Step> {
-    const MEMBERS: [NodeNumber; 3] = [0, 1, 2];
+/// Returns a script that runs `queries` before and after `count - 1` changes, at which a counter of
+/// changes may be back at its start. Each leaving node is replaced by a new one. The script ends
+/// with a new ring of the last members.
+fn many_changes(count: NodeNumber, replication: u32, queries: &[Step]) -> Vec<Step> {
+    const MEMBERS: NodeNumber = 4;
 
-    let mut script = ring(RING, ONE_POINT, replication, &MEMBERS);
+    let replacements = count / 2;
+
+    let mut script = ring(RING, ONE_POINT, replication, &Vec::from_iter(0..MEMBERS));
     script.extend_from_slice(queries);
 
-    for number in MEMBERS.into_iter().cycle().take(PAST_U8.into()) {
-        script.extend([remove_node(RING, number), add_node(RING, number)]);
+    for oldest in 0..replacements {
+        script.extend([remove_node(RING, oldest), add_node(RING, oldest + MEMBERS)]);
     }
+    script.extend_from_slice(queries);
+
+    let last_members = Vec::from_iter(replacements..replacements + MEMBERS);
+    script.extend(ring(RING, ONE_POINT, replication, &last_members));
     script.extend_from_slice(queries);
     script
 }
 
-/// Returns a script that runs `queries` while a ring grows to more than 10,000 points, after the
-/// ring has lost all but its newest nodes, and on a new ring of those nodes.
-pub fn growth(replication: u8, queries: &[Step]) -> Vec<Step> {
-    const VIRTUAL_NODES: u16 = 5;
-    const MANY_NODES: NodeNumber = 1100;
-    const JOINS_BETWEEN_QUERIES: usize = 100;
-    const REMAINING_NODES: usize = 3;
+/// Returns a script that runs `queries` while a ring grows to `count` nodes, after the ring has lost
+/// all but three nodes, and on a new ring of those nodes.
+pub fn growth(count: NodeNumber, virtual_nodes: u16, replication: u32, queries: &[Step]) -> Vec<Step> {
+    // The first node stays, so that a ring which gave its newest nodes no points still answers.
+    let leaving = 1..count - 2;
+    let staying = [0, count - 2, count - 1];
 
-    let nodes = Vec::from_iter((0..MANY_NODES).filter(|number| !SIMILAR.contains(number)));
-    let (oldest, newest) = nodes.split_at(nodes.len() - REMAINING_NODES);
+    // Queries come just before and just after each common limit.
+    let queried_sizes = Vec::from_iter(sizes(count).into_iter().flat_map(|size| [size - 1, size]));
 
-    let mut script = ring(RING, VIRTUAL_NODES, replication, &[]);
-    for joining in oldest.chunks(JOINS_BETWEEN_QUERIES).chain([newest]) {
-        script.extend(joining.iter().map(|&number| add_node(RING, number)));
-        script.extend_from_slice(queries);
+    let mut script = ring(RING, virtual_nodes, replication, &[]);
+    for number in 0..count {
+        script.push(add_node(RING, number));
+        if queried_sizes.contains(&(number + 1)) {
+            script.extend_from_slice(queries);
+        }
     }
 
-    script.extend(oldest.iter().map(|&number| remove_node(RING, number)));
+    script.extend(leaving.map(|number| remove_node(RING, number)));
     script.extend_from_slice(queries);
 
-    script.extend(ring(RING, VIRTUAL_NODES, replication, newest));
+    script.extend(ring(RING, virtual_nodes, replication, &staying));
     script.extend_from_slice(queries);
     script
+}
+
+/// Checks `holds` on the `queries` of a ring that grows to more than 10,000 points, and shrinks.
+pub fn check_growth(
+    property: &mut PropertyRunner<Script>,
+    replication: u32,
+    queries: &[Step],
+    holds: Holds,
+) -> Verdict {
+    const VIRTUAL_NODES: u16 = 5;
+    const QUICK_NODES: NodeNumber = 65;
+
+    let full_ring_drops_points = |count| growth(count, VIRTUAL_NODES, replication, queries);
+    property.burst(QUICK_NODES, MANY_NODES, full_ring_drops_points, holds)
 }
 
 /// Returns `query` for evenly spaced positions, including both ends of the hash space.

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex01_protocol::{Response, SIMILAR, Script, Step, steps::*};
+use ex01_protocol::{Keys, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::generators::{SmallRing, few_points, rings_of, small_rings};
+use crate::judge::generators::small_rings;
 use crate::judge::model::{Query, Ring, queries};
 use crate::judge::progress::require_spread;
 use crate::judge::{ABSENT_NODE, FEW_CASES, ONE_COPY, RING, ROUNDING_ERROR, ring};
@@ -16,15 +16,14 @@ const KEYS: u16 = 40;
 /// The size of the smallest ring before or after a simulated change.
 const FEWEST_MEMBERS: usize = 2;
 
-/// Generates a ring without replicas, of nodes with plain or with similar IDs.
-fn rings() -> impl Strategy<Value = SmallRing> {
-    let similar_ids = rings_of(few_points(), Just(ONE_COPY), SIMILAR.collect());
-    prop_oneof![small_rings(Just(ONE_COPY)), similar_ids]
+/// Generates a sample of ordinary keys.
+fn samples() -> impl Strategy<Value = Keys> {
+    (1..=KEYS).prop_map(Keys::First)
 }
 
 /// R7: `simulate_add` returns the fraction of keys whose primary changes when the node joins.
 pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (rings(), 1..=KEYS).prop_map(|(full_ring, keys)| {
+    let scripts = (small_rings(Just(ONE_COPY)), samples()).prop_map(|(full_ring, keys)| {
         let (founders, joining) = full_ring.nodes.split_at(FEWEST_MEMBERS);
 
         let mut script = ring(RING, full_ring.virtual_nodes, ONE_COPY, founders);
@@ -41,7 +40,7 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 
 /// R7: `simulate_remove` returns the fraction of keys whose primary changes when the node leaves.
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (rings(), 1..=KEYS).prop_map(|(ring, keys)| {
+    let scripts = (small_rings(Just(ONE_COPY)), samples()).prop_map(|(ring, keys)| {
         let mut script = ring.then([owners(RING, keys), simulate_remove(RING, ABSENT_NODE, keys)]);
         for &number in &ring.nodes[FEWEST_MEMBERS..] {
             script.push(simulate_remove(RING, number, keys));
@@ -58,7 +57,7 @@ pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut Propert
 struct Prediction {
     before: Ring,
     after: Ring,
-    keys: u16,
+    keys: Keys,
     fraction: f64,
 }
 
@@ -87,12 +86,23 @@ impl Prediction {
     fn is_checkable(&self) -> bool {
         let has_empty_ring = self.before.members.is_empty() || self.after.members.is_empty();
         let has_replicas = self.before.config.replication_factor > 1;
-        self.keys > 0 && !has_empty_ring && !has_replicas
+        self.keys != Keys::First(0) && !has_empty_ring && !has_replicas
     }
 }
 
-/// Compares each simulation with the primaries before and after the change, if the script has both.
+/// Like [`predictions_are_exact_fractions`], but also accepts the percentage of which the course
+/// text speaks, so that the unit costs few points.
 fn predictions_match(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_predictions(case, &[1.0, 100.0])
+}
+
+/// Compares each simulation with the primaries before and after the change, if the script has both.
+pub fn predictions_are_exact_fractions(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_predictions(case, &[1.0])
+}
+
+/// Requires that each prediction is the true fraction times one of the `scales`.
+fn check_predictions(case: &Case<'_, Script>, scales: &[f64]) -> Result<(), Violation> {
     let queries = queries(case);
 
     let mut primaries = BTreeMap::new();
@@ -115,13 +125,13 @@ fn predictions_match(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
 
         let moved = before.iter().zip(*after).filter(|(old, new)| old != new).count();
-        let true_fraction = moved as f64 / f64::from(keys);
+        let keys = before.len();
+        let true_fraction = moved as f64 / keys as f64;
 
-        // The course text speaks of a percentage, so only its test demands the unit. NaN is wrong.
-        let readings = [prediction.fraction, prediction.fraction / 100.0];
-        let is_right = readings
+        // NaN is wrong.
+        let is_right = scales
             .iter()
-            .any(|reading| (reading - true_fraction).abs() <= ROUNDING_ERROR);
+            .any(|scale| (prediction.fraction / scale - true_fraction).abs() <= ROUNDING_ERROR);
         if !is_right {
             let expected = format!("{true_fraction}, because {moved} of {keys} keys change primary");
             return Err(Violation::new(query.at, expected, prediction.fraction));

@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{position, small_rings};
-use crate::judge::model::{Query, queries};
+use crate::judge::model::{Query, Ring, queries};
 use crate::judge::points::{Circle, KnownPoints, read_points_first};
 use crate::judge::progress::require_distinct_points;
 use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
@@ -13,7 +13,7 @@ use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
 /// R3: the primary of `lookup_hash` is the node of the next point, always in the same direction.
 pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookups = vec(any::<u64>().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
-    let scripts = (small_rings(1..=3_u8), lookups).prop_map(|(ring, mut lookups)| {
+    let scripts = (small_rings(1..=3_u32), lookups).prop_map(|(ring, mut lookups)| {
         lookups.push(owners_near_points(RING));
         read_points_first(ring.then(lookups))
     });
@@ -25,12 +25,16 @@ pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) ->
 pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookup = |hash| holders_of_hash(RING, hash);
     let lookups = vec(position().prop_map(lookup), 1..12);
-    let scripts = (small_rings(2..=4_u8), lookups).prop_map(|(ring, lookups)| read_points_first(ring.then(lookups)));
+    let scripts = (small_rings(2..=4_u32), lookups).prop_map(|(ring, lookups)| read_points_first(ring.then(lookups)));
 
     let fixed_lookups = scenarios::around_the_ring(lookup);
-    let fixed = scenarios::all(THREE_COPIES, &fixed_lookups)
-        .into_iter()
-        .map(read_points_first);
+    let fixed = [
+        scenarios::prefixed_ids(THREE_COPIES, &fixed_lookups),
+        scenarios::unusual_ids(THREE_COPIES, &fixed_lookups),
+        scenarios::uneven_weights(scenarios::MANY_POINTS_OF_A_NODE, THREE_COPIES, &fixed_lookups),
+        scenarios::many_nodes(scenarios::FEW_NODES, THREE_COPIES, &fixed_lookups),
+    ];
+    let fixed = fixed.map(read_points_first);
 
     let verdict = property.cases(MORE_CASES).forall(scripts, walks_in_one_direction);
     verdict.and_then(|| property.every(fixed, walks_in_one_direction))
@@ -53,20 +57,30 @@ struct Answer<'c> {
 }
 
 /// Requires that one walking direction explains all lookups.
-fn walks_in_one_direction(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn walks_in_one_direction(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut known = KnownPoints::default();
+    let mut latest: Option<(Ring, Circle)> = None;
     let mut directions = vec![Direction::Ascending, Direction::Descending];
 
     for query in queries(case) {
         known.learn(&query)?;
-        let Some(circle) = known.circle(&query.ring) else {
+        let answers = answers(&query);
+        if answers.is_empty() {
+            continue;
+        }
+
+        // Assembling a circle is slow, and most lookups are on the ring of the lookup before.
+        if latest.as_ref().is_none_or(|(ring, _)| *ring != query.ring) {
+            latest = known.circle(&query.ring).map(|circle| (query.ring.clone(), circle));
+        }
+        let Some((_, circle)) = &latest else {
             continue;
         };
 
-        for answer in answers(&query) {
+        for answer in answers {
             // The statement leaves open which node owns the exact position of a point.
             if !circle.contains_key(&answer.position) {
-                directions = directions_that_explain(query.at, &answer, &circle, &directions)?;
+                directions = directions_that_explain(query.at, &answer, circle, &directions)?;
             }
         }
     }
@@ -150,13 +164,13 @@ fn describe(answer: &Answer<'_>, circle: &Circle) -> String {
 /// then the sorted replicas.
 fn walk(circle: &Circle, position: u64, direction: Direction, copies: usize) -> Vec<String> {
     let one_turn = circle.range(position..).chain(circle.range(..position));
-    let mut nodes: Vec<NodeNumber> = one_turn.map(|(_, &number)| number).collect();
-    if matches!(direction, Direction::Descending) {
-        nodes.reverse();
-    }
+    let nodes: Box<dyn Iterator<Item = (&u64, &NodeNumber)>> = match direction {
+        Direction::Ascending => Box::new(one_turn),
+        Direction::Descending => Box::new(one_turn.rev()),
+    };
 
     let mut holders = Vec::new();
-    for id in nodes.into_iter().map(node_id) {
+    for id in nodes.map(|(_, &number)| node_id(number)) {
         if holders.len() == copies {
             break;
         }
