@@ -7,7 +7,7 @@ mod scatter_gather;
 
 use ex23::{
     DynamicPartitionScheme, FixedPartitionScheme, GlobalSecondaryIndex, HotSpotDetector, LocalSecondaryIndex,
-    PartitionRouter, ScatterGather,
+    PartitionRouter, Partitioner, ScatterGather,
 };
 use ex23_protocol::{
     Entry, IndexValue, Keys, Move, Partitioning, PlanStrategy, Ranges, Started, Thresholds, node, ratio,
@@ -34,6 +34,8 @@ pub struct Driver {
     fixed: Option<FixedPartitionScheme>,
     dynamic: Option<DynamicPartitionScheme>,
     router: Option<PartitionRouter>,
+    /// A partitioner that is equal to the router's.
+    partitioner: Option<Partitioner>,
     local: Option<LocalSecondaryIndex<IndexKey, u32>>,
     global: Option<GlobalSecondaryIndex<IndexKey, u32>>,
     scatter: Option<ScatterGather<u32>>,
@@ -72,8 +74,8 @@ impl Partitioning for Driver {
         partitioning::place_all(&partitioner, keys, count)
     }
 
-    fn detector(&mut self, sixteenths: u32) {
-        self.detector = Some(HotSpotDetector::new(ratio(sixteenths)));
+    fn detector(&mut self, ten_thousandths: u32) {
+        self.detector = Some(HotSpotDetector::new(ratio(ten_thousandths)));
     }
 
     fn access(&mut self, partition: u32, times: u32) {
@@ -116,6 +118,13 @@ impl Partitioning for Driver {
         ranges::resize(scheme, key, size)
     }
 
+    fn relocate(&mut self, key: i64, node_number: u32) -> Ranges {
+        let Some(scheme) = &mut self.dynamic else {
+            return Ranges::default();
+        };
+        ranges::relocate(scheme, key, node(node_number))
+    }
+
     fn split(&mut self, key: i64) -> (Option<u32>, Ranges) {
         let scheme = self.dynamic.as_mut();
         scheme.map(|scheme| ranges::split(scheme, key)).unwrap_or_default()
@@ -126,6 +135,13 @@ impl Partitioning for Driver {
             return Ranges::default();
         };
         ranges::split_repeatedly(scheme, key, times)
+    }
+
+    fn split_and_merge(&mut self, times: u32) -> Ranges {
+        let Some(scheme) = &mut self.dynamic else {
+            return Ranges::default();
+        };
+        ranges::split_and_merge(scheme, times)
     }
 
     fn merge(&mut self, key: i64) -> (bool, Ranges) {
@@ -143,6 +159,16 @@ impl Partitioning for Driver {
 
     fn router(&mut self, boundaries: Vec<i64>) {
         self.router = Some(partitioning::router(&boundaries));
+        self.partitioner = Some(partitioning::by_range(&boundaries));
+    }
+
+    fn hashing_router(&mut self, partitions: u32, virtual_nodes: Option<u16>) {
+        let partitioner = || match virtual_nodes {
+            Some(count) => partitioning::on_a_ring(partitions, count),
+            None => partitioning::by_hash(partitions),
+        };
+        self.router = Some(PartitionRouter::new(partitioner()));
+        self.partitioner = Some(partitioner());
     }
 
     fn routing(&mut self, partition: u32, node_number: u32) {
@@ -152,7 +178,12 @@ impl Partitioning for Driver {
     }
 
     fn lookup(&mut self, key: i64) -> Option<String> {
-        partitioning::lookup(self.router.as_mut()?, key)
+        partitioning::lookup(self.router.as_mut()?, key.to_be_bytes().to_vec())
+    }
+
+    fn locate(&mut self, key: Vec<u8>) -> Option<(u32, Option<String>)> {
+        let partition = partitioning::place(self.partitioner.as_ref()?, key.clone());
+        Some((partition, partitioning::lookup(self.router.as_ref()?, key)))
     }
 
     fn all_nodes(&mut self) -> Vec<String> {

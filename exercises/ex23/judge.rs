@@ -17,7 +17,9 @@ mod rebalancing;
 mod routes;
 mod scatter_gather;
 
-use ex23_protocol::{Script, Step, UPPER_CASE_NODE};
+use ex23_protocol::{Script, Step};
+use judge::generators::{Alphabet, texts};
+use judge::{Case, Violation};
 
 judge::main!(crate::driver::Driver);
 
@@ -25,24 +27,22 @@ judge::main!(crate::driver::Driver);
 const ZERO_IN_U16: u32 = 65_536;
 /// A count that becomes 1 in 8 bits.
 const WRAPS_U8: u32 = 257;
+/// A count that becomes 1 in 16 bits.
+const WRAPS_U16: u32 = ZERO_IN_U16 + 1;
 /// More partitions than a batch of 1,024 holds, but few enough for a quadratic design.
 const PAST_A_BATCH: u32 = 1_025;
 
-/// Pairs of nodes with similar names, such as `n1` and `n10`, in both orders.
-const RELATED_NODES: [(u32, u32); 6] = [
-    (1, 10),
-    (10, 1),
-    (2, 12),
-    (12, 2),
-    (1, UPPER_CASE_NODE),
-    (UPPER_CASE_NODE, 1),
-];
+/// A property of scripts.
+type Holds = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
-/// Returns numbers from all over a burst, including the first and the last.
-fn burst_sample() -> impl Iterator<Item = u32> {
-    let interval = 499;
-    let last = u32::from(judge::BURST) - 1;
-    (0..last).step_by(interval).chain([last])
+/// Returns keys for hashing: unusual texts, and bytes that are no text.
+fn unusual_keys() -> Vec<Vec<u8>> {
+    let texts = texts(Alphabet::Any, PAST_A_BATCH as usize);
+
+    let mut keys = Vec::from_iter(texts.into_iter().map(String::into_bytes));
+    keys.extend([vec![0], vec![0xff; 3]]);
+    keys.extend([0, -1, i64::MIN, i64::MAX].map(|number| number.to_be_bytes().to_vec()));
+    keys
 }
 
 /// Makes each of the `steps` a script of its own.

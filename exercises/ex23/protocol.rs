@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::ops::Range;
 
 /// A family of keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -166,18 +167,43 @@ impl Thresholds {
 /// The size that the step `split_repeatedly` gives to a partition.
 pub const OVERSIZED: u64 = 20;
 
-/// Returns the `threshold_ratio` of a detector. Steps give it in sixteenths, which `f64` holds
-/// exactly.
-pub fn ratio(sixteenths: u32) -> f64 {
-    f64::from(sixteenths) / 16.0
+/// The ratio 1, in the ten-thousandths in which steps give a ratio.
+pub const RATIO_ONE: u32 = 10_000;
+
+/// Returns the `threshold_ratio` of a detector.
+pub fn ratio(ten_thousandths: u32) -> f64 {
+    f64::from(ten_thousandths) / f64::from(RATIO_ONE)
 }
 
-/// The number of the node `N1`, which differs from `n1` only in case.
-pub const UPPER_CASE_NODE: u32 = 9001;
+/// Names that careless code confuses with `n1` or with each other.
+const UNUSUAL_NAMES: [&str; 12] = [
+    "N1",
+    "n1 ",
+    " n1",
+    "n01",
+    "n1:80",
+    "n1:81",
+    "n1.eu",
+    "né",
+    "nè",
+    "",
+    "storage-node.rack-17.production.europe-west.cluster.example.org:8080/shard-1",
+    "storage-node.rack-17.production.europe-west.cluster.example.org:8080/shard-2",
+];
 
-/// Returns the ID of a partition in a plan. IDs have gaps, as they do after merges.
+/// The numbers of the nodes with unusual names.
+pub const UNUSUAL_NODES: Range<u32> = 9001..9001 + UNUSUAL_NAMES.len() as u32;
+
+/// Returns the ID of a partition in a plan. IDs have gaps, as they do after merges, and those of a
+/// very large plan reach the end of `u32`.
 pub fn partition_id(index: u32) -> u32 {
-    1 + 1001 * index
+    const GAP: u32 = 1009;
+    const FIRST_FROM_THE_END: u32 = 1024;
+
+    match index.checked_sub(FIRST_FROM_THE_END) {
+        Some(from_the_end) => u32::MAX - from_the_end,
+        None => GAP * index,
+    }
 }
 
 /// The partitions of a dynamic scheme, sorted by range.
@@ -210,8 +236,8 @@ impl fmt::Debug for Ranges {
 
 /// Returns the name of the node with this `number`, such as `n3`.
 pub fn node(number: u32) -> String {
-    if number == UPPER_CASE_NODE {
-        "N1".into()
+    if UNUSUAL_NODES.contains(&number) {
+        UNUSUAL_NAMES[(number - UNUSUAL_NODES.start) as usize].into()
     } else {
         format!("n{number}")
     }
@@ -400,7 +426,7 @@ runner::protocol! {
         };
 
         /// Creates a detector with `new`.
-        fn detector(sixteenths: u32) => { format!("let mut detector = HotSpotDetector::new({:?});", ratio(*sixteenths)) };
+        fn detector(ten_thousandths: u32) => { format!("let mut detector = HotSpotDetector::new({:?});", ratio(*ten_thousandths)) };
         /// Records accesses.
         fn access(partition: u32, times: u32) => "for _ in 0..{times} {{ detector.record_access({partition}); }}";
         /// The hot partitions.
@@ -420,6 +446,10 @@ runner::protocol! {
         };
         /// Sets the size of the partition that contains `key`.
         fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.partitions[{}].size = {size};", show_partition_of(*key)) };
+        /// Sets the node of the partition that contains `key`.
+        fn relocate(key: i64, node_number: u32) -> Ranges => {
+            format!("dynamic.partitions[{}].node = {:?}.into();", show_partition_of(*key), node(*node_number))
+        };
         /// Splits the partition of a key, if it is large.
         fn split(key: i64) -> (Option<u32>, Ranges) => { format!("(dynamic.maybe_split({}), &dynamic.partitions)", show_partition_of(*key)) };
         /// Makes the partition of a key [`OVERSIZED`] and splits it, `times` times or until it
@@ -428,6 +458,11 @@ runner::protocol! {
             let partition = format!("/* partition of key {}, its size set to {OVERSIZED} */", named(*key));
             format!("for _ in 0..{times} {{ if dynamic.maybe_split({partition}).is_none() {{ break; }} }}")
         };
+        /// Splits the last partition, empties all partitions and merges the last one, `times` times.
+        /// Stops at a refusal, or once a new ID is not unique.
+        fn split_and_merge(times: u32) -> Ranges =>
+            "for _ in 0..{times} {{ dynamic.maybe_split(/* the last partition, oversized */); \
+             dynamic.maybe_merge(/* the last partition, all sizes set to 0 */); }}";
         /// Merges the partition of a key, if it is small.
         fn merge(key: i64) -> (bool, Ranges) => { format!("(dynamic.maybe_merge({}), &dynamic.partitions)", show_partition_of(*key)) };
 
@@ -448,10 +483,19 @@ runner::protocol! {
             let partitioner = show_range(boundaries);
             format!("{partitioner} let mut router = PartitionRouter::new(partitioner);")
         };
+        /// A router by hash, or by consistent hashing if there are `virtual_nodes`.
+        fn hashing_router(partitions: u32, virtual_nodes: Option<u16>) => {
+            let partitioner = virtual_nodes.map_or_else(|| show_hash(*partitions), |count| show_ring(*partitions, count));
+            format!("{partitioner} let mut router = PartitionRouter::new(partitioner);")
+        };
         /// Routes a partition to a node.
         fn routing(partition: u32, node_number: u32) => { format!("router.update_routing(/* partition */ {partition}, {:?}.into());", node(*node_number)) };
         /// The node of a key.
         fn lookup(key: i64) -> Option<String> => "router.lookup(/* key */ {key})";
+        /// The partition that an equal partitioner gives to a key, and the node of that key.
+        fn locate(key: Vec<u8>) -> Option<(u32, Option<String>)> => {
+            format!("let key = {}; Some((partitioner.partition_for_key(key), router.lookup(key)))", show_bytes(key))
+        };
         /// All nodes, sorted and without duplicates.
         fn all_nodes() -> Vec<String> => "router.all_nodes() /* sorted, without duplicates */";
 

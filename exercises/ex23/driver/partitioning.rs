@@ -52,6 +52,6 @@ pub(super) fn router(boundaries: &[i64]) -> PartitionRouter {
 }
 
 /// Returns the node that `router` gives for `key`.
-pub(super) fn lookup(router: &PartitionRouter, key: i64) -> Option<String> {
-    PartitionRouter::lookup(router, &Key(key.to_be_bytes().to_vec())).cloned()
+pub(super) fn lookup(router: &PartitionRouter, key: Vec<u8>) -> Option<String> {
+    PartitionRouter::lookup(router, &Key(key)).cloned()
 }

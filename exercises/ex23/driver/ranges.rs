@@ -52,6 +52,15 @@ pub(super) fn resize(scheme: &mut DynamicPartitionScheme, key: i64, size: u64) -
     snapshot(scheme, key)
 }
 
+/// Sets the node of the partition of `key`.
+pub(super) fn relocate(scheme: &mut DynamicPartitionScheme, key: i64, node: String) -> Ranges {
+    let id = id_of(scheme, key);
+    if let Some(partition) = scheme.partitions.iter_mut().find(|partition| partition.id == id) {
+        partition.node = node;
+    }
+    snapshot(scheme, key)
+}
+
 /// Calls `maybe_split` on the partition of `key`.
 pub(super) fn split(scheme: &mut DynamicPartitionScheme, key: i64) -> (Option<u32>, Ranges) {
     let id = id_of(scheme, key);
@@ -76,4 +85,30 @@ pub(super) fn split_repeatedly(scheme: &mut DynamicPartitionScheme, key: i64, ti
         }
     }
     snapshot(scheme, key)
+}
+
+/// Splits the last partition and merges it again, a number of `times`. Stops at a refusal, or once a
+/// new ID is not unique, so that the result shows that ID.
+pub(super) fn split_and_merge(scheme: &mut DynamicPartitionScheme, times: u32) -> Ranges {
+    for _ in 0..times {
+        let last = id_of(scheme, i64::MAX);
+        set_size(scheme, last, OVERSIZED as usize);
+        let Some(new_id) = DynamicPartitionScheme::maybe_split(scheme, last) else {
+            break;
+        };
+
+        let with_new_id = scheme.partitions.iter().filter(|partition| partition.id == new_id);
+        if with_new_id.count() > 1 {
+            break;
+        }
+
+        for partition in &mut scheme.partitions {
+            partition.size = 0;
+        }
+        let last = id_of(scheme, i64::MAX);
+        if !DynamicPartitionScheme::maybe_merge(scheme, last) {
+            break;
+        }
+    }
+    snapshot(scheme, i64::MAX)
 }

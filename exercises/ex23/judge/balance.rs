@@ -1,11 +1,18 @@
 //! The balance of hash partitioning and consistent hashing, for any hash function.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ex23_protocol::{Keys, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
-use crate::judge::each_alone;
+use crate::judge::hashing::check_unusual_placements;
+use crate::judge::{PAST_A_BATCH, WRAPS_U8, WRAPS_U16, each_alone};
+
+/// The most virtual nodes that suit a design which builds its ring for each key.
+const QUICK_VIRTUAL_NODES: u16 = 65;
+
+/// The number of groups into which many partitions are divided.
+const GROUPS: u32 = 17;
 
 /// Returns the tolerance on a share that a number of independent `draws` determine, as a fraction
 /// of the whole.
@@ -22,14 +29,12 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
     let key_is_its_own_hash = hashed(7, Keys::Spaced(7), 4000);
     let consecutive_keys_cluster = hashed(5, Keys::Spaced(1), 4000);
     let names_cluster = hashed(7, Keys::Names, 4000);
-    let only_an_end_is_hashed = hashed(5, Keys::LongUrls, 1000);
     let low_bits_are_constant = hashed(4, Keys::Spaced(1), 1000);
 
     let scripts = each_alone([
         key_is_its_own_hash,
         consecutive_keys_cluster,
         names_cluster,
-        only_an_end_is_hashed,
         low_bits_are_constant,
     ]);
     property.every(scripts, spreads_evenly)
@@ -40,9 +45,63 @@ pub fn consistent_hashing_spreads_keys_evenly(property: &mut PropertyRunner<Scri
     const VIRTUAL_NODES: u16 = 500;
     const KEYS: u16 = 2000;
 
-    // As a burst, the script accepts a design that is slow because it builds the ring for each key.
-    let script = [4, 5].map(|partitions| ring_partitions(partitions, VIRTUAL_NODES, Keys::Names, KEYS));
-    property.burst(&script, spreads_evenly)
+    let script = |virtual_nodes| {
+        let partition_counts: &[u32] = if virtual_nodes == VIRTUAL_NODES { &[4, 5] } else { &[4] };
+        let place = |&partitions: &u32| ring_partitions(partitions, virtual_nodes, Keys::Names, KEYS);
+        partition_counts.iter().map(place).collect()
+    };
+    property.burst(QUICK_VIRTUAL_NODES, VIRTUAL_NODES, script, spreads_evenly)
+}
+
+/// R3, R4: hashing spreads long keys and widely spaced keys too, and reaches all of many partitions.
+pub fn hashing_handles_unusual_keys_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    const KEYS: u16 = 600;
+    /// The number of points that each of the [`GROUPS`] has at least.
+    const POINTS_OF_A_GROUP: u32 = 64;
+
+    let only_an_end_is_hashed = Keys::LongUrls;
+    let only_low_bytes_are_hashed = Keys::Spaced(1 << 32);
+    let sign_is_mishandled = Keys::Spaced(-1000);
+    let families = [only_an_end_is_hashed, only_low_bytes_are_hashed, sign_is_mishandled];
+
+    let mut by_hash = Vec::from(families.map(|keys| hashed(5, keys, KEYS)));
+    let spacing_divides_the_count =
+        [(4, 4), (4, 256), (2, 2)].map(|(count, gap)| hashed(count, Keys::Spaced(gap), 2000));
+    by_hash.extend(spacing_divides_the_count);
+
+    let on_a_ring = |virtual_nodes| Vec::from(families.map(|keys| ring_partitions(3, virtual_nodes, keys, KEYS)));
+    let hash_is_narrowed = |partitions| vec![hashed(partitions, Keys::Names, KEYS)];
+    let ring_is_limited = |partitions: u32| {
+        let virtual_nodes = POINTS_OF_A_GROUP.div_ceil(partitions / GROUPS);
+        vec![ring_partitions(partitions, virtual_nodes as u16, Keys::Names, KEYS)]
+    };
+
+    check_unusual_placements(property)
+        .and_then(|| property.corners(|property| property.every(each_alone(by_hash), spreads_evenly)))
+        .and_then(|| property.burst(QUICK_VIRTUAL_NODES, WRAPS_U8 as u16, on_a_ring, spreads_evenly))
+        .and_then(|| property.burst(PAST_A_BATCH, 2 * WRAPS_U16 + 1, hash_is_narrowed, reaches_every_group))
+        .and_then(|| property.burst(GROUPS, PAST_A_BATCH, ring_is_limited, reaches_every_group))
+}
+
+/// Requires that each of the [`GROUPS`] of consecutive partitions has a key. With 600 keys, a fair
+/// hash leaves a group empty with a probability below 1e-6.
+fn reaches_every_group(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let Some(spread) = Spread::of(step, response) else {
+            continue;
+        };
+        spread.check_existence(at)?;
+
+        let group_size = spread.partitions / GROUPS;
+        let reached = BTreeSet::from_iter(spread.counts.keys().map(|partition| partition / group_size));
+        if let Some(group) = (0..GROUPS).find(|group| !reached.contains(group)) {
+            let first = group * group_size;
+            let last = first + group_size - 1;
+            let expected = format!("some keys in the partitions {first} to {last}");
+            return Err(Violation::new(at, expected, "no key in these partitions"));
+        }
+    }
+    Ok(())
 }
 
 /// Requires that each step that places many keys gives each partition about the same number.
@@ -106,14 +165,21 @@ impl Spread {
         }
     }
 
+    /// Requires that all keys are in existing partitions.
+    fn check_existence(&self, at: usize) -> Result<(), Violation> {
+        let partitions = self.partitions;
+        match self.counts.range(partitions.max(1)..).next() {
+            Some((unknown, _)) => Err(Violation::new(at, format!("a partition below {partitions}"), unknown)),
+            None => Ok(()),
+        }
+    }
+
     /// Requires that all keys are in existing partitions, and that each partition has about its
     /// share.
     fn check(&self, at: usize) -> Result<(), Violation> {
-        let partitions = self.partitions;
-        if let Some((unknown, _)) = self.counts.range(partitions.max(1)..).next() {
-            return Err(Violation::new(at, format!("a partition below {partitions}"), unknown));
-        }
+        self.check_existence(at)?;
 
+        let partitions = self.partitions;
         let share = self.keys / f64::from(partitions);
         let slack = self.keys * share_tolerance(self.draws);
         for partition in 0..partitions {

@@ -3,23 +3,21 @@
 use std::collections::BTreeSet;
 
 use ex23_protocol::{Keys, Response, Script, Step, steps::*};
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::WRAPS_U8;
+use crate::judge::{PAST_A_BATCH, WRAPS_U16, unusual_keys};
 
-/// A prime number of partitions, more than 16 bits of a hash can reach.
-const HUGE_COUNT: u32 = 200_003;
 /// An ordinary number of virtual nodes.
 const VIRTUAL_NODES: u16 = 8;
 /// The number of keys that are placed on each of two rings.
 const RING_KEYS: u16 = 60;
 
-/// Generates a key: short, long, or a number.
+/// Generates a key: short, or a number.
 fn any_key() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![
         vec(any::<u8>(), 1..12),
-        Just(vec![7; 300]),
         any::<i64>().prop_map(|key| key.to_be_bytes().to_vec())
     ]
 }
@@ -73,11 +71,27 @@ fn uses_several_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R3: `partition_for_key` gives a key the same partition in equal partitioners, below
 /// `num_partitions`.
 pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>) -> Verdict {
-    let partitions = prop_oneof![4 => 1..20_u32, 1 => Just(WRAPS_U8), 1 => Just(HUGE_COUNT)];
-    let same_call_twice = (partitions, any_key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
+    let same_call_twice = (1..20_u32, any_key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
 
     let verdict = property.cases(64).forall(same_call_twice, is_deterministic);
-    require_spread(property, verdict, &assorted_by_hash())
+    require_spread(property, verdict, &assorted_by_hash()).and_then(|| check_unusual_placements(property))
+}
+
+/// Helper: checks that unusual keys have one existing partition, among any number of partitions.
+pub fn check_unusual_placements(property: &mut PropertyRunner<Script>) -> Verdict {
+    const PARTITIONS: u32 = 1000;
+
+    let twice_each = |partitions| {
+        let calls = Vec::from_iter(assorted_keys().into_iter().map(|key| hash(partitions, key)));
+        [calls.clone(), calls].concat()
+    };
+
+    let mut scripts = Vec::from_iter(boundary_values(1..=WRAPS_U16).into_iter().map(twice_each));
+    scripts.extend(unusual_keys().into_iter().map(|key| vec![hash(PARTITIONS, key); 2]));
+
+    property
+        .corners(|property| property.every(scripts, is_deterministic))
+        .and_then(|| property.burst(PAST_A_BATCH, u32::MAX, twice_each, is_deterministic))
 }
 
 /// R3: with `Hash`, `partition_for_key` gives an empty key an existing partition.
@@ -118,6 +132,10 @@ fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// one.
 pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     const MANY_VIRTUAL_NODES: u16 = 150;
+    /// The largest size that suits a design which builds its ring for each key.
+    const QUICK: u32 = 17;
+    /// With this many partitions, the ring has more than 10,000 points.
+    const MOST_PARTITIONS: u32 = 80;
 
     let keys = prop_oneof![Just(Keys::Names), (1..9_i64).prop_map(Keys::Spaced)];
     let arguments = (1..12_u32, 0..3_u32, 1..32_u16, keys);
@@ -125,18 +143,20 @@ pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut Prope
         grow([partitions, partitions + added], virtual_nodes, keys)
     });
 
-    let mut fixed = Vec::new();
-    for power_of_two in [2, 16, 64] {
-        let labels_change_width = grow([power_of_two, power_of_two + 1], 2, Keys::Names);
-        fixed.push(labels_change_width);
-    }
-    let points_collide = grow([9, 13], MANY_VIRTUAL_NODES, Keys::Names);
+    let labels_change_width = |partitions| grow([partitions - 1, partitions], 2, Keys::Names);
+    let points_collide = |virtual_nodes: u32| grow([9, 13], virtual_nodes as u16, Keys::Names);
+    let points_are_rationed = |partitions| grow([partitions / 2, partitions], MANY_VIRTUAL_NODES, Keys::Names);
+    let long_keys_take_another_way = grow([4, 5], VIRTUAL_NODES, Keys::LongUrls);
 
+    let holds = moves_only_to_new_partitions;
     let verdict = property
         .cases(32)
-        .forall(growing_rings, moves_only_to_new_partitions)
-        .and_then(|| property.every(fixed, moves_only_to_new_partitions))
-        .and_then(|| property.burst(&points_collide, moves_only_to_new_partitions));
+        .forall(growing_rings, holds)
+        .and_then(|| property.every([labels_change_width(3)], holds))
+        .and_then(|| property.corners(|property| property.every([long_keys_take_another_way], holds)))
+        .and_then(|| property.sizes(PAST_A_BATCH, labels_change_width, holds))
+        .and_then(|| property.burst(QUICK, PAST_A_BATCH, points_collide, holds))
+        .and_then(|| property.burst(QUICK, MOST_PARTITIONS, points_are_rationed, holds));
 
     let varied_keys = [Keys::Names, Keys::LongUrls].map(|keys| ring_partitions(16, VIRTUAL_NODES, keys, RING_KEYS));
     require_spread(property, verdict, &varied_keys)

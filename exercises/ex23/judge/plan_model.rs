@@ -1,6 +1,6 @@
 //! The properties of rebalancing plans. Each executes a plan and inspects the resulting placement.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ex23_protocol::{Move, Response, Script, Step, distinct, node_names, placement};
 use judge::{Case, Violation, ensure};
@@ -66,6 +66,7 @@ impl Plan {
             return Err(Violation::new(self.at, "at most one move per partition", format!("{pair:?}")).rule(MOVE_RULE));
         }
 
+        let targets = BTreeSet::from_iter(&self.nodes);
         let mut node_by_partition = BTreeMap::from_iter(self.current.clone());
         for planned in &moves {
             let Move { partition, from, to } = planned;
@@ -78,7 +79,7 @@ impl Plan {
                 holder == *from,
                 invalid(&format!("a move from {holder:?}, which has partition {partition}"))
             );
-            ensure!(self.nodes.contains(to), invalid("a move to a node of `nodes`"));
+            ensure!(targets.contains(to), invalid("a move to a node of `nodes`"));
         }
 
         let mut counts: Counts = self.nodes.iter().map(|name| (name.clone(), 0)).collect();
@@ -117,9 +118,14 @@ impl Plan {
         let min_per_node = self.current.len() / self.nodes.len();
         let mut nodes_with_one_more = self.current.len() % self.nodes.len();
 
+        let mut held_by_node = BTreeMap::<&String, usize>::new();
+        for (_, holder) in &self.current {
+            *held_by_node.entry(holder).or_default() += 1;
+        }
+
         let mut staying = 0;
         for name in &self.nodes {
-            let held = self.current.iter().filter(|(_, holder)| holder == name).count();
+            let held = held_by_node.get(name).copied().unwrap_or(0);
             staying += held.min(min_per_node);
             if held > min_per_node && nodes_with_one_more > 0 {
                 staying += 1;

@@ -61,6 +61,8 @@ fn ranges_in(response: &Response) -> Option<&Ranges> {
     match response {
         Response::dynamic(ranges)
         | Response::resize(ranges)
+        | Response::relocate(ranges)
+        | Response::split_and_merge(ranges)
         | Response::split_repeatedly(ranges)
         | Response::split((_, ranges))
         | Response::merge((_, ranges)) => Some(ranges),
@@ -276,9 +278,6 @@ pub(super) fn merges_small_partitions(change: &Change<'_>) -> Result<(), Violati
     let (Step::merge { key }, Response::merge((has_merged, _))) = (change.step, change.response) else {
         return Ok(());
     };
-    if change.before.len() == 1 {
-        return Ok(());
-    }
 
     let index = change.index_of(*key);
     let small = &change.before[index];
@@ -289,7 +288,9 @@ pub(super) fn merges_small_partitions(change: &Change<'_>) -> Result<(), Violati
     if !has_merged {
         // A design may merge only if the result is small too, and may consider only one neighbour.
         let mut pairs_with_neighbour = change.before.windows(2).filter(|pair| pair.contains(small));
-        let may_decline = pairs_with_neighbour.any(|pair| total_size(pair) >= u128::from(threshold));
+        let has_no_neighbour = change.before.len() == 1;
+        let may_decline =
+            has_no_neighbour || pairs_with_neighbour.any(|pair| total_size(pair) >= u128::from(threshold));
 
         ensure!(
             !may_merge || may_decline,

@@ -1,13 +1,14 @@
 //! The checks of splitting and merging, and their scripts. `range_rules` has the rules.
 
-use ex23_protocol::{OVERSIZED, Response, Script, Step, Thresholds, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict};
+use ex23_protocol::{OVERSIZED, Response, Script, Step, Thresholds, UNUSUAL_NODES, steps::*};
+use judge::generators::boundary_values;
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::range_rules::{
-    Rule, check_changes, covers_every_key_once, keeps_the_total_size, merges_small_partitions, splits_in_half,
+    Change, Rule, check_changes, covers_every_key_once, keeps_the_total_size, merges_small_partitions, splits_in_half,
 };
-use crate::judge::starting_with;
+use crate::judge::{PAST_A_BATCH, WRAPS_U8, starting_with};
 
 /// The thresholds of most scripts.
 const USUAL: Thresholds = Thresholds { split: 10, merge: 4 };
@@ -22,17 +23,100 @@ const ENOUGH_SPLITS: u8 = 120;
 /// R7: an oversized partition splits, each key stays in exactly one partition, and IDs stay unique.
 pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = id_is_reused_after_merges();
-    fixed.extend([midpoint_overflows(), partitions_are_limited()]);
+    fixed.push(midpoint_overflows());
+
     check(property, covers_every_key_once, fixed, any_key())
+        .and_then(|| check_narrow_ranges(property))
+        .and_then(|| check_corners(property, covers_every_key_once, PAST_A_BATCH))
+}
+
+/// R7: splits and merges follow their rules with any thresholds, sizes and nodes, among many
+/// partitions, and after many changes.
+pub fn splits_and_merges_handle_unusual_settings_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    fn follows_all_rules(change: &Change<'_>) -> Result<(), Violation> {
+        keeps_the_total_size(change)?;
+        splits_in_half(change)?;
+        merges_small_partitions(change)
+    }
+
+    let verdict = check_corners(property, follows_all_rules, WRAPS_U8);
+    require_split(property, verdict)
+}
+
+/// Checks `rule` with unusual thresholds, sizes and nodes, with up to `most_partitions` partitions,
+/// and after many changes.
+fn check_corners(property: &mut PropertyRunner<Script>, rule: Rule, most_partitions: u32) -> Verdict {
+    /// Above this threshold, the sum of a few sizes could overflow.
+    const LARGEST_THRESHOLD: u64 = 1 << 60;
+
+    let obeys_rule = |case: &Case<'_, Script>| check_changes(case, rule);
+
+    let mut scripts = Vec::new();
+    let merge_divisors = [1, 2, u64::MAX].into_iter().cycle();
+    for (split, divisor) in boundary_values(1..=LARGEST_THRESHOLD).into_iter().zip(merge_divisors) {
+        let merge = split / divisor;
+        scripts.push(threshold_is_narrowed(Thresholds { split, merge }));
+    }
+
+    let mut half_goes_to_another_node = vec![dynamic(USUAL)];
+    for number in UNUSUAL_NODES {
+        half_goes_to_another_node.extend([relocate(0, number), resize(0, OVERSIZED), split(0)]);
+    }
+    half_goes_to_another_node.extend([resize(-1, SMALL), resize(i64::MIN, SMALL), merge(i64::MIN)]);
+    scripts.push(half_goes_to_another_node);
+
+    let neighbour_on_another_node_is_skipped = vec![
+        dynamic(USUAL),
+        split_repeatedly(0, 1),
+        relocate(i64::MAX, 1),
+        resize(i64::MIN, SMALL),
+        resize(i64::MAX, SMALL),
+        merge(i64::MAX),
+    ];
+    scripts.push(neighbour_on_another_node_is_skipped);
+
+    property
+        .corners(|property| property.every(scripts, obeys_rule))
+        .and_then(|| property.burst(WRAPS_U8, most_partitions, partitions_are_limited, obeys_rule))
+        .and_then(|| property.sizes(PAST_A_BATCH, ids_wrap, obeys_rule))
+}
+
+/// Returns a script that splits and merges just before and at the `thresholds`, and splits a
+/// partition that is several times too large.
+fn threshold_is_narrowed(thresholds: Thresholds) -> Vec<Step> {
+    let (first, last) = (i64::MIN, i64::MAX);
+
+    let mut script = vec![dynamic(thresholds)];
+    script.extend([resize(first, thresholds.split - 1), split(first)]);
+    script.extend([resize(first, thresholds.split), split(first)]);
+
+    script.push(resize(last, 0));
+    script.extend([resize(first, thresholds.merge), merge(first)]);
+    script.extend([resize(first, thresholds.merge.saturating_sub(1)), merge(first)]);
+
+    script.extend([resize(first, 4 * thresholds.split + 1), split(first)]);
+    script
+}
+
+/// Returns a script in which one partition stays, while another splits and merges `count` times.
+fn ids_wrap(count: u32) -> Vec<Step> {
+    let mut script = vec![dynamic(USUAL), split_repeatedly(0, 1), split_and_merge(count)];
+    script.extend([resize(i64::MAX, OVERSIZED), split(i64::MAX)]);
+    script
 }
 
 /// R7: `maybe_split` leaves each key in exactly one partition, even in a range of very few keys.
 pub fn split_of_a_narrow_range_keeps_every_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_narrow_ranges(property);
+    require_split(property, verdict)
+}
+
+/// Helper: checks that ranges cover every key once, when they are split down to single keys.
+fn check_narrow_ranges(property: &mut PropertyRunner<Script>) -> Verdict {
     // No merge follows, because the listing's empty ranges make the neighbour ambiguous.
     let scripts = KEYS.map(|key| vec![dynamic(USUAL), split_repeatedly(key, ENOUGH_SPLITS)]);
 
-    let verdict = property.every(scripts, |case| check_changes(case, covers_every_key_once));
-    require_split(property, verdict)
+    property.corners(|property| property.every(scripts, |case| check_changes(case, covers_every_key_once)))
 }
 
 /// R7: `maybe_split` and `maybe_merge` preserve the total size.
@@ -106,17 +190,28 @@ fn histories(split_key: BoxedStrategy<i64>) -> impl Strategy<Value = Vec<Step>> 
     vec(change, 2..14).prop_map(|changes| starting_with(dynamic(USUAL), changes.concat()))
 }
 
-/// Returns a script that splits around five distant keys, until there are more partitions than a
-/// byte can number, and then asks for one more split.
-fn partitions_are_limited() -> Vec<Step> {
-    const SPLITS_PER_KEY: u8 = 54;
-    const DISTANCE: i64 = 1 << 61;
+/// Returns a script that splits around distant keys until there are `count` partitions, and then
+/// asks for a split and a merge at each end of the key space.
+fn partitions_are_limited(count: u32) -> Vec<Step> {
+    /// So few splits leave wide ranges.
+    const SPLITS_PER_KEY: u32 = 32;
+    const DISTANCE: i64 = 1 << 58;
 
-    let mut script = vec![dynamic(USUAL)];
-    for multiple in -2..=2 {
-        script.push(split_repeatedly(multiple * DISTANCE, SPLITS_PER_KEY));
+    // An empty partition and a half of `OVERSIZED` stay below both thresholds, so they must merge.
+    let thresholds = Thresholds {
+        split: OVERSIZED - 1,
+        merge: OVERSIZED - 1,
+    };
+
+    let mut script = vec![dynamic(thresholds)];
+    for (multiple, done) in (-16..).zip((1..count).step_by(SPLITS_PER_KEY as usize)) {
+        let splits = SPLITS_PER_KEY.min(count - done);
+        script.push(split_repeatedly(multiple * DISTANCE, splits as u8));
     }
-    script.extend([resize(i64::MAX, OVERSIZED), split(i64::MAX)]);
+
+    for key in [i64::MAX, i64::MIN] {
+        script.extend([resize(key, OVERSIZED), split(key), resize(key, 0), merge(key)]);
+    }
     script
 }
 

@@ -3,7 +3,8 @@
 //! In a step, `current` lists the node of each partition, and `nodes` the nodes that remain.
 
 use ex23_protocol::PlanStrategy::{MinimumMovement, ProportionalCapacity, Random};
-use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, steps::*};
+use ex23_protocol::{Response, Script, Step, UNUSUAL_NODES, steps::*};
+use judge::generators::RELATED_IDS;
 use judge::{BURST, Case, Progress, PropertyRunner, Verdict, shrink};
 use proptest::sample::subsequence;
 use proptest::{collection::vec, prelude::*};
@@ -11,7 +12,10 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::plan_model::{
     balances_the_nodes, has_the_fewest_moves, leaves_removed_nodes, shares_are_proportional, uses_all_nodes,
 };
-use crate::judge::{PAST_A_BATCH, RELATED_NODES, ZERO_IN_U16, each_alone};
+use crate::judge::{Holds, PAST_A_BATCH, WRAPS_U8, ZERO_IN_U16, each_alone};
+
+/// The most nodes that suit a design which counts all partitions again for each node and each move.
+const FEW_NODES: u32 = 65;
 
 /// Returns the nodes from 0 up to `count`, which is excluded.
 fn first_nodes(count: u32) -> Vec<u32> {
@@ -34,12 +38,7 @@ fn plans_without_removals() -> impl Strategy<Value = Vec<Step>> {
 
 /// R8: `plan_rebalance` leaves no node overloaded while another is underloaded.
 pub fn minimum_movement_plan_balances_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let long_plan_is_cut = vec![plan(MinimumMovement, all_on(0, 300), first_nodes(12))];
-
-    property
-        .cases(96)
-        .forall(plans_without_removals(), balances_the_nodes)
-        .and_then(|| property.every([long_plan_is_cut], balances_the_nodes))
+    property.cases(96).forall(plans_without_removals(), balances_the_nodes)
 }
 
 /// R8: a `MinimumMovement` plan has no more moves than an even placement needs.
@@ -93,26 +92,94 @@ fn changes_of_nodes() -> impl Strategy<Value = (Vec<u32>, Vec<u32>)> {
 /// R8: a `MinimumMovement` plan moves partitions from where they are, and leaves each on one of
 /// `nodes`.
 pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    const REMOVED: u32 = 2;
-
     let generated = changes_of_nodes().prop_map(|(current, nodes)| vec![plan(MinimumMovement, current, nodes)]);
-
-    let similar_node_counts_as_present =
-        RELATED_NODES.map(|(removed, similar)| plan(MinimumMovement, vec![removed, similar], vec![similar, 0]));
-
-    let long_plan_is_cut = [plan(MinimumMovement, all_on(REMOVED, BURST.into()), first_nodes(2))];
+    let long_plan_is_cut = |partitions| vec![plan(MinimumMovement, all_on(2, partitions), first_nodes(2))];
 
     property
         .cases(160)
         .forall(generated, leaves_removed_nodes)
-        .and_then(|| property.every(each_alone(similar_node_counts_as_present), leaves_removed_nodes))
-        .and_then(|| property.burst(&long_plan_is_cut, leaves_removed_nodes))
+        .and_then(|| check_corners(property, leaves_removed_nodes))
+        .and_then(|| property.burst(PAST_A_BATCH, BURST.into(), long_plan_is_cut, leaves_removed_nodes))
+}
+
+/// Checks `holds` on `MinimumMovement` plans with similar names, many partitions and many nodes.
+fn check_corners(property: &mut PropertyRunner<Script>, holds: Holds) -> Verdict {
+    let mut similar_pairs = Vec::from(RELATED_IDS.map(|(first, second)| (u32::from(first), u32::from(second))));
+    for number in UNUSUAL_NODES {
+        similar_pairs.extend([(1, number), (number, 1), (number, number - 1)]);
+    }
+
+    let mut names_are_confused = Vec::new();
+    for (node, similar) in similar_pairs {
+        names_are_confused.push(plan(MinimumMovement, vec![node, similar], vec![similar, 0]));
+        names_are_confused.push(plan(MinimumMovement, all_on(node, 4), vec![node, similar]));
+    }
+
+    let many_partitions = |count: u32| {
+        let on_three_nodes = Vec::from_iter((0..count).map(|index| index % 3));
+        vec![
+            plan(MinimumMovement, all_on(0, count), first_nodes(12)),
+            plan(MinimumMovement, on_three_nodes.clone(), first_nodes(3)),
+            plan(MinimumMovement, on_three_nodes, vec![3, 2, 1]),
+        ]
+    };
+
+    let many_nodes = |count: u32| {
+        // The last nodes have one more partition than the others.
+        let uneven = Vec::from_iter((0..count).chain(count / 2..count));
+        vec![
+            plan(MinimumMovement, all_on(count - 1, 2 * count), first_nodes(count)),
+            plan(MinimumMovement, all_on(count, 3), first_nodes(count)),
+            plan(MinimumMovement, uneven.clone(), first_nodes(count)),
+            plan(MinimumMovement, uneven.clone(), first_nodes(count - 1)),
+            plan(MinimumMovement, uneven, first_nodes(2)),
+        ]
+    };
+
+    property
+        .corners(|property| property.every(each_alone(names_are_confused), holds))
+        .and_then(|| property.burst(WRAPS_U8, PAST_A_BATCH, many_partitions, holds))
+        .and_then(|| property.burst(FEW_NODES, WRAPS_U8, many_nodes, holds))
+}
+
+/// R8, R9: plans follow their rules with any names of nodes, with many partitions, and with many
+/// nodes or none.
+pub fn plans_handle_unusual_nodes_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// With this many partitions for each node, a fair draw leaves one of 257 nodes empty with a
+    /// probability below 1e-8.
+    const PARTITIONS_PER_NODE: u32 = 25;
+
+    let is_right: Holds = |case| {
+        leaves_removed_nodes(case)?;
+        balances_the_nodes(case)?;
+        has_the_fewest_moves(case)
+    };
+
+    let unusual_nodes = Vec::from_iter(UNUSUAL_NODES);
+    let draw_is_invalid = each_alone([
+        plan(Random, vec![0, 1], Vec::new()),
+        plan(Random, Vec::new(), first_nodes(2)),
+        plan(Random, vec![2], first_nodes(2)),
+        plan(Random, unusual_nodes.repeat(2), unusual_nodes[1..].to_vec()),
+        plan(Random, unusual_nodes, vec![1]),
+    ]);
+    let draw_is_narrowed = |count: u32| {
+        vec![plan(
+            Random,
+            all_on(count, PARTITIONS_PER_NODE * count),
+            first_nodes(count),
+        )]
+    };
+
+    check_corners(property, is_right)
+        .and_then(|| property.corners(|property| property.every(draw_is_invalid, leaves_removed_nodes)))
+        .and_then(|| property.burst(FEW_NODES, WRAPS_U8, draw_is_narrowed, uses_all_nodes))
 }
 
 /// R14: each node gets a share proportional to its capacity (1 by default), rounded up or down.
 pub fn plan_assigns_partitions_in_proportion_to_capacity(property: &mut PropertyRunner<Script>) -> Verdict {
     let current = || vec(0..4_u32, 0..24);
-    let nodes = subsequence(vec![0, 1, 2, 3, 4, 10, UPPER_CASE_NODE], 0..7).prop_shuffle();
+    let nodes = subsequence(vec![0, 1, 2, 3, 4, 10, UNUSUAL_NODES.start], 0..7).prop_shuffle();
     let with_capacities = (vec(1..9_u32, 0..6), current(), nodes)
         .prop_map(|(capacities, current, nodes)| plan_by_capacity(capacities, current, nodes));
     let without_capacities =

@@ -1,16 +1,14 @@
 //! Routing. A key's partition is the answer of the submission's own partitioner, so that a mistake
 //! in the ranges is not charged again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, node, steps::*};
+use ex23_protocol::{Response, Script, Step, UNUSUAL_NODES, node, steps::*};
+use judge::generators::{boundary_values, sizes};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
-use crate::judge::starting_with;
-
-/// More partitions than a byte counts.
-const MANY_PARTITIONS: u32 = 300;
+use crate::judge::{Holds, PAST_A_BATCH, WRAPS_U8, starting_with, unusual_keys};
 
 /// Generates the boundaries of four ranges.
 fn any_boundaries() -> impl Strategy<Value = Vec<i64>> {
@@ -20,7 +18,7 @@ fn any_boundaries() -> impl Strategy<Value = Vec<i64>> {
 
 /// Generates updates of four partitions, mixed with `query` steps.
 fn updates_and(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let similar_nodes = select(&[1, 10, UPPER_CASE_NODE]);
+    let similar_nodes = select(&[1, 2, 10]);
     let update = (0..4_u32, similar_nodes).prop_map(|(partition, node)| routing(partition, node));
     vec(prop_oneof![2 => update, 1 => query], 1..32)
 }
@@ -38,13 +36,93 @@ fn with_partitions_of_keys(boundaries: &[i64], steps: impl IntoIterator<Item = S
     script
 }
 
-/// Returns a script that routes many partitions to distinct nodes, and looks up distant keys.
-fn partition_is_a_byte() -> Vec<Step> {
-    let odd_boundaries = Vec::from_iter((1..i64::from(MANY_PARTITIONS)).map(|number| 2 * number - 1));
+fn locate_number(key: i64) -> Step {
+    locate(key.to_be_bytes().to_vec())
+}
 
-    let updates = (0..MANY_PARTITIONS).map(|partition| routing(partition, partition));
-    let lookups = [0, 128, 512, 1 << 32, i64::MAX].map(lookup);
-    with_partitions_of_keys(&odd_boundaries, updates.chain(lookups))
+/// Checks `holds` on routers with unusual nodes and keys, with each strategy, with many partitions,
+/// and after many updates.
+fn check_corners(property: &mut PropertyRunner<Script>, holds: Holds) -> Verdict {
+    const PARTITIONS: u32 = 7;
+
+    // Two partitions go from node to node, one step apart.
+    let mut names_are_confused = vec![router(vec![0]), routing(0, 1)];
+    for (partition, number) in [1, 0].into_iter().cycle().zip(UNUSUAL_NODES) {
+        names_are_confused.extend([
+            routing(partition, number),
+            locate_number(-1),
+            locate_number(1),
+            all_nodes(),
+        ]);
+    }
+
+    let own_nodes = |count| (0..count).map(|partition| routing(partition, partition));
+
+    let mut key_is_narrowed = starting_with(router(vec![-1000, 0, 1000, 1 << 32]), own_nodes(5));
+    key_is_narrowed.extend(boundary_values(i64::MIN..=i64::MAX).into_iter().map(locate_number));
+
+    let mut scripts = vec![names_are_confused, key_is_narrowed];
+    for virtual_nodes in [None, Some(8)] {
+        // The last partition has no node.
+        let mut strategy_is_ignored =
+            starting_with(hashing_router(PARTITIONS, virtual_nodes), own_nodes(PARTITIONS - 1));
+        strategy_is_ignored.extend(unusual_keys().into_iter().map(locate));
+        scripts.push(strategy_is_ignored);
+    }
+
+    let routes_are_limited = |count: u32| {
+        let odd_boundaries = (1..i64::from(count)).map(|number| 2 * number - 1).collect();
+        let last_of_each_size = sizes(count).into_iter().map(|size| 2 * i64::from(size - 1));
+
+        let mut script = starting_with(router(odd_boundaries), own_nodes(count));
+        script.extend(last_of_each_size.chain([0]).map(locate_number));
+        script.push(all_nodes());
+        script
+    };
+
+    // A node gets many partitions, loses one, and then loses the others.
+    let updates_are_miscounted = |count: u32| {
+        let mut script = vec![hashing_router(count, None)];
+        script.extend((0..count).map(|partition| routing(partition, 1)));
+        script.extend([routing(0, 2), all_nodes(), locate_number(0)]);
+        script.extend((1..count).map(|partition| routing(partition, 2)));
+        script.extend([all_nodes(), locate_number(0)]);
+        script
+    };
+
+    property
+        .corners(|property| property.every(scripts, holds))
+        .and_then(|| property.sizes(PAST_A_BATCH, routes_are_limited, holds))
+        .and_then(|| property.sizes(WRAPS_U8, updates_are_miscounted, holds))
+}
+
+/// R10: `lookup` and `all_nodes` are right with any strategy, keys and names of nodes, and with many
+/// partitions.
+pub fn router_handles_unusual_nodes_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_corners(property, |case| {
+        finds_the_routed_node(case)?;
+        lists_the_routed_nodes(case)
+    })
+}
+
+/// Requires that `all_nodes` lists exactly the nodes that have a partition.
+fn lists_the_routed_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut node_by_partition = None;
+
+    for (at, step, response) in case.steps() {
+        match (step, response, &mut node_by_partition) {
+            (Step::router { .. } | Step::hashing_router { .. }, ..) => node_by_partition = Some(BTreeMap::new()),
+            (Step::routing { partition, node_number }, _, Some(routes)) => {
+                routes.insert(partition, node(*node_number));
+            }
+            (_, Response::all_nodes(found), Some(routes)) => {
+                let expected = Vec::from_iter(BTreeSet::from_iter(routes.values().cloned()));
+                ensure!(*found == expected, Violation::wrong_value(at, expected, found));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// R10: `lookup` returns the node that `update_routing` last gave to the key's partition, or
@@ -57,7 +135,7 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
     let verdict = property
         .cases(64)
         .forall(generated, finds_the_routed_node)
-        .and_then(|| property.every([partition_is_a_byte()], finds_the_routed_node));
+        .and_then(|| check_corners(property, finds_the_routed_node));
 
     let second_range_is_routed = [router(vec![1]), routing(1, 1), lookup(0), lookup(2)];
     let finds_a_node = |response: &Response| matches!(response, Response::lookup(Some(_)));
@@ -73,12 +151,17 @@ fn finds_the_routed_node(case: &Case<'_, Script>) -> Result<(), Violation> {
 
     for (at, step, response) in case.steps() {
         match (step, response, &mut node_by_partition) {
-            (Step::router { .. }, ..) => node_by_partition = Some(BTreeMap::new()),
+            (Step::router { .. } | Step::hashing_router { .. }, ..) => node_by_partition = Some(BTreeMap::new()),
             (Step::range { key, .. }, Response::range(partition), _) => {
                 partition_by_key.insert(key, partition);
             }
             (Step::routing { partition, node_number }, _, Some(routes)) => {
                 routes.insert(partition, node(*node_number));
+            }
+            (_, Response::locate(Some((partition, found))), Some(routes)) => {
+                let expected = Some((partition, routes.get(partition)));
+                let actual = Some((partition, found.as_ref()));
+                ensure!(actual == expected, Violation::wrong_value(at, expected, actual));
             }
             (Step::lookup { key }, Response::lookup(found), Some(routes)) => {
                 if let Some(partition) = partition_by_key.get(key) {

@@ -1,15 +1,15 @@
 //! Scatter-gather with responses in any order.
 
 use ex23_protocol::{Response, Script, Started, Step, distinct, steps::*};
-use judge::generators::long_lengths;
+use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{WRAPS_U8, ZERO_IN_U16, each_alone};
+use crate::judge::{PAST_A_BATCH, WRAPS_U8};
 
 /// Generates a `scatter` of a few partitions, which respond in any order or at once.
 fn any_scatter() -> impl Strategy<Value = Step> {
-    let partition = prop_oneof![4 => 0..9_u32, 1 => Just(ZERO_IN_U16)];
+    let partition = 0..9_u32;
     let rank = 0..5_u32;
 
     vec((partition, rank), 0..6).prop_map(|queries| {
@@ -18,16 +18,10 @@ fn any_scatter() -> impl Strategy<Value = Step> {
     })
 }
 
-/// Returns `scatter` steps with more partitions than common batches hold. The partitions respond in
-/// reverse order.
-fn wide_scatters() -> Vec<Step> {
-    let mut steps = Vec::new();
-    for count in long_lengths(WRAPS_U8 as usize) {
-        let partitions = (0..count as u32).collect();
-        let descending_ranks = (1..=count as u32).rev().collect();
-        steps.push(scatter(partitions, descending_ranks));
-    }
-    steps
+/// Returns a `scatter` of `count` partitions, which respond in reverse order.
+fn wide_scatter(count: u32) -> Step {
+    let descending_ranks = (1..=count).rev().collect();
+    scatter((0..count).collect(), descending_ranks)
 }
 
 /// Returns the violation that the `scatter` of step `at` does not finish.
@@ -44,7 +38,7 @@ pub fn scatter_queries_all_partitions_concurrently(property: &mut PropertyRunner
     property
         .cases(48)
         .forall(any_scatter().prop_map(|step| vec![step]), starts_every_query)
-        .and_then(|| property.every(each_alone(wide_scatters()), starts_every_query))
+        .and_then(|| property.sizes(WRAPS_U8, |count| vec![wide_scatter(count)], starts_every_query))
 }
 
 /// Requires that each `scatter` finishes, and has started all its queries when it first waits.
@@ -67,12 +61,25 @@ fn starts_every_query(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R12: `scatter` finishes, and `gather` returns every response once, in any order.
 pub fn gather_returns_each_response_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(any_scatter(), 1..5).prop_map(|scatters| [scatters, vec![gather()]].concat());
-    let last_batch_is_lost = wide_scatters().into_iter().map(|step| vec![step, gather()]);
+
+    property.cases(48).forall(generated, gathers_the_responses)
+}
+
+/// R12: `gather` returns every response once, with any partition numbers, with many partitions, and
+/// after many calls of `scatter` or none.
+pub fn scatter_gather_handles_large_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let partitions = boundary_values(0..=u32::MAX);
+    let at_once = vec![0; partitions.len()];
+    let number_is_narrowed = vec![scatter(partitions, at_once), gather()];
+    let nothing_was_asked = vec![gather()];
+
+    let last_batch_is_lost = |count| vec![wide_scatter(count), gather()];
+    let early_calls_are_forgotten = |count: u32| [vec![wide_scatter(2); count as usize], vec![gather()]].concat();
 
     property
-        .cases(48)
-        .forall(generated, gathers_the_responses)
-        .and_then(|| property.every(last_batch_is_lost, gathers_the_responses))
+        .corners(|property| property.every([number_is_narrowed, nothing_was_asked], gathers_the_responses))
+        .and_then(|| property.burst(WRAPS_U8, PAST_A_BATCH, last_batch_is_lost, gathers_the_responses))
+        .and_then(|| property.sizes(WRAPS_U8, early_calls_are_forgotten, gathers_the_responses))
 }
 
 /// Requires that each `scatter` finishes, and that `gather` returns one response for each partition
