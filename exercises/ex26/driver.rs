@@ -1,27 +1,56 @@
 //! Executes protocol steps on the submission.
 
 mod histories;
+mod system_clock;
 
 use ex26::{LamportClock, LamportTimestamp, NTPClient, NTPSample, PhysicalClock, VectorClock, VectorComparison};
-use ex26_protocol::{Entries, Event, Happening, Moment, Nanos, Order, Relation, Sample, Stamp, Times, happenings};
+use ex26_protocol::{
+    Entries, Event, Happening, Moment, Nanos, Order, Reading, Relation, SERVER, Sample, Stamp, SyncError, Times,
+    happenings,
+};
+use runner::aio::{Flavor, Runtime};
 use runner::collections::{VecMap, to_btree_map};
 use runner::sorting::sort;
 use runner::trace;
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
+use system_clock::{nanos_between, quickest, timed};
 
-/// The NTP client and the logical clocks, by node, that steps have created.
+/// The client of the steps that name none.
+const ONLY_CLIENT: u8 = 0;
+
+/// The clocks and the NTP clients that steps have created.
 #[derive(Default)]
 pub struct Driver {
-    client: Option<NTPClient>,
+    runtime: Option<Runtime>,
+    /// Each clock, with the time that its constructor took.
+    physical_clocks: VecMap<u8, (PhysicalClock, Nanos)>,
+    clients: VecMap<u8, NTPClient>,
     lamports: VecMap<u32, LamportClock>,
     vectors: VecMap<u32, VectorClock>,
 }
 
 impl Driver {
-    fn client(&mut self) -> &mut NTPClient {
-        self.client
-            .get_or_insert_with(|| NTPClient::new(vec!["server".to_owned()]))
+    fn physical_clock(&mut self, clock: u8) -> &mut (PhysicalClock, Nanos) {
+        self.physical_clocks
+            .entry(clock)
+            .or_insert_with(|| timed(|_| PhysicalClock::new()))
+    }
+
+    /// Measures a call of `read` on a physical clock. A design may count from a time that its
+    /// constructor has read, so the duration of the constructor counts too.
+    fn read_clock(&mut self, clock: u8, read: impl Fn(&PhysicalClock, SystemTime) -> i128) -> Reading {
+        let (clock, creation) = self.physical_clock(clock);
+
+        let mut reading = quickest(|now| read(clock, now));
+        reading.took.0 += creation.0;
+        reading
+    }
+
+    fn client(&mut self, client: u8) -> &mut NTPClient {
+        self.clients
+            .entry(client)
+            .or_insert_with(|| NTPClient::new(vec![SERVER.to_owned()]))
     }
 
     fn lamport_clock(&mut self, node: u32) -> &mut LamportClock {
@@ -33,21 +62,19 @@ impl Driver {
     }
 }
 
-fn system_time(moment: Moment) -> SystemTime {
-    let distance = Duration::from_nanos_u128(moment.unsigned_abs());
-    if moment < 0 {
-        SystemTime::UNIX_EPOCH - distance
-    } else {
-        SystemTime::UNIX_EPOCH + distance
-    }
+/// Returns the time that is `nanos` after `start`, or before `start` if `nanos` is negative.
+fn shifted(start: SystemTime, nanos: i128) -> SystemTime {
+    let distance = Duration::from_nanos_u128(nanos.unsigned_abs());
+    if nanos < 0 { start - distance } else { start + distance }
 }
 
-/// Returns `end - start` in nanoseconds, which is negative if `end` is earlier.
-fn nanos_between(start: SystemTime, end: SystemTime) -> i128 {
-    match end.duration_since(start) {
-        Ok(after) => after.as_nanos() as i128,
-        Err(before) => -(before.duration().as_nanos() as i128),
-    }
+fn system_time(moment: Moment) -> SystemTime {
+    shifted(SystemTime::UNIX_EPOCH, moment)
+}
+
+/// Returns the runtime, which is started on first use. Its clock is paused, so waiting is free.
+fn started(runtime: &mut Option<Runtime>) -> &Runtime {
+    runtime.get_or_insert_with(|| Runtime::new(Flavor::Paused))
 }
 
 fn ntp_sample(sample: Sample) -> NTPSample {
@@ -71,15 +98,6 @@ fn to_stamp(timestamp: &LamportTimestamp) -> Stamp {
         time: timestamp.time,
         node_id: timestamp.node_id,
     }
-}
-
-/// Returns a clock whose drift rate was set to each of `rates` in turn.
-fn drifting_clock(rates: Vec<f64>) -> PhysicalClock {
-    let mut clock = PhysicalClock::new();
-    for ppm in rates {
-        clock.set_drift_rate(ppm);
-    }
-    clock
 }
 
 /// Records `history` for a space-time diagram. `states` describes the clock of the acting process
@@ -119,9 +137,67 @@ fn relation(comparison: VectorComparison) -> Relation {
 }
 
 impl Times for Driver {
-    fn drift(&mut self, rates: Vec<f64>, elapsed_ns: u64) -> Nanos {
-        let drift = drifting_clock(rates).estimate_drift(Duration::from_nanos(elapsed_ns));
-        Nanos(drift.as_nanos() as i128)
+    fn wait(&mut self, ms: u32) {
+        /// The longest sleep that a paused clock skips.
+        const LONGEST_SLEEP_MS: u32 = 10_000;
+
+        started(&mut self.runtime).block_on(async {
+            for slept in (0..ms).step_by(LONGEST_SLEEP_MS as usize) {
+                let rest = (ms - slept).min(LONGEST_SLEEP_MS);
+                std::thread::sleep(Duration::from_millis(rest.into()));
+            }
+        });
+    }
+
+    fn new_clock(&mut self, clock: u8) {
+        self.physical_clocks.insert(clock, timed(|_| PhysicalClock::new()));
+    }
+
+    fn wall_time(&mut self, clock: u8) -> Reading {
+        self.read_clock(clock, |clock, now| nanos_between(now, clock.wall_time()))
+    }
+
+    fn calculate_skew(&mut self, clock: u8, ahead: Nanos) -> Reading {
+        self.read_clock(clock, |clock, now| {
+            clock.calculate_skew(shifted(now, ahead.0)).as_nanos() as i128
+        })
+    }
+
+    fn set_drift_rate(&mut self, clock: u8, ppm: f64) {
+        self.physical_clock(clock).0.set_drift_rate(ppm);
+    }
+
+    fn estimate_drift(&mut self, clock: u8, elapsed: Nanos) -> Nanos {
+        let elapsed = Duration::from_nanos_u128(elapsed.0.unsigned_abs());
+        Nanos(self.physical_clock(clock).0.estimate_drift(elapsed).as_nanos() as i128)
+    }
+
+    fn new_client(&mut self, client: u8, servers: Vec<String>) {
+        self.clients.insert(client, NTPClient::new(servers));
+    }
+
+    fn sync(&mut self, client: u8) -> Result<Reading, SyncError> {
+        let mut runtime = self.runtime.take();
+        let client = self.client(client);
+
+        // An exchange may also be simulated, and measured, on the paused clock.
+        let ((offset, on_paused_clock), took) = timed(|_| {
+            started(&mut runtime).block_on(async {
+                let start = tokio::time::Instant::now();
+                (client.sync().await.ok(), start.elapsed())
+            })
+        });
+        self.runtime = runtime;
+
+        Ok(Reading {
+            value: Nanos(offset.ok_or(SyncError)?.as_nanos() as i128),
+            took: Nanos(took.0 + on_paused_clock.as_nanos() as i128),
+        })
+    }
+
+    fn time_of(&mut self, client: u8) -> Reading {
+        let client = self.client(client);
+        quickest(|now| nanos_between(now, client.synchronized_time()))
     }
 
     fn offset(&mut self, sample: Sample) -> Nanos {
@@ -133,11 +209,11 @@ impl Times for Driver {
     }
 
     fn apply(&mut self, sample: Sample) {
-        self.client().apply(&ntp_sample(sample));
+        self.client(ONLY_CLIENT).apply(&ntp_sample(sample));
     }
 
     fn synchronized_at(&mut self, local: Moment) -> Nanos {
-        let time = self.client().synchronized_at(system_time(local));
+        let time = self.client(ONLY_CLIENT).synchronized_at(system_time(local));
         Nanos(nanos_between(SystemTime::UNIX_EPOCH, time))
     }
 
@@ -145,7 +221,7 @@ impl Times for Driver {
         // The system clock may be set back between two readings.
         const ATTEMPTS: usize = 3;
 
-        let client = self.client();
+        let client = self.client(ONLY_CLIENT);
         for _ in 0..ATTEMPTS {
             let start = SystemTime::now();
             let time = client.synchronized_time();
@@ -237,5 +313,14 @@ impl Times for Driver {
         let clock = self.vectors.get(&node)?;
         let other_clock = self.vectors.get(&other)?;
         Some(relation(clock.compare(other_clock)))
+    }
+
+    fn compare_twins(&mut self, node: u32, first: Entries, second: Entries) -> Relation {
+        let [first, second] = [first, second].map(|entries| {
+            let mut clock = VectorClock::new(node);
+            clock.receive(&entries.into_iter().collect());
+            clock
+        });
+        relation(first.compare(&second))
     }
 }

@@ -7,6 +7,7 @@ mod formulas;
 mod lamport;
 mod ntp;
 mod physical_clocks;
+mod synchronization;
 mod timestamps;
 mod vector_comparison;
 mod vector_counts;

@@ -14,6 +14,9 @@ pub type Moment = i128;
 /// A second, in nanoseconds.
 pub const SECOND: i128 = 1_000_000_000;
 
+/// The server of a client that no step has created.
+pub const SERVER: &str = "server";
+
 /// The number of processes in a history.
 pub const PROCESSES: u32 = 4;
 
@@ -44,6 +47,31 @@ fn group_digits(number: u128) -> String {
         return number.to_string();
     }
     format!("{}_{:03}", group_digits(number / 1000), number % 1000)
+}
+
+/// The result of a call that reads the system clock.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reading {
+    /// A duration, or a time counted from the start of the call.
+    pub value: Nanos,
+    /// The time that the call took.
+    pub took: Nanos,
+}
+
+impl fmt::Debug for Reading {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.value.fmt(formatter)
+    }
+}
+
+/// An `NTPError`, whose variants the statement leaves open.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SyncError;
+
+impl fmt::Debug for SyncError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("..")
+    }
 }
 
 /// An exchange with a server.
@@ -207,20 +235,32 @@ impl From<std::cmp::Ordering> for Order {
 /// The entries of a vector clock: node and count.
 pub type Entries = Vec<(u32, u64)>;
 
-/// Renders a call of `estimate_drift` on a new clock, after setting each of the drift rates.
-fn render_drift(rates: &[f64], elapsed_ns: u64) -> String {
-    let mut code = "let mut clock = PhysicalClock::new(); ".to_owned();
-    for ppm in rates {
-        code += &format!("clock.set_drift_rate({ppm:?}); ");
-    }
-    format!("{code}clock.estimate_drift({:?})", Nanos(elapsed_ns.into()))
-}
-
 runner::protocol! {
-    /// Clocks of all kinds. The NTP client and the clock of each node are created on first use.
+    /// Clocks of all kinds. A clock or a client that no step has created is created on first use.
     pub trait Times {
-        /// Returns the magnitude of the drift, after setting each rate in ppm.
-        fn drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos => { render_drift(rates, *elapsed_ns) };
+        /// Lets time pass on the system clock.
+        fn wait(ms: u32) => "std::thread::sleep(Duration::from_millis({ms}));";
+
+        /// Creates a physical clock.
+        fn new_clock(clock: u8) => "let mut clock{clock} = PhysicalClock::new();";
+        /// Returns how far the wall time is ahead of the system time.
+        fn wall_time(clock: u8) -> Reading => "clock{clock}.wall_time() - SystemTime::now()";
+        /// Returns the skew of a time that is `ahead` of the system time.
+        fn calculate_skew(clock: u8, ahead: Nanos) -> Reading => {
+            let sign = if ahead.0 < 0 { '-' } else { '+' };
+            format!("clock{clock}.calculate_skew(SystemTime::now() {sign} {:?})", Nanos(ahead.0.abs()))
+        };
+        /// Sets the drift rate.
+        fn set_drift_rate(clock: u8, ppm: f64) => "clock{clock}.set_drift_rate({ppm:?});";
+        /// Returns the magnitude of the drift.
+        fn estimate_drift(clock: u8, elapsed: Nanos) -> Nanos => "clock{clock}.estimate_drift({elapsed:?})";
+
+        /// Creates an NTP client.
+        fn new_client(client: u8, servers: Vec<String>) => "let mut client{client} = NTPClient::new(vec!{servers:?});";
+        /// Synchronizes a client, and returns the magnitude of the offset.
+        fn sync(client: u8) -> Result<Reading, SyncError> => "client{client}.sync().await";
+        /// Returns how far the synchronized time is ahead of the system time.
+        fn time_of(client: u8) -> Reading => "client{client}.synchronized_time() - SystemTime::now()";
 
         /// Returns the offset of an exchange.
         fn offset(sample: Sample) -> Nanos => "{sample}.offset()";
@@ -272,18 +312,31 @@ runner::protocol! {
         fn vector_receive(node: u32, entries: Entries) => "vector{node}.receive(&HashMap::from({entries:?}));";
         /// Compares two vector clocks. Returns `None` unless both have been used.
         fn vector_compare(node: u32, other: u32) -> Option<Relation> => "Some(vector{node}.compare(&vector{other}))";
+        /// Compares two new clocks of one node, which have received a vector each.
+        fn compare_twins(node: u32, first: Entries, second: Entries) -> Relation =>
+            "let [mut a, mut b] = [{node}; 2].map(VectorClock::new); \
+             a.receive(&HashMap::from({first:?})); b.receive(&HashMap::from({second:?})); a.compare(&b)";
     }
     setup = declarations;
 }
 
 /// Returns the lines that introduce the clocks and the notation of `script`, without repetitions.
 fn declarations(script: &[Step]) -> Vec<String> {
+    fn default_client(client: u8) -> String {
+        steps::new_client(client, vec![SERVER.to_owned()]).to_string()
+    }
+
     /// Returns the lines that a reader of `step` needs before the first call.
     fn declarations_of(step: &Step) -> Vec<String> {
         const NOTATION: &str = "// Times are counted from the Unix epoch.";
         const CLIENT: &str = "let mut client = NTPClient::new(vec![\"server\".to_owned()]);";
 
         match step {
+            Step::wall_time { clock }
+            | Step::calculate_skew { clock, .. }
+            | Step::set_drift_rate { clock, .. }
+            | Step::estimate_drift { clock, .. } => vec![steps::new_clock(*clock).to_string()],
+            Step::sync { client } | Step::time_of { client } => vec![default_client(*client)],
             Step::offset { .. } | Step::delay { .. } => vec![NOTATION.to_owned()],
             Step::apply { .. } | Step::synchronized_at { .. } => vec![NOTATION.to_owned(), CLIENT.to_owned()],
             Step::synchronized_time { .. } => vec![CLIENT.to_owned()],
@@ -304,6 +357,13 @@ fn declarations(script: &[Step]) -> Vec<String> {
         }
     }
 
-    let lines: BTreeSet<String> = script.iter().flat_map(declarations_of).collect();
+    let mut lines: BTreeSet<String> = script.iter().flat_map(declarations_of).collect();
+    for step in script {
+        match step {
+            Step::new_clock { .. } => lines.remove(&step.to_string()),
+            Step::new_client { client, .. } => lines.remove(&default_client(*client)),
+            _ => continue,
+        };
+    }
     lines.into_iter().collect()
 }

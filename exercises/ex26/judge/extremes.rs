@@ -1,39 +1,59 @@
-//! Node IDs, logical times and vectors at which narrow types and small buffers fail.
+//! Node IDs, logical times and vectors: ordinary ones, and those at which narrow types and small
+//! buffers fail.
 
 use ex26_protocol::Entries;
 use judge::generators::boundary_values;
 use proptest::{prelude::*, sample::select};
 
-/// Node IDs that collide or change order when narrowed, signed or compared as text.
-pub const NODES: [u32; 9] = [0, 2, 10, 64, 256, 1 << 16, 1 << 31, u32::MAX - 1, u32::MAX];
+/// The most nodes that a design with quadratic cost handles quickly.
+pub const FEW_NODES: u32 = 257;
+/// More nodes than a batch of 1024 holds.
+pub const MANY_NODES: u32 = 1025;
+/// More calls than one byte counts.
+pub const MANY_CALLS: u32 = 257;
 
-/// The highest node ID of a vector that exceeds common batch sizes.
-pub const LAST_OF_MANY: u32 = 1039;
+/// The lowest node ID of a [`wide_vector`].
+pub const FIRST_OF_MANY: u32 = 10;
 
-/// A time that exceeds 32 bits, and that a busy node can reach.
-const HIGHEST_TIME: u64 = 1 << 40;
+/// A time that exceeds `i64`, and is still far from `u64::MAX`.
+const HIGHEST_TIME: u64 = (1 << 63) + 1;
+
+/// Returns node IDs that collide or change order when narrowed, signed or compared as text. The odd
+/// IDs below 8 are left for the other nodes of a script.
+pub fn boundary_nodes() -> Vec<u32> {
+    let mut nodes = boundary_values(0..=u32::MAX);
+    nodes.retain(|node| *node != 1);
+    nodes.extend([2, 16, 32, 64, 1024]);
+    nodes
+}
 
 /// Returns logical times around the limits of the integer types.
 pub fn boundary_times() -> Vec<u64> {
     boundary_values(1..=HIGHEST_TIME)
 }
 
-/// Pairs each boundary time with one of [`NODES`].
-pub fn times_and_nodes() -> impl Iterator<Item = (u64, u32)> {
-    boundary_times().into_iter().zip(NODES.into_iter().cycle())
+/// Returns pairs in which each boundary time and each boundary node occurs.
+pub fn times_and_nodes() -> Vec<(u64, u32)> {
+    let (times, nodes) = (boundary_times(), boundary_nodes());
+    let count = times.len().max(nodes.len());
+
+    let pairs = times.into_iter().cycle().zip(nodes.into_iter().cycle());
+    pairs.take(count).collect()
 }
 
-/// Generates logical times above 0. Most are small, so that they are close to each other.
+/// Generates ordinary times above 0. Most are small, so that they are close to each other.
 pub fn times() -> impl Strategy<Value = u64> {
-    prop_oneof![6 => 1..12_u64, 2 => 1..5000_u64, 1 => 1..HIGHEST_TIME]
+    prop_oneof![3 => 1..12_u64, 1 => 1..5000_u64]
 }
 
-/// Generates node IDs from [`NODES`].
+/// Generates ordinary node IDs, which are even.
 pub fn nodes() -> impl Strategy<Value = u32> {
-    select(NODES.to_vec())
+    select(vec![0, 2, 4, 6, 8, 10, 12])
 }
 
-/// Returns a vector with a count of 1 for each node from 10 to [`LAST_OF_MANY`].
-pub fn many_nodes() -> Entries {
-    (10..=LAST_OF_MANY).map(|node| (node, 1)).collect()
+/// Returns a vector with `count` for each of `nodes` consecutive nodes.
+pub fn wide_vector(nodes: u32, count: u64) -> Entries {
+    (FIRST_OF_MANY..FIRST_OF_MANY + nodes)
+        .map(|node| (node, count))
+        .collect()
 }

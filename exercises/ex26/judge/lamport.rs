@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference}
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::causality::{HISTORIES, History, histories};
-use crate::judge::extremes::{times, times_and_nodes};
+use crate::judge::extremes::{MANY_CALLS, times, times_and_nodes};
 
 /// R4: from 0, `tick` and `send` add 1 and return the new time.
 pub fn lamport_tick_and_send_add_one(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -27,9 +27,33 @@ pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRu
 pub fn lamport_receive_accepts_unusual_timestamps(property: &mut PropertyRunner<Script>) -> Verdict {
     let own_message_is_ignored = vec![lamport_receive(2, 50, 2), lamport_time(2)];
 
+    check_corners(property, matches_reference)
+        .and_then(|| property.corners(|property| property.every([own_message_is_ignored], matches_reference)))
+}
+
+/// Checks `holds` with extreme times and node IDs, and on long runs of one kind of call.
+fn check_corners(
+    property: &mut PropertyRunner<Script>,
+    holds: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let calls_are_miscounted = |count: u32| {
+        let mut script = Vec::new();
+        for call in [lamport_tick(0), lamport_send(0), lamport_receive(0, 1, 1)] {
+            script.extend(vec![call; count as usize]);
+            script.push(lamport_time(0));
+        }
+
+        // Each new sender is ahead of the clock.
+        for sender in 1..=count {
+            let time = u64::from(4 * count + 2 * sender);
+            script.extend([lamport_receive(0, time, sender), lamport_time(0)]);
+        }
+        script
+    };
+
     property
-        .every(unusual_message_is_mishandled(), matches_reference)
-        .and_then(|| property.every([own_message_is_ignored], matches_reference))
+        .corners(|property| property.every(unusual_message_is_mishandled(), holds))
+        .and_then(|| property.sizes(MANY_CALLS, calls_are_miscounted, holds))
 }
 
 /// The property that each event of a history has exactly the timestamp that Lamport's rules give.
@@ -72,7 +96,7 @@ pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Scrip
     property
         .cases(HISTORIES)
         .forall(histories(lamport), causes_have_smaller_times)
-        .and_then(|| property.every(unusual_message_is_mishandled(), clock_advances))
+        .and_then(|| check_corners(property, clock_advances))
         .and_then(|| property.cases(48).forall(calls_on_one_clock(), clock_advances))
 }
 
@@ -133,8 +157,16 @@ fn unusual_message_is_mishandled() -> Vec<Vec<Step>> {
         for reception in [extreme, repeated, old, just_ahead] {
             script.extend([reception, lamport_time(node), lamport_tick(node), lamport_send(node)]);
         }
+
+        // The unusual node is now the sender, and its second message is equal to the clock's time.
+        for received in [time, time + 1] {
+            script.extend([lamport_receive(5, received, node), lamport_time(5)]);
+        }
         scripts.push(script);
     }
+
+    let time_zero_is_ignored = vec![lamport_time(0), lamport_receive(0, 0, 1), lamport_time(0)];
+    scripts.push(time_zero_is_ignored);
     scripts
 }
 

@@ -4,7 +4,7 @@ use ex26_protocol::{Script, Stamp, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::extremes::{NODES, boundary_times};
+use crate::judge::extremes::{boundary_nodes, boundary_times};
 
 fn stamp(time: u64, node_id: u32) -> Stamp {
     Stamp { time, node_id }
@@ -55,8 +55,9 @@ pub fn timestamps_are_ordered_by_time_first(property: &mut PropertyRunner<Script
 /// R12: timestamps are ordered by `time`, and by `node_id` if the times are equal.
 pub fn timestamp_ties_are_broken_by_node_id(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut node_ids_collide = Vec::new();
-    for node in NODES {
-        let comparisons = NODES.map(|other| compare_and_sort(stamp(1, node), stamp(1, other)));
+    for node in boundary_nodes() {
+        let others = [0, 2, node, node.wrapping_add(1), u32::MAX];
+        let comparisons = others.map(|other| compare_and_sort(stamp(1, node), stamp(1, other)));
         node_ids_collide.push(comparisons.concat());
     }
 

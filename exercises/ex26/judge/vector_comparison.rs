@@ -5,9 +5,11 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference}
 use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
-use crate::judge::extremes::{LAST_OF_MANY, NODES, boundary_times, many_nodes, nodes, times};
+use crate::judge::extremes::{
+    FEW_NODES, FIRST_OF_MANY, MANY_NODES, boundary_nodes, boundary_times, nodes, times, wide_vector,
+};
 
-/// The nodes of the two clocks that a script compares. Neither is in [`NODES`].
+/// The nodes of the two clocks that a script compares. Neither has a [`Difference`].
 const FIRST: u32 = 1;
 const SECOND: u32 = 3;
 
@@ -45,13 +47,47 @@ pub fn vector_clocks_capture_the_causal_order(property: &mut PropertyRunner<Scri
 /// calls count as events.
 fn check_comparisons(property: &mut PropertyRunner<Script>, pairs: Pairs) -> Verdict {
     let script = move |difference: Difference| compare_with_any_increment(&difference, pairs);
-    let fixed: Vec<_> = easily_missed_differences().into_iter().map(script).collect();
 
-    property.every(fixed, matches_reference).and_then(|| {
-        property
-            .cases(48)
-            .forall(differences().prop_map(script), matches_reference)
-    })
+    // The clocks' own IDs are unusual.
+    let owners_are_confused = boundary_nodes().into_iter().map(|owner| {
+        let mut steps = vec![vector_tick(owner)];
+        match pairs {
+            Pairs::Ordered => steps.push(vector_receive(SECOND, vec![(owner, MORE_THAN_AN_EVENT_ADDS)])),
+            Pairs::Concurrent => steps.push(vector_tick(SECOND)),
+        }
+        steps.extend([vector_compare(owner, SECOND), vector_compare(SECOND, owner)]);
+        steps
+    });
+
+    property
+        .cases(48)
+        .forall(differences().prop_map(script), matches_reference)
+        .and_then(|| check_differences(property, &script))
+        .and_then(|| property.corners(|property| property.every(owners_are_confused, matches_reference)))
+}
+
+/// Checks the `script` of each difference that is easily missed, in small and in wide vectors.
+fn check_differences(property: &mut PropertyRunner<Script>, script: &dyn Fn(Difference) -> Vec<Step>) -> Verdict {
+    let in_last_entry = |low, nodes| {
+        script(Difference {
+            common: wide_vector(nodes, 1),
+            node: FIRST_OF_MANY + nodes - 1,
+            low,
+            high: 2,
+        })
+    };
+
+    property
+        .corners(|property| property.every(easily_missed_differences().into_iter().map(script), matches_reference))
+        .and_then(|| property.sizes(FEW_NODES, |nodes| in_last_entry(0, nodes), matches_reference))
+        .and_then(|| {
+            property.burst(
+                FEW_NODES,
+                MANY_NODES,
+                |nodes| in_last_entry(1, nodes),
+                matches_reference,
+            )
+        })
 }
 
 /// The property that `compare` gives the causal relation of any two events in a history.
@@ -115,12 +151,12 @@ fn differences() -> impl Strategy<Value = Difference> {
     })
 }
 
-/// Returns differences that are lost if node IDs or counts are narrowed, or a vector is truncated.
+/// Returns differences that are lost if node IDs or counts are narrowed.
 fn easily_missed_differences() -> Vec<Difference> {
     let common = vec![(0, 5)];
 
     let mut differences = Vec::new();
-    for node in NODES {
+    for node in boundary_nodes() {
         differences.push(Difference {
             common: common.clone(),
             node,
@@ -138,12 +174,6 @@ fn easily_missed_differences() -> Vec<Difference> {
             });
         }
     }
-    differences.push(Difference {
-        common: many_nodes(),
-        node: LAST_OF_MANY,
-        low: 1,
-        high: 2,
-    });
     differences
 }
 
@@ -191,10 +221,24 @@ fn compare_with_exact_increment(difference: &Difference, pairs: Pairs) -> Vec<St
 pub fn vector_compare_tells_equal_from_nearly_equal(property: &mut PropertyRunner<Script>) -> Verdict {
     let equal_vectors = receive_and_compare(vec![(SECOND, 1)], vec![(FIRST, 1)]);
 
-    let mut scripts = vec![equal_vectors];
-    for difference in easily_missed_differences() {
-        scripts.push(compare_with_exact_increment(&difference, Pairs::Ordered));
-        scripts.push(compare_with_exact_increment(&difference, Pairs::Concurrent));
-    }
-    property.every(scripts, matches_reference)
+    let zero_is_taken_for_an_event = receive_and_compare(vec![(0, 0), (2, 0), (4, 0)], vec![(FIRST, 1)]);
+
+    // Two clocks of one node have equal own entries, and differ elsewhere or not at all.
+    let twins_are_equal = [vec![(2, 1)], vec![(2, 2)], vec![(4, 1)]];
+    let twins_are_equal = twins_are_equal.map(|second| compare_twins(FIRST, vec![(2, 1)], second));
+
+    let wide_vectors_are_never_equal = |nodes| {
+        let knowing = |other| [wide_vector(nodes, 1), vec![(other, 1)]].concat();
+        receive_and_compare(knowing(SECOND), knowing(FIRST))
+    };
+
+    let scripts = [equal_vectors, zero_is_taken_for_an_event, twins_are_equal.into()];
+    let ordered = |difference| compare_with_exact_increment(&difference, Pairs::Ordered);
+    let concurrent = |difference| compare_with_exact_increment(&difference, Pairs::Concurrent);
+
+    property
+        .corners(|property| property.every(scripts, matches_reference))
+        .and_then(|| property.sizes(FEW_NODES, wide_vectors_are_never_equal, matches_reference))
+        .and_then(|| check_differences(property, &ordered))
+        .and_then(|| check_differences(property, &concurrent))
 }

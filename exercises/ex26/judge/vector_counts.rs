@@ -8,7 +8,9 @@ use proptest::collection::{btree_map, vec};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::causality::{HISTORIES, History, by_node, histories};
-use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
+use crate::judge::extremes::{
+    FEW_NODES, FIRST_OF_MANY, MANY_CALLS, MANY_NODES, boundary_nodes, nodes, times, times_and_nodes, wide_vector,
+};
 
 /// A node that is in no message.
 const RECEIVER: u32 = 7;
@@ -31,9 +33,41 @@ pub fn vector_clock_counts_causally_earlier_events(property: &mut PropertyRunner
 /// R7: `receive` also takes the maximum of very large counts, of many nodes, and of the node's own
 /// entry.
 pub fn vector_receive_accepts_unusual_vectors(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_corners(property, matches_reference)
+        .and_then(|| property.corners(|property| property.every(own_entry_is_not_merged(), matches_reference)))
+}
+
+/// Checks `holds` with extreme counts and node IDs, with many nodes, and on long runs of calls.
+fn check_corners(
+    property: &mut PropertyRunner<Script>,
+    holds: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let wide_vector_is_cut = |nodes| {
+        let small_but_ahead = vec![(FIRST_OF_MANY, 9), (1, 1)];
+        let [first, newer, old] = [2, 3, 1].map(|count| wide_vector(nodes, count));
+        receive_and_read(RECEIVER, vec![small_but_ahead, first, newer, old, vec![(3, 1)]])
+    };
+
+    let calls_are_miscounted = |count: u32| {
+        let mut script = Vec::new();
+        for sender in FIRST_OF_MANY..FIRST_OF_MANY + count {
+            script.push(vector_receive(RECEIVER, vec![(sender, 1)]));
+        }
+        for call in [vector_tick(RECEIVER), vector_receive(RECEIVER, vec![(1, 1)])] {
+            script.extend(vec![call; count as usize]);
+            script.push(vector_send(RECEIVER));
+        }
+
+        // This clock has few entries, so that its many messages are short.
+        script.push(vector_receive(1, vec![(3, 1)]));
+        script.extend(vec![vector_send(1); count as usize]);
+        script
+    };
+
     property
-        .every(unusual_vector_is_mishandled(), matches_reference)
-        .and_then(|| property.every(own_entry_is_not_merged(), matches_reference))
+        .corners(|property| property.every(unusual_vector_is_mishandled(), holds))
+        .and_then(|| property.burst(FEW_NODES, MANY_NODES, wide_vector_is_cut, holds))
+        .and_then(|| property.sizes(MANY_CALLS, calls_are_miscounted, holds))
 }
 
 /// The property that the clock of each event of a history counts the event and its causes.
@@ -65,8 +99,9 @@ fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: `send` returns at least every entry that `receive` got, and a greater own entry each time.
 pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .every(unusual_vector_is_mishandled(), forgets_no_count)
-        .and_then(|| property.cases(48).forall(calls_on_one_clock(), forgets_no_count))
+        .cases(48)
+        .forall(calls_on_one_clock(), forgets_no_count)
+        .and_then(|| check_corners(property, forgets_no_count))
 }
 
 /// Generates calls on the clock of [`RECEIVER`]. The messages have any counts for other nodes.
@@ -89,7 +124,7 @@ fn receive_and_read(node: u32, messages: Vec<Entries>) -> Vec<Step> {
     script
 }
 
-/// Returns scripts in which a clock receives extreme, repeated, old and wide vectors.
+/// Returns scripts in which a clock receives extreme, repeated, old and empty vectors.
 fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
     for (count, node) in times_and_nodes() {
@@ -100,10 +135,11 @@ fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
         scripts.push(receive_and_read(node, vec![extreme, repeated, newer, old]));
     }
 
-    let colliding_nodes = NODES.into_iter().zip(1..).collect();
-    for wide_vector in [colliding_nodes, many_nodes()] {
-        scripts.push(receive_and_read(RECEIVER, vec![wide_vector]));
-    }
+    let colliding_nodes = boundary_nodes().into_iter().zip(1..).collect();
+    scripts.push(receive_and_read(RECEIVER, vec![colliding_nodes]));
+
+    let without_events = vec![vec![], vec![(1, 2)], vec![], vec![(1, 0), (2, 0), (3, 1)]];
+    scripts.push(receive_and_read(RECEIVER, without_events));
     scripts
 }
 

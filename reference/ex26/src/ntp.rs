@@ -41,6 +41,11 @@ impl NTPSample {
     /// `((t2 - t1) + (t3 - t4)) / 2`, rounded towards zero.
     #[must_use]
     pub fn offset(&self) -> i128 {
+        self.server_lead()
+    }
+
+    /// Returns how far the server is ahead, in nanoseconds.
+    fn server_lead(&self) -> i128 {
         (ahead(self.t1, self.t2) + ahead(self.t4, self.t3)) / 2
     }
 
@@ -75,7 +80,7 @@ impl NTPClient {
     /// Never fails, because the server is simulated.
     pub async fn sync(&mut self) -> Result<Duration, NTPError> {
         let sample = self.query_server().await?;
-        self.apply(&sample);
+        self.offset = sample.server_lead();
         Ok(distance(self.offset))
     }
 
@@ -87,12 +92,17 @@ impl NTPClient {
     /// The server's time now.
     #[must_use]
     pub fn synchronized_time(&self) -> SystemTime {
-        self.synchronized_at(SystemTime::now())
+        self.corrected(SystemTime::now())
     }
 
     /// The server's time when the local clock shows `local`.
     #[must_use]
     pub fn synchronized_at(&self, local: SystemTime) -> SystemTime {
+        self.corrected(local)
+    }
+
+    /// Returns `local` plus the offset.
+    fn corrected(&self, local: SystemTime) -> SystemTime {
         let distance = distance(self.offset);
         let moved = if self.offset < 0 {
             local.checked_sub(distance)
