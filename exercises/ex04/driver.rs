@@ -10,11 +10,13 @@ mod views;
 
 use clock::Clock;
 use cluster::Cluster;
-use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
-use ex04::{GossipMessage, Member, MemberUpdate};
+use convert::{
+    id, known_peers, member_as_update, peer_of, set_ids, sorted_metadata, to_member, to_message, to_record, to_update,
+};
+use ex04::{GossipAction, GossipConfig, GossipMessage, Member, MemberUpdate};
 use ex04_protocol::{
     Action, Activity, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF,
-    State, Update, Wait, address, name, peer_named,
+    State, Update, Wait, address, name, peer_at,
 };
 use runner::sorting::sort;
 use single::Single;
@@ -22,6 +24,9 @@ use std::collections::HashMap;
 
 /// The peer that sends the messages with a full record.
 const RECORD_SENDER: Peer = 1;
+
+/// The rounds by which each silent peer prolongs a wait, since a tick probes only one peer.
+const ROUNDS_PER_SILENT_PEER: usize = 4;
 
 /// A single member and a cluster.
 pub struct Driver {
@@ -32,6 +37,8 @@ pub struct Driver {
 
 impl Default for Driver {
     fn default() -> Self {
+        set_ids(Vec::new());
+
         Self {
             single: Single::new(Config::default(), Clock::default()),
             cluster: Default::default(),
@@ -63,6 +70,43 @@ impl Mesh for Driver {
 
     fn configure(&mut self, config: Config) {
         self.single = Single::new(config, self.new_clock(config));
+    }
+
+    fn rename(&mut self, ids: Vec<String>) {
+        set_ids(ids);
+        self.single.restart();
+    }
+
+    fn default_config(&mut self) -> Vec<u64> {
+        let config = GossipConfig::default();
+        vec![
+            config.probe_interval,
+            config.probe_timeout,
+            config.indirect_probes as u64,
+            config.suspicion_multiplier.into(),
+            config.fanout as u64,
+            config.max_piggyback as u64,
+            config.dead_retention,
+        ]
+    }
+
+    fn bootstrap(&mut self, seeds: Vec<Peer>) -> Vec<Peer> {
+        let actions = self.single.node.bootstrap(seeds.into_iter().map(address).collect());
+
+        let mut asked = Vec::new();
+        for action in &actions {
+            if let GossipAction::Send { to, message } = action
+                && let GossipMessage::SyncRequest { from } = message
+                && *from == id(SELF)
+            {
+                asked.push(peer_at(*to));
+            }
+        }
+        self.single.perform_all(actions);
+
+        sort(&mut asked);
+        asked.dedup();
+        asked
     }
 
     fn sync(&mut self, updates: Vec<Update>) -> Vec<Action> {
@@ -107,6 +151,19 @@ impl Mesh for Driver {
             actions.extend(self.single.run_round());
         }
         Activity(actions)
+    }
+
+    fn pass_until_all_gone(&mut self) {
+        let silent = self.single.silent_peers();
+        let is_awaited =
+            |member: &Update| matches!(member.state, State::Alive | State::Suspect) && silent.contains(&member.peer);
+
+        for _ in 0..usize::from(LONGEST_WAIT) + ROUNDS_PER_SILENT_PEER * silent.len() {
+            if !known_peers(&self.single.node, SELF).iter().any(is_awaited) {
+                break;
+            }
+            self.single.run_round();
+        }
     }
 
     fn update_metadata(&mut self, key: String, value: String) -> Vec<Action> {
@@ -165,7 +222,7 @@ impl Mesh for Driver {
     fn alive_members(&mut self) -> Vec<String> {
         let members = self.single.node.alive_members();
 
-        let mut peers: Vec<Peer> = members.iter().map(|member| peer_named(&member.id.0)).collect();
+        let mut peers: Vec<Peer> = members.iter().map(|member| peer_of(&member.id)).collect();
         peers.retain(|peer| *peer != SELF);
         sort(&mut peers);
         peers.into_iter().map(name).collect()
@@ -191,6 +248,12 @@ impl Mesh for Driver {
         let cluster = self.current_cluster();
         cluster.change_metadata(member);
         views::wait_for_metadata(cluster, member)
+    }
+
+    fn publish_all(&mut self, member: Peer, entries: Metadata) {
+        for (key, value) in entries {
+            self.current_cluster().publish(member, key, value);
+        }
     }
 
     fn accuse(&mut self, member: Peer) {

@@ -7,18 +7,23 @@
 
 mod bounds;
 mod cluster;
+mod corners;
 mod detection;
 mod failures;
 mod gossip;
+mod gossip_corners;
 mod histories;
 mod joining;
+mod member_corners;
 mod messages;
 mod metadata;
 mod model;
 mod notifications;
 mod own_updates;
+mod probe_corners;
 mod probes;
 mod progress;
+mod record_corners;
 mod relays;
 mod retention;
 mod safety;
@@ -27,7 +32,7 @@ mod suspicion;
 mod timers;
 mod views;
 
-use ex04_protocol::{Peer, SPECIAL_NAMES, Script};
+use ex04_protocol::{Peer, Script};
 
 judge::main!(crate::driver::Driver);
 
@@ -39,8 +44,3 @@ const P4: Peer = 4;
 const P5: Peer = 5;
 const P6: Peer = 6;
 const P7: Peer = 7;
-const P10: Peer = 10;
-
-// Peers whose names resemble `p1`.
-const WITH_UNDERSCORES: Peer = SPECIAL_NAMES[0].0;
-const WITH_PUNCTUATION: Peer = SPECIAL_NAMES[1].0;

@@ -5,7 +5,7 @@
 //! answer probes unless the script says otherwise.
 
 use std::fmt;
-use std::net::SocketAddr;
+use std::net::{Ipv6Addr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
 
@@ -31,6 +31,9 @@ pub const LONGEST_WAIT: u16 = 150;
 
 /// The port of peers with an even number. The other peers use the next port.
 const EVEN_PORT: u16 = 9000;
+
+/// The first peer that has an IPv6 address.
+pub const FIRST_IPV6_PEER: Peer = 2000;
 
 /// Metadata as pairs of a key and a value, sorted.
 pub type Metadata = Vec<(String, String)>;
@@ -128,7 +131,7 @@ pub struct Config {
     /// `indirect_probes`.
     pub indirect: u16,
     /// `suspicion_multiplier`.
-    pub suspicion: u16,
+    pub suspicion: u32,
     /// `fanout`.
     pub fanout: u16,
     /// `max_piggyback`.
@@ -242,27 +245,13 @@ pub struct Outdated {
     pub state: Option<State>,
 }
 
-/// Peers whose names are easily misread in the name of a timer.
-pub const SPECIAL_NAMES: [(Peer, &str); 2] = [(2001, "rack_2_p1"), (2002, "p1:é-b.c")];
-
-/// Returns the name of a peer: `p` and its number, unless the peer has a special name.
+/// Returns the name of a peer in reports, which is also its ID unless the script renames it.
 pub fn name(peer: Peer) -> String {
-    for (special_peer, special_name) in SPECIAL_NAMES {
-        if special_peer == peer {
-            return special_name.to_owned();
-        }
-    }
     format!("p{peer}")
 }
 
 /// The inverse of [`name`]. Returns `Peer::MAX` for an unknown name.
 pub fn peer_named(name: &str) -> Peer {
-    for (special_peer, special_name) in SPECIAL_NAMES {
-        if special_name == name {
-            return special_peer;
-        }
-    }
-
     let digits = name.strip_prefix('p').unwrap_or_default();
     digits.parse().unwrap_or(Peer::MAX)
 }
@@ -270,19 +259,22 @@ pub fn peer_named(name: &str) -> Peer {
 /// Returns the address of a peer. Each host has two peers, which differ in their port.
 pub fn address(peer: Peer) -> SocketAddr {
     let host = peer / 2;
+    let port = EVEN_PORT + peer % 2;
+    if peer >= FIRST_IPV6_PEER {
+        return SocketAddr::from((Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, host), port));
+    }
+
     let [high, low] = host.to_be_bytes();
-    SocketAddr::from(([10, 1, high, low], EVEN_PORT + peer % 2))
+    SocketAddr::from(([10, 1, high, low], port))
 }
 
 /// The inverse of [`address`]. Returns `Peer::MAX` for an unknown address.
 pub fn peer_at(socket: SocketAddr) -> Peer {
-    let SocketAddr::V4(ipv4) = socket else {
-        return Peer::MAX;
+    let host = match socket {
+        SocketAddr::V4(ipv4) => ipv4.ip().to_bits() as u16,
+        SocketAddr::V6(ipv6) => ipv6.ip().to_bits() as u16,
     };
-
-    let [_, _, high, low] = ipv4.ip().octets();
-    let host = u16::from_be_bytes([high, low]);
-    let peer = host.wrapping_mul(2) + ipv4.port() % 2;
+    let peer = host.wrapping_mul(2) + socket.port() % 2;
     if address(peer) == socket { peer } else { Peer::MAX }
 }
 
@@ -330,6 +322,12 @@ runner::protocol! {
 
         /// Replaces the member with a new one.
         fn configure(config: Config) => "let mut node = GossipProtocol::new(p0, addr(p0), {config:?});";
+        /// Gives p0, p1 and so on other IDs, and starts the member again.
+        fn rename(ids: Vec<String>) => "// the IDs of p0, p1, .. are {ids:?}";
+        /// Returns the fields of the default `GossipConfig`, in the order of their declaration.
+        fn default_config() -> Vec<u64> => "GossipConfig::default() /* the fields, in order */";
+        /// Calls `bootstrap`. Returns the peers that get a `SyncRequest` in the member's name, sorted.
+        fn bootstrap(seeds: Vec<Peer>) -> Vec<Peer> => "node.bootstrap({seeds:?}.map(addr)) // who gets a SyncRequest";
         /// Delivers a `Sync` from its [`sender`].
         fn sync(updates: Vec<Update>) -> Vec<Action> => {
             format!("node.handle_message(addr({}), Sync {})", name(sender(updates)), show_updates(updates))
@@ -366,6 +364,9 @@ runner::protocol! {
         fn pass_until_gone(peer: Peer) -> Activity => {
             format!("node.tick() // and handle_timer(..), until {} is Dead ({LONGEST_WAIT} times at most)", name(*peer))
         };
+        /// Runs rounds while a peer that never answers is listed as `Alive` or `Suspect`, up to
+        /// [`LONGEST_WAIT`] and some more for each such peer.
+        fn pass_until_all_gone() => "node.tick(); // and handle_timer(..), until the silent peers are Dead";
         /// Calls `update_metadata`.
         fn update_metadata(key: String, value: String) -> Vec<Action> => "node.update_metadata({key:?}, {value:?})";
         /// Returns a peer's metadata.
@@ -399,6 +400,8 @@ runner::protocol! {
         fn join(seed: Peer) => "GossipProtocol::new(..).bootstrap(vec![addr(p{seed})]); // a new member";
         /// Changes a member's metadata, and waits until all running members have the metadata.
         fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..) // then all tick() until all have the change";
+        /// Calls a member's `update_metadata` for each entry.
+        fn publish_all(member: Peer, entries: Metadata) => "p{member}.update_metadata(..); // for each of {entries:?}";
         /// Tells a member that p0 suspects it.
         fn accuse(member: Peer) => "p{member}.handle_message(addr(p0), Gossip [p{member} Suspect]);";
         /// Tells a member that p0 suspects it at incarnation 0, whatever its incarnation is now.
@@ -417,7 +420,7 @@ runner::protocol! {
 
     // A message that causes no action counts as refused. Time passes even without an action.
     refusal = |script, _| match script.last()? {
-        Step::tick {} | Step::wait { .. } | Step::pass { .. } | Step::pass_until_gone { .. } | Step::run { .. } => Some(false),
+        Step::tick {} | Step::wait { .. } | Step::pass { .. } | Step::pass_until_gone { .. } | Step::pass_until_all_gone {} | Step::run { .. } => Some(false),
         _ => None,
     };
 }

@@ -7,11 +7,7 @@ use super::timers::{Expired, Timers};
 use ex04::{GossipAction, GossipMessage, GossipProtocol};
 use ex04_protocol::{Config, Peer, State, Update, address, name, peer_at};
 use runner::network::{Envelope, Network};
-
-/// Returns the metadata key under which a member publishes `version`. Two keys take turns.
-pub(super) fn version_key(version: u32) -> String {
-    format!("k{}", version % 2)
-}
+use std::collections::BTreeMap;
 
 /// Messages delivered per event before an endless exchange is cut short.
 const MAX_DELIVERIES: u32 = 200_000;
@@ -27,8 +23,10 @@ pub(super) struct Cluster {
 /// A member of the cluster.
 pub(super) struct Node {
     pub(super) protocol: GossipProtocol,
+    /// The metadata that the member has published.
+    pub(super) metadata: BTreeMap<String, String>,
     /// The number of metadata changes so far.
-    pub(super) version: u32,
+    version: u32,
     timers: Timers,
 }
 
@@ -67,6 +65,7 @@ impl Cluster {
         let peer = self.nodes.len() as Peer;
         self.nodes.push(Node {
             protocol: GossipProtocol::new(id(peer), address(peer), to_config(self.config)),
+            metadata: BTreeMap::new(),
             version: 0,
             timers: Timers::default(),
         });
@@ -182,18 +181,25 @@ impl Cluster {
         self.deliver_all();
     }
 
-    /// Lets `member` publish its next version as metadata.
+    /// Lets `member` publish its next version as metadata. Two keys take turns.
     pub(super) fn change_metadata(&mut self, member: Peer) {
+        if self.contains(member) {
+            let version = self.node(member).version + 1;
+            self.publish(member, format!("k{}", version % 2), version.to_string());
+        }
+    }
+
+    /// Calls `update_metadata` on `member`, and delivers the messages.
+    pub(super) fn publish(&mut self, member: Peer, key: String, value: String) {
         if !self.contains(member) {
             return;
         }
 
         let node = self.node_mut(member);
         node.version += 1;
-        let actions = node
-            .protocol
-            .update_metadata(version_key(node.version), node.version.to_string());
+        node.metadata.insert(key.clone(), value.clone());
 
+        let actions = node.protocol.update_metadata(key, value);
         self.perform(member, actions);
         self.deliver_all();
     }

@@ -5,11 +5,29 @@ use ex04_protocol::{
     Config, Metadata, Peer, Record, Request, State, TIMEOUTS_PER_INTERVAL, Update, address, name, peer_at, peer_named,
 };
 use runner::sorting::sort;
+use std::cell::RefCell;
 use std::collections::HashMap;
 use std::time::Instant;
 
+thread_local! {
+    /// The IDs that the current script has given to the first peers.
+    static IDS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Gives the first peers these `ids`, and the other peers their usual names.
+pub(super) fn set_ids(ids: Vec<String>) {
+    IDS.set(ids);
+}
+
 pub(super) fn id(peer: Peer) -> MemberId {
-    MemberId(name(peer))
+    let given = IDS.with_borrow(|ids| ids.get(usize::from(peer)).cloned());
+    MemberId(given.unwrap_or_else(|| name(peer)))
+}
+
+/// The inverse of [`id`]. Returns `Peer::MAX` for an unknown ID.
+pub(super) fn peer_of(id: &MemberId) -> Peer {
+    let position = IDS.with_borrow(|ids| ids.iter().position(|given| *given == id.0));
+    position.map_or_else(|| peer_named(&id.0), |index| index as Peer)
 }
 
 #[allow(clippy::needless_update, reason = "a submission may have more settings")]
@@ -18,7 +36,7 @@ pub(super) fn to_config(config: Config) -> GossipConfig {
         probe_interval: config.interval,
         probe_timeout: config.interval / TIMEOUTS_PER_INTERVAL,
         indirect_probes: config.indirect.into(),
-        suspicion_multiplier: config.suspicion.into(),
+        suspicion_multiplier: config.suspicion,
         fanout: config.fanout.into(),
         max_piggyback: config.piggyback.into(),
         dead_retention: u64::from(config.retention) * config.interval,
@@ -117,7 +135,7 @@ pub(super) fn sorted_metadata(metadata: &HashMap<String, String>) -> Metadata {
 /// Returns `update` without its address and metadata.
 pub(super) fn summarize(update: &MemberUpdate) -> Update {
     Update {
-        peer: peer_named(&update.id.0),
+        peer: peer_of(&update.id),
         state: from_state(update.state),
         incarnation: update.incarnation,
     }
@@ -128,7 +146,7 @@ pub(super) fn known_peers(node: &GossipProtocol, itself: Peer) -> Vec<Update> {
     let mut peers = Vec::new();
     for member in node.all_members() {
         peers.push(Update {
-            peer: peer_named(&member.id.0),
+            peer: peer_of(&member.id),
             state: from_state(member.state),
             incarnation: member.incarnation,
         });

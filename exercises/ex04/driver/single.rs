@@ -2,14 +2,14 @@
 
 use super::clock::Clock;
 use super::convert::{
-    from_state, id, known_peers, member_as_update, summarize, sync_of_alive, to_config, to_message, to_update,
+    from_state, id, known_peers, member_as_update, peer_of, summarize, sync_of_alive, to_config, to_message, to_update,
 };
 use super::describe::label;
 use super::timers::Timers;
 use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{
     Action, Answers, Config, LONGEST_WAIT, Peer, PingReq, Request, SELF, SHORT_INTERVAL, State, TimedCall, Update,
-    address, name, peer_at, peer_named, show_updates,
+    address, name, peer_at, show_updates,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
@@ -20,8 +20,7 @@ use std::sync::OnceLock;
 /// The member and its environment.
 pub(super) struct Single {
     pub(super) node: GossipProtocol,
-    /// The probe interval, in milliseconds.
-    interval: u64,
+    config: Config,
     clock: Clock,
     timers: Timers,
     answers: VecMap<Peer, Answers>,
@@ -86,13 +85,24 @@ impl Single {
     pub(super) fn new(config: Config, clock: Clock) -> Self {
         Self {
             node: GossipProtocol::new(id(SELF), address(SELF), to_config(config)),
-            interval: config.interval,
+            config,
             clock,
             timers: Timers::default(),
             answers: VecMap::new(),
             probes_in_flight: VecDeque::new(),
             is_trial: false,
         }
+    }
+
+    /// Replaces the member with a new one that has the same settings.
+    pub(super) fn restart(&mut self) {
+        *self = Self::new(self.config, self.clock);
+    }
+
+    /// Returns the peers that never answer.
+    pub(super) fn silent_peers(&self) -> Vec<Peer> {
+        let silent = self.answers.iter().filter(|(_, answers)| **answers == Answers::Never);
+        silent.map(|(peer, _)| *peer).collect()
     }
 
     /// Starts timers, queues probes, and returns the actions other than timers.
@@ -147,7 +157,7 @@ impl Single {
                 old_state,
                 new_state,
             } => Some(Action::Changed {
-                peer: peer_named(&member.0),
+                peer: peer_of(&member),
                 old: from_state(old_state),
                 new: from_state(new_state),
                 call: None,
@@ -166,12 +176,12 @@ impl Single {
                 Action::Ping(to)
             }
             GossipMessage::PingReq { seq, target, .. } => {
-                let target = peer_named(&target.0);
+                let target = peer_of(&target);
                 self.probes_in_flight.push_back(Probe { to, seq, target });
                 Action::PingReq { to, target }
             }
             GossipMessage::Ack { seq, from } => {
-                let from = peer_named(&from.0);
+                let from = peer_of(&from);
                 Action::Ack { to, seq, from }
             }
             GossipMessage::Gossip { updates } => {
@@ -227,7 +237,7 @@ impl Single {
     pub(super) fn run_round(&mut self) -> Vec<Action> {
         let mut actions = self.answer_probes();
         actions.extend(self.tick());
-        actions.extend(self.wait(self.interval));
+        actions.extend(self.wait(self.config.interval));
         actions
     }
 

@@ -1,6 +1,6 @@
 //! Runs a cluster while watching the records that its members hold about each other.
 
-use super::cluster::{Cluster, version_key};
+use super::cluster::{Cluster, Node};
 use super::convert::{from_state, id, known_peers};
 use ex04::Member;
 use ex04_protocol::{LONGEST_WAIT, Outdated, Peer, State, Wait};
@@ -49,18 +49,18 @@ pub(super) fn wait_until_all_know_all(cluster: &mut Cluster) -> Wait {
     wait_for(cluster, &subjects, &is_alive_with_latest_metadata)
 }
 
-fn is_alive_with_latest_metadata(record: &Member, version: u32) -> bool {
-    from_state(record.state) == State::Alive && has_latest_metadata(record, version)
+fn is_alive_with_latest_metadata(record: &Member, subject: &Node) -> bool {
+    from_state(record.state) == State::Alive && has_latest_metadata(record, subject)
 }
 
-/// Returns whether `record` shows the `latest` version and its predecessor. Version 0 has no key.
-fn has_latest_metadata(record: &Member, latest: u32) -> bool {
-    let shows = |version: u32| version == 0 || record.metadata.get(&version_key(version)) == Some(&version.to_string());
-    shows(latest) && shows(latest.saturating_sub(1))
+/// Returns whether `record` shows each entry that its `subject` has published.
+fn has_latest_metadata(record: &Member, subject: &Node) -> bool {
+    let mut published = subject.metadata.iter();
+    published.all(|(key, value)| record.metadata.get(key) == Some(value))
 }
 
-/// Tells whether a record is up to date, given the latest version of its member's metadata.
-type IsCurrent<'a> = &'a dyn Fn(&Member, u32) -> bool;
+/// Tells whether a record is up to date, given the member that the record is about.
+type IsCurrent<'a> = &'a dyn Fn(&Member, &Node) -> bool;
 
 /// Runs rounds until each running member has a current record about each of the `subjects`, or
 /// until [`LONGEST_WAIT`] rounds have passed.
@@ -88,9 +88,9 @@ fn find_outdated(cluster: &Cluster, subjects: &[Peer], is_current: IsCurrent<'_>
             }
 
             let subject_id = id(subject);
-            let version = cluster.node(subject).version;
+
             let record = records.iter().find(|record| record.id == subject_id);
-            if !record.is_some_and(|record| is_current(record, version)) {
+            if !record.is_some_and(|record| is_current(record, cluster.node(subject))) {
                 let state = record.map(|record| from_state(record.state));
                 return Some(Outdated {
                     observer,

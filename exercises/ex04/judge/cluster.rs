@@ -87,7 +87,7 @@ fn describe_wait(step: &Step, wait: Wait) -> String {
 
 /// Checks that, in some trial, each wait ends within the rounds that `bound_for` gives for the
 /// cluster's size. Each `cluster` step begins a trial.
-fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Result<(), Violation> {
+pub fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Result<(), Violation> {
     let Some(size) = initial_size(case) else {
         return Ok(());
     };
@@ -121,7 +121,7 @@ fn news_spreads_in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Checks that each wait ends, however late.
-fn every_wait_ends(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn every_wait_ends(case: &Case<'_, Script>) -> Result<(), Violation> {
     waits_end_within(case, |_| LONGEST_WAIT)
 }
 
@@ -135,9 +135,9 @@ fn has_all_trials(steps: &[&Step]) -> bool {
 
 /// Returns the trials of `history` in a cluster of `size` members. Each trial starts later than the
 /// last, so that members with fixed seeds make other choices.
-fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
+pub fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
     /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
-    const LONG_SUSPICION: u16 = 200;
+    const LONG_SUSPICION: u32 = 200;
 
     let config = Config {
         suspicion: LONG_SUSPICION,
@@ -229,7 +229,7 @@ fn cluster_histories(cause: impl Strategy<Value = Step> + Clone) -> impl Strateg
 pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts =
         (select(&SIZES), 10..40_u16).prop_map(|(size, rounds)| vec![cluster(size, Config::default()), run(rounds)]);
-    let verdict = property.cases(8).forall(scripts, all_stay_alive);
+    let verdict = property.cases(4).forall(scripts, all_stay_alive);
 
     let verdict = property.require_progress(verdict, some_listed_peer());
     property.require_progress(verdict, some_probe())

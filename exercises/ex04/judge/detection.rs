@@ -8,8 +8,9 @@ use runner::Protocol;
 
 use crate::judge::histories::peer_histories;
 use crate::judge::messages::{alive, ping_req, report, silence, state_of, update};
+use crate::judge::probe_corners::detection_corners;
 use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2, P3, P6, P10, WITH_PUNCTUATION, WITH_UNDERSCORES};
+use crate::judge::{P1, P2, P3, P6};
 
 /// R9: a member that stops answering becomes `Suspect` and then `Dead`, whoever suspected it first.
 pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -30,6 +31,7 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
         .and_then(|| play(property, suspicions_get_no_deadline()))
         .and_then(|| play(property, members_are_never_probed()))
         .and_then(|| property.cases(48).forall(histories, silent_peers_are_gone))
+        .and_then(|| detection_corners(property))
 }
 
 /// Checks that the last step lists neither p2 nor p3 as `Alive` or `Suspect`.
@@ -50,7 +52,7 @@ fn silent_peers_are_gone(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Extends `scenario`: `peer` stops answering, and must end up `Dead`.
-fn then_dies(scenario: Scenario, peer: Peer) -> Scenario {
+pub fn then_dies(scenario: Scenario, peer: Peer) -> Scenario {
     let is_dead = move |response: &Response| match response {
         Response::members(members) => state_of(members, peer) == Some(Dead),
         _ => false,
@@ -74,17 +76,12 @@ fn probes_never_conclude() -> Vec<Scenario> {
         tracks_one_failure_at_a_time = then_dies(tracks_one_failure_at_a_time, peer);
     }
 
-    let mut scenarios = vec![
+    vec![
         waits_for_relays_that_do_not_exist,
         indirect_ack_counts_for_ever,
         tracks_one_failure_at_a_time,
         any_ack_ends_the_probe(),
-    ];
-    for peer in [P10, WITH_UNDERSCORES, WITH_PUNCTUATION] {
-        let timer_name_is_misread = then_dies(Scenario::with_short_interval(1).then([sync(alive([peer]))]), peer);
-        scenarios.push(timer_name_is_misread);
-    }
-    scenarios
+    ]
 }
 
 /// Returns scenarios in which a suspicion of p2 may be left without a deadline.

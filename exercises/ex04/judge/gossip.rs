@@ -6,15 +6,16 @@ use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Action, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, Update, show_peers, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
+use crate::judge::gossip_corners::retransmission_corners;
 use crate::judge::messages::{actions, alive, announced_incarnation, gossiped, report, silence, update};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::timers::with_optional_timers;
 use crate::judge::{P1, P2, P5, P7};
 
 /// The rounds within which a member must pass on an update.
-const GRACE_ROUNDS: u16 = 8;
+pub const GRACE_ROUNDS: u16 = 8;
 /// A `suspicion_multiplier` that leaves the time to gossip a suspicion.
-const LONG_SUSPICION: u16 = 60_000;
+const LONG_SUSPICION: u32 = 60_000;
 
 /// R11: a `Gossip` has at most `max_piggyback` updates.
 pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -36,7 +37,7 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
 
 /// Returns a scenario in which `max_piggyback` is `limit`, and none of the `steps` may send a longer
 /// `Gossip`.
-fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
+pub fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
     let expected = format!("at most {limit} updates per Gossip");
     let is_too_long =
         move |action: &Action| matches!(action, Action::Gossip { updates, .. } if updates.len() > usize::from(limit));
@@ -50,19 +51,24 @@ fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
 
 /// R11: apart from the members that it probes, `tick` gossips to at most `fanout` members.
 pub fn tick_gossips_to_at_most_fanout_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scenarios = [1, 2, 4].map(|fanout| {
-        let is_within_fanout = move |response: &Response| unprobed_receivers(response).len() <= usize::from(fanout);
-        Scenario::with_optional_timers(12, |config| config.fanout = fanout)
-            .then([pass(1), report(P2, Alive, 1)])
-            .expect(
-                tick(),
-                &format!("a Gossip to at most {fanout} of the peers that get no Ping"),
-                |response| format!("Gossip -> {}", show_peers(unprobed_receivers(response))),
-                is_within_fanout,
-            )
-    });
+    let scenarios = [1, 2, 4].map(|fanout| stays_within_fanout(12, fanout));
+
     let verdict = play(property, scenarios.into());
     property.require_progress(verdict, some_gossip())
+}
+
+/// Returns a scenario in which a member that knows `peers` peers has news, and must respect `fanout`.
+pub fn stays_within_fanout(peers: Peer, fanout: u16) -> Scenario {
+    let is_within_fanout = move |response: &Response| unprobed_receivers(response).len() <= usize::from(fanout);
+
+    Scenario::with_optional_timers(peers, |config| config.fanout = fanout)
+        .then([pass(1), report(P2, Alive, 1)])
+        .expect(
+            tick(),
+            &format!("a Gossip to at most {fanout} of the peers that get no Ping"),
+            |response| format!("Gossip -> {}", show_peers(unprobed_receivers(response))),
+            is_within_fanout,
+        )
 }
 
 /// Returns the peers to which `response` sends a `Gossip` but no `Ping`.
@@ -93,7 +99,7 @@ fn check_is_gossiped(property: &mut PropertyRunner<Script>, scenario: Scenario, 
 }
 
 /// Requires that some step has gossiped `expected`.
-fn require_gossip(case: &Case<'_, Script>, expected: Update) -> Result<(), Violation> {
+pub fn require_gossip(case: &Case<'_, Script>, expected: Update) -> Result<(), Violation> {
     let updates = case.steps().flat_map(|(_, _, response)| gossiped(response));
     let sent: BTreeSet<Update> = updates.filter(|update| update.peer == expected.peer).collect();
 
@@ -131,7 +137,7 @@ pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>)
         ]);
         verdict = verdict.and_then(|| check_is_gossiped(property, has_heard, winner));
     }
-    verdict
+    verdict.and_then(|| retransmission_corners(property))
 }
 
 /// R11: a member suspects a silent peer, and gossips its own decisions `Suspect` and `Dead`.

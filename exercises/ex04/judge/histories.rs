@@ -98,7 +98,7 @@ enum Moment {
 /// Generates a configuration with short timeouts, or with a suspicion that lasts some rounds.
 pub fn short_timeouts() -> impl Strategy<Value = Config> {
     let intervals = select(vec![INTERVAL, 19_000]);
-    (intervals, prop_oneof![2..6_u16, 40..200_u16], 3..8_u16).prop_map(|(interval, suspicion, retention)| Config {
+    (intervals, prop_oneof![2..6_u32, 40..200_u32], 3..8_u16).prop_map(|(interval, suspicion, retention)| Config {
         interval,
         suspicion,
         retention,

@@ -1,26 +1,58 @@
 //! The answer to a `SyncRequest`.
 
-use ex04_protocol::{Action, Response, Script, Update, steps::*};
-use judge::{PropertyRunner, Verdict};
-use runner::Protocol;
+use ex04_protocol::{Action, Peer, Response, Script, Step, Update, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use std::collections::BTreeSet;
 
+use crate::judge::member_corners::sync_corners;
 use crate::judge::messages::{actions, alive};
-use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2};
 
 /// R1: `handle_message` answers a `SyncRequest` with a `Sync` of all live peers.
 pub fn sync_request_is_answered_with_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scenarios = [2, 5, 12, 1100].map(|peers| {
-        let expected = format!("a Sync to p1, with the members from p2 to p{peers}");
-        Scenario::with_peers(peers).expect(sync_request(P1), &expected, Script::show, move |response| {
-            alive(P2..=peers).iter().all(|member| is_synced(response, member))
-        })
-    });
-    play(property, scenarios.into())
+    property
+        .every(shrink::never([2, 5, 12].map(sync_omits_peers)), syncs_the_initial_peers)
+        .and_then(|| sync_corners(property))
 }
 
-/// Returns whether `response` sends `member` to p1 in a `Sync`. A long list may come in parts.
-fn is_synced(response: &Response, member: &Update) -> bool {
-    let has_member = |action: &Action| matches!(action, Action::Sync { to: P1, members } if members.contains(member));
-    actions(response).iter().any(has_member)
+/// Returns a script in which the last of `peers` peers asks for the members.
+pub fn sync_omits_peers(peers: Peer) -> Vec<Step> {
+    vec![sync(alive(1..=peers)), sync_request(peers)]
+}
+
+/// Checks that a `SyncRequest` is answered with the members of the last `Sync` that has arrived.
+pub fn syncs_the_initial_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut known: &[Update] = &[];
+    for (at, step, response) in case.steps() {
+        match step {
+            Step::sync { updates } => known = updates,
+            Step::sync_request { from } => require_sync(at, response, *from, known)?,
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Requires that `response` sends `requester` the other `known` members. A long list may come in
+/// parts.
+pub fn require_sync(at: usize, response: &Response, requester: Peer, known: &[Update]) -> Result<(), Violation> {
+    let mut synced = BTreeSet::<&Update>::new();
+    for action in actions(response) {
+        if let Action::Sync { to, members } = action
+            && *to == requester
+        {
+            synced.extend(members);
+        }
+    }
+
+    for member in known.iter().filter(|member| member.peer != requester) {
+        ensure!(
+            synced.contains(member),
+            Violation::new(
+                at,
+                format!("a Sync to p{requester} with {member:?}"),
+                format!("{:?}", actions(response))
+            )
+        );
+    }
+    Ok(())
 }

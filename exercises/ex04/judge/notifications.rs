@@ -7,7 +7,7 @@ use ex04_protocol::{Action, Peer, Response, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::messages::{actions, alive, report, silence, watch};
+use crate::judge::messages::{actions, alive, silence, update, watch};
 use crate::judge::progress::some_listed_peer;
 use crate::judge::{P1, P4, P5};
 
@@ -30,9 +30,10 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
 /// first.
 fn messages_and_reads() -> impl Strategy<Value = Vec<Step>> {
     let states = select(vec![Alive, Suspect, Dead, Left]);
-    let any_report =
-        (P1..=P5, states, 0..4_u64).prop_map(|(peer, state, incarnation)| report(peer, state, incarnation));
-    let message = prop_oneof![8 => any_report, 1 => (P1..=P5).prop_map(sync_request)];
+    let any_update =
+        (P1..=P5, states, 0..4_u64).prop_map(|(peer, state, incarnation)| update(peer, state, incarnation));
+    let updates = vec(any_update, 1..3);
+    let message = prop_oneof![6 => updates.clone().prop_map(|updates| gossip(P1, updates)), 2 => updates.prop_map(sync), 1 => (P1..=P5).prop_map(sync_request)];
 
     vec(message, 1..10).prop_map(|messages| {
         let mut script = vec![sync(alive(P1..=P4)), members()];
@@ -45,7 +46,7 @@ fn messages_and_reads() -> impl Strategy<Value = Vec<Step>> {
 
 /// Checks that each reported change starts from the state that was last reported, and that
 /// `all_members` shows the reported states.
-fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut reported_states = BTreeMap::<Peer, State>::new();
     for (at, _, response) in case.steps() {
         for action in actions(response) {

@@ -8,6 +8,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{alive, announced_incarnation, publish, report, update};
+use crate::judge::record_corners::refutation_corners;
 use crate::judge::{P1, P2};
 
 /// The "few ticks" within which a member must gossip its update.
@@ -15,7 +16,7 @@ const GRACE_ROUNDS: u16 = 3;
 
 /// R5: after a suspicion of itself, a member gossips `Alive` with a higher incarnation.
 pub fn refutation_raises_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_announcements(property, event())
+    check_announcements(property, event()).and_then(|| refutation_corners(property))
 }
 
 /// R5: after a suspicion of itself or `update_metadata`, a member gossips `Alive` with a higher
@@ -35,7 +36,7 @@ fn check_announcements(property: &mut PropertyRunner<Script>, event: impl Strate
 }
 
 /// Returns the first step of each script, which gives the member peers to gossip to.
-fn meet_peers() -> Step {
+pub fn meet_peers() -> Step {
     sync(alive([P1, P2]))
 }
 
@@ -72,9 +73,10 @@ struct Announcements {
 }
 
 /// Checks that, by the last step, the member has announced a high enough incarnation.
-fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Without peers, which shrinking may remove, there is nobody to tell.
-    let has_peers = case.steps().next().is_some_and(|(_, step, _)| *step == meet_peers());
+    let mut calls = case.steps().filter(|(_, step, _)| !matches!(step, Step::rename { .. }));
+    let has_peers = calls.next().is_some_and(|(_, step, _)| *step == meet_peers());
     if !has_peers {
         return Ok(());
     }

@@ -6,6 +6,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{actions, alive, ping_req, silence};
+use crate::judge::probe_corners::relay_corners;
 use crate::judge::progress::some_action;
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P3, P4, P6, P7};
@@ -21,11 +22,14 @@ pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunne
         ]
     });
 
-    property.cases(24).forall(scripts, relays_each_request)
+    property
+        .cases(24)
+        .forall(scripts, relays_each_request)
+        .and_then(|| relay_corners(property))
 }
 
 /// Checks that each `PingReq` for a known live peer causes a `Ping` and a relayed `Ack`.
-fn relays_each_request(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn relays_each_request(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut known_peers = Vec::new();
     for (at, step, response) in case.steps() {
         match step {
@@ -79,7 +83,7 @@ pub fn concurrent_ping_reqs_each_get_their_own_ack(property: &mut PropertyRunner
 
 /// Returns a request for each of the `targets`. p6 and p7 take turns, and each numbers its own
 /// requests from `first_seq`, so every `seq` occurs twice.
-fn alternating_requests(targets: &[Peer], first_seq: u64) -> Vec<PingReq> {
+pub fn alternating_requests(targets: &[Peer], first_seq: u64) -> Vec<PingReq> {
     let mut requests = Vec::new();
     let mut seq = first_seq;
     for pair in targets.chunks(2) {

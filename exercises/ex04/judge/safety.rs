@@ -2,16 +2,18 @@
 //! wrong.
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
-use ex04_protocol::{Answers, INTERVAL, Peer, SELF, Script, Step, steps::*};
+use ex04_protocol::{Answers, INTERVAL, SELF, Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
 use crate::judge::histories::{
     MakeRecord, peer_histories, plain_record, short_timeouts, unordered_updates, versioned_record,
 };
-use crate::judge::messages::{alive, all_in, ping, ping_req, report, silence, update, watch};
+use crate::judge::messages::{alive, ping, ping_req, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
+use crate::judge::probe_corners::timeout_corners;
 use crate::judge::progress::some_probe;
+use crate::judge::record_corners::precedence_corners;
 use crate::judge::scenario::Scenario;
 use crate::judge::timers::with_optional_timers;
 use crate::judge::{P1, P2, P3};
@@ -38,7 +40,7 @@ pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Scri
         .every(pairs_of_updates(), holds_only_safe_records)
         .and_then(|| check_unordered_updates(property, plain_record))
         .and_then(|| property.every(shrink::never(probe_overwrites_a_death()), holds_only_safe_records))
-        .and_then(|| property.burst(&many_deaths(), holds_only_safe_records))
+        .and_then(|| precedence_corners(property))
 }
 
 /// R6: a record has the address and metadata of the updates that won.
@@ -55,7 +57,7 @@ fn check_unordered_updates(property: &mut PropertyRunner<Script>, make_record: M
 /// timeout.
 fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
     /// The member must not be dead already, or the statement would leave the update open.
-    const LONG_SUSPICION: u16 = 200;
+    const LONG_SUSPICION: u32 = 200;
     const PAST_DIRECT_TIMEOUT_MS: u64 = INTERVAL * 3 / 10;
     let answers_and_delays = [
         (Answers::Never, 0),
@@ -85,6 +87,7 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.every(early_timeouts().map(with_optional_timers), holds_only_safe_records);
     let verdict = verdict.and_then(|| property.every(requests_revive_their_sender(), holds_only_safe_records));
+    let verdict = verdict.and_then(|| timeout_corners(property));
     let verdict = property.require_progress(verdict, some_probe());
 
     let histories = peer_histories(short_timeouts()).prop_map(with_optional_timers);
@@ -133,7 +136,7 @@ fn pairs_of_updates() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
     for old in states {
         for new in states {
-            for incarnation in [2, 3, 4, 1 << 32] {
+            for incarnation in [2, 3, 4] {
                 let batch = vec![
                     update(P1, Alive, 0),
                     update(SELF, Suspect, 0),
@@ -150,15 +153,4 @@ fn pairs_of_updates() -> Vec<Vec<Step>> {
         }
     }
     scripts
-}
-
-/// Returns a script in which over 1000 members die, and then old gossip says that they are alive.
-fn many_deaths() -> Vec<Step> {
-    const PEERS: Peer = 1100;
-
-    let deaths = gossip(P1, all_in(Dead, P2..=PEERS));
-    let old_gossip = gossip(P1, alive(P2..=PEERS));
-    Scenario::configured(PEERS, |config| config.piggyback = PEERS)
-        .then([members(), deaths, pass(1), old_gossip])
-        .into_script()
 }

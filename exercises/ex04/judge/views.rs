@@ -1,6 +1,6 @@
 //! The queries that are derived from the list of members.
 
-use ex04_protocol::State::{Alive, Dead, Left};
+use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Peer, Response, SELF, Script, Step, Update, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample};
@@ -27,8 +27,7 @@ pub fn is_alive_is_true_for_the_live_members(property: &mut PropertyRunner<Scrip
 
 /// Checks the `queries` after updates about known members.
 fn check_queries(property: &mut PropertyRunner<Script>, queries: Vec<Step>) -> Verdict {
-    // The statement does not say whether a suspect counts as alive, so no member is suspected.
-    let states = sample::select(vec![Alive, Dead, Left]);
+    let states = sample::select(vec![Alive, Suspect, Dead, Left]);
     let any_report =
         (P1..=P5, states, 1..4_u64).prop_map(|(peer, state, incarnation)| report(peer, state, incarnation));
     let scripts = vec(any_report, 0..6)
@@ -38,8 +37,13 @@ fn check_queries(property: &mut PropertyRunner<Script>, queries: Vec<Step>) -> V
     property.require_progress(verdict, some_listed_peer())
 }
 
-/// Checks each query against the latest read of `all_members`.
-fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Checks each query against the latest read of `all_members`. Suspects may count as alive, if all
+/// queries agree on that.
+pub fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation> {
+    queries_agree(case, false).or_else(|violation| queries_agree(case, true).or(Err(violation)))
+}
+
+fn queries_agree(case: &Case<'_, Script>, counts_suspects: bool) -> Result<(), Violation> {
     let mut latest_list = None;
     for (at, step, response) in case.steps() {
         if let Response::members(members) = response {
@@ -48,7 +52,7 @@ fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation>
         let Some(members) = latest_list else {
             continue;
         };
-        let live_peers = live_peers(members);
+        let live_peers = live_peers(members, counts_suspects);
 
         let (agrees, expected) = match (step, response) {
             (Step::is_alive { peer }, Response::is_alive(actual)) if *peer != SELF => {
@@ -71,8 +75,9 @@ fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation>
     Ok(())
 }
 
-/// Returns the peers that `members` lists as `Alive`.
-fn live_peers(members: &[Update]) -> Vec<Peer> {
-    let live_members = members.iter().filter(|member| member.state == Alive);
+/// Returns the peers that `members` lists as alive.
+fn live_peers(members: &[Update], counts_suspects: bool) -> Vec<Peer> {
+    let is_live = |member: &&Update| member.state == Alive || (counts_suspects && member.state == Suspect);
+    let live_members = members.iter().filter(is_live);
     live_members.map(|member| member.peer).collect()
 }

@@ -1,0 +1,242 @@
+//! The corners of probes, relays and timeouts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex04_protocol::State::{Alive, Dead, Left, Suspect};
+use ex04_protocol::{
+    Action, FIRST_IPV6_PEER, INTERVAL, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, TIMEOUTS_PER_INTERVAL,
+    show_updates, steps::*,
+};
+use judge::generators::{boundary_values, repetitions, sizes};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
+use runner::Protocol;
+
+use crate::judge::corners::{FEW, play_corners, unusual_ids};
+use crate::judge::detection::then_dies;
+use crate::judge::messages::{
+    actions, alive, all_in, ping, ping_req, record, report, show_actions, silence, state_of, update,
+};
+use crate::judge::model::holds_only_safe_records;
+use crate::judge::relays::{alternating_requests, relays_each_request};
+use crate::judge::scenario::Scenario;
+use crate::judge::timers::with_optional_timers;
+use crate::judge::{P1, P2, P3, P4, P7};
+
+/// The largest number of peers in a script that waits for real time, or sets up each peer.
+const GROUP: Peer = 65;
+
+/// R8: probes and suspicions work with any ID and any setting, with many members, and after many
+/// rounds.
+pub fn failure_detection_handles_unusual_ids_and_settings(property: &mut PropertyRunner<Script>) -> Verdict {
+    let defaults = Response::default_config(vec![1000, 500, 3, 5, 3, 10, 30_000]);
+    let default_is_wrong = Scenario::default().returns(default_config(), defaults);
+
+    let moved = gossip_record(record(update(P1, Alive, 1), P7, &[]));
+    let old_address_is_probed = Scenario::with_peers(1)
+        .then([pass(1), moved])
+        .emits(tick(), [Action::Ping(P7)]);
+
+    let mut scenarios = vec![default_is_wrong, old_address_is_probed];
+    scenarios.extend(boundary_values(1..=(1 << 32) + 1).into_iter().map(probe_timeout_is_cut));
+    scenarios.extend(
+        sizes(GROUP)
+            .into_iter()
+            .map(|count| relays_are_miscounted(count + 2, 0, count)),
+    );
+    scenarios.extend([1, 2, 4].map(|live| relays_are_miscounted(live, GROUP, 3)));
+
+    play_corners(property, scenarios)
+        .and_then(|| detection_corners(property))
+        .and_then(|| timeout_corners(property))
+}
+
+/// Returns a scenario in which the only peer has `timeout` milliseconds to answer, and does not.
+fn probe_timeout_is_cut(timeout: u64) -> Scenario {
+    let scenario = Scenario::configured(1, |config| config.interval = timeout * TIMEOUTS_PER_INTERVAL)
+        .then([pass(1), silence(P1), tick(), wait(timeout - 1)])
+        .lists(update(P1, Alive, 0))
+        .then([wait(timeout + 1)]);
+    then_suspects_p1(scenario)
+}
+
+/// Extends `scenario` by a read, in which p1 must be `Suspect` or already `Dead`.
+fn then_suspects_p1(scenario: Scenario) -> Scenario {
+    scenario.expect(members(), "p1 Suspect", Script::show, |response| match response {
+        Response::members(members) => matches!(state_of(members, P1), Some(Suspect | Dead)),
+        _ => false,
+    })
+}
+
+/// Returns a scenario in which a probe fails among `live` peers, while `gone` others have died or left.
+fn relays_are_miscounted(live: Peer, gone: Peer, indirect_probes: u16) -> Scenario {
+    let expected_count = usize::from(indirect_probes.min(live - 1));
+    let departures = (live + 1..=live + gone).map(|peer| update(peer, if peer % 2 == 0 { Dead } else { Left }, 1));
+
+    let asks_live_relays = move |at, response: &Response| {
+        let mut relays_by_target = BTreeMap::<Peer, BTreeSet<Peer>>::new();
+        for action in actions(response) {
+            if let Action::PingReq { to, target } = *action
+                && to != target
+                && (P1..=live).contains(&to)
+            {
+                relays_by_target.entry(target).or_default().insert(to);
+            }
+        }
+
+        let has_asked = expected_count == 0 || !relays_by_target.is_empty();
+        let are_counts_right = relays_by_target.values().all(|relays| relays.len() == expected_count);
+        let expected = format!("a PingReq to exactly {expected_count} of the other live peers");
+        let actual = show_actions(response, |action| matches!(action, Action::PingReq { .. }));
+        ensure!(has_asked && are_counts_right, Violation::new(at, expected, actual));
+        Ok(())
+    };
+
+    let scenario = Scenario::configured(live + gone, |config| config.indirect = indirect_probes)
+        .then([pass(1), gossip(P1, departures.collect())])
+        .then((P1..=live).map(silence))
+        .check(pass(1), asks_live_relays);
+
+    // With nobody to ask, the suspicion begins at once.
+    if live == 1 {
+        then_suspects_p1(scenario)
+    } else {
+        scenario
+    }
+}
+
+/// Helper: checks that silent peers are detected with unusual IDs, in large numbers, and after a long
+/// history.
+pub fn detection_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    let ids = unusual_ids();
+    let named = ids.len() as Peer - 1;
+    let timer_name_is_misread = Scenario::with_short_interval(1).then([rename(ids), sync(alive(P1..=named))]);
+
+    let suspicions = gossip(P1, all_in(Suspect, P2..=GROUP));
+    let suspicions_are_dropped = Scenario::with_short_interval(GROUP).then([suspicions]);
+
+    let mut refutations_make_immortal = Scenario::with_short_interval(2);
+    for incarnation in 0..u64::from(GROUP) {
+        refutations_make_immortal =
+            refutations_make_immortal.then([report(P2, Suspect, incarnation), report(P2, Alive, incarnation + 1)]);
+    }
+
+    let shortest_suspicion = Scenario::configured(2, |config| {
+        config.interval = SHORT_INTERVAL;
+        config.suspicion = 1;
+        config.indirect = 0;
+    });
+
+    let is_alone = Scenario::with_short_interval(1).then([report(P1, Dead, 0), pass(2)]);
+    let probes_stop_without_peers = is_alone.then([sync(alive([FIRST_IPV6_PEER]))]);
+
+    let mut scenarios = vec![
+        then_all_die(timer_name_is_misread, named),
+        then_all_die(suspicions_are_dropped, GROUP),
+        then_dies(refutations_make_immortal, P2),
+        then_dies(shortest_suspicion, P2),
+        then_dies(probes_stop_without_peers, FIRST_IPV6_PEER),
+    ];
+    for rounds in sizes(FEW) {
+        let old_acks_count = Scenario::with_peers(1).then([pass(rounds), silence(P1), pass(3)]);
+        scenarios.push(then_suspects_p1(old_acks_count));
+    }
+    play_corners(property, scenarios)
+}
+
+/// Extends `scenario`: p1 to p`peers` stop answering, and must all end up `Dead`.
+fn then_all_die(scenario: Scenario, peers: Peer) -> Scenario {
+    let deaths = all_in(Dead, P1..=peers);
+    let expected = show_updates(&deaths);
+
+    scenario
+        .then((P1..=peers).map(silence))
+        .then([pass_until_all_gone()])
+        .expect(
+            members(),
+            &expected,
+            Script::show,
+            move |response| matches!(response, Response::members(members) if *members == deaths),
+        )
+}
+
+/// Helper: checks that no timeout comes early with extreme settings, or after many rounds.
+pub fn timeout_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scenarios = Vec::new();
+    for multiplier in boundary_values(200..=1 << 21) {
+        let multiplier_is_cut = Scenario::configured(2, |config| config.suspicion = multiplier);
+        scenarios.push(multiplier_is_cut.then([silence(P2), report(P2, Suspect, 0), pass(8)]));
+    }
+
+    // The retention is 5.9 s, then just over 256 intervals, and then just over 2^32 ms.
+    for (interval, retention, rounds) in [(100, 59, 57), (INTERVAL, 257, 70), (1 << 20, 4097, 8)] {
+        let retention_is_cut = Scenario::configured(3, |config| {
+            config.interval = interval;
+            config.retention = retention;
+        });
+        let departures = gossip(P1, vec![update(P2, Dead, 1), update(P3, Left, 1)]);
+        scenarios.push(retention_is_cut.then([departures, members(), pass(rounds)]));
+    }
+
+    let scripts = scenarios
+        .into_iter()
+        .map(|scenario| with_optional_timers(scenario.into_script()));
+    let seq_wraps = |rounds| with_optional_timers(Scenario::with_peers(2).then([pass(rounds)]).into_script());
+
+    property
+        .corners(|property| property.every(shrink::never(scripts), holds_only_safe_records))
+        .and_then(|| property.sizes(FEW, seq_wraps, holds_only_safe_records))
+}
+
+/// R10: `Ping`s and `PingReq`s are answered with any `seq`, from any sender, and in large numbers.
+pub fn requests_are_answered_with_any_seq_and_sender(property: &mut PropertyRunner<Script>) -> Verdict {
+    let ack = |to, seq| [Action::Ack { to, seq, from: SELF }];
+
+    let mut ping_is_ignored = Scenario::with_peers(2).then([report(P2, Suspect, 0)]);
+    for seq in boundary_values(0..=u64::MAX) {
+        ping_is_ignored = ping_is_ignored.emits(ping(P1, seq), ack(P1, seq));
+    }
+    // The last sender is unknown.
+    for sender in [P1, P1, P2, FIRST_IPV6_PEER] {
+        ping_is_ignored = ping_is_ignored.emits(ping(sender, 1), ack(sender, 1));
+    }
+
+    let pending_requests_are_dropped = |count| {
+        let targets = Vec::from_iter((P1..=P4).cycle().take(usize::from(count)));
+        vec![sync(alive(P1..=P7)), ping_reqs(alternating_requests(&targets, 0))]
+    };
+
+    play_corners(property, vec![ping_is_ignored])
+        .and_then(|| relay_corners(property))
+        .and_then(|| property.sizes(FEW, pending_requests_are_dropped, relays_each_request))
+}
+
+/// Helper: checks single `PingReq`s with unusual numbers, requesters and targets.
+pub fn relay_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    let request = |from, target, seq| ping_reqs(vec![ping_req(from, target, seq)]);
+    let meet = || sync(alive(P1..=P3));
+
+    let mut seq_is_cut = vec![meet()];
+    seq_is_cut.extend(
+        boundary_values(0..=u64::MAX)
+            .into_iter()
+            .map(|seq| request(P1, P2, seq)),
+    );
+
+    let suspect_is_not_probed = vec![meet(), report(P2, Suspect, 0), request(P1, P2, 1)];
+    let stranger_is_ignored = vec![meet(), request(FIRST_IPV6_PEER, P2, 1)];
+    let own_probe_takes_the_ack = vec![sync(alive([P2])), silence(P2), tick(), meet(), request(P1, P2, 1)];
+
+    let mut scripts = vec![
+        seq_is_cut,
+        suspect_is_not_probed,
+        stranger_is_ignored,
+        own_probe_takes_the_ack,
+    ];
+    let is_request = |step: &Step| matches!(step, Step::ping_reqs { .. });
+    scripts.extend(repetitions(
+        &[meet(), request(P1, P2, 2), request(P1, P3, 1)],
+        is_request,
+    ));
+
+    property.corners(|property| property.every(scripts, relays_each_request))
+}
