@@ -5,13 +5,20 @@ mod dht;
 mod nodes;
 mod transport;
 
-use conversions::{contact, from_api, ids, member, sorted_ids, to_api};
+use conversions::{SHARED_ADDRESSES, WRONG_ADDRESSES, contact, from_api, ids, member, sorted_ids, to_api};
 use ex14::{Dht, KBucket, KademliaNode, NodeId, RoutingTable};
 use ex14_protocol::{Distance, ErrorKind, Found, Id, K, Kademlia, Message, Stored, node_id};
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use transport::{Network, lock};
+
+/// The longest sleep that takes no real time.
+const IDLE_SLEEP: Duration = Duration::from_secs(10);
+
+/// The number of such sleeps in ten minutes.
+const IDLE_SLEEPS: u32 = 60;
 
 /// The state of a script.
 pub struct Driver {
@@ -27,6 +34,9 @@ pub struct Driver {
 
 impl Default for Driver {
     fn default() -> Self {
+        SHARED_ADDRESSES.set(None);
+        WRONG_ADDRESSES.set(None);
+
         Self {
             bucket: None,
             table: None,
@@ -77,6 +87,14 @@ impl Kademlia for Driver {
 
     fn public_key_id(&mut self, key: Vec<u8>) -> Id {
         Id(NodeId::from_public_key(&key).0)
+    }
+
+    fn set_addresses(&mut self, addresses: Vec<String>) {
+        SHARED_ADDRESSES.set(Some(addresses));
+    }
+
+    fn wrong_addresses(&mut self) -> Option<Vec<String>> {
+        WRONG_ADDRESSES.take()
     }
 
     fn bucket(&mut self, k: u16) {
@@ -137,6 +155,16 @@ impl Kademlia for Driver {
         lock(&self.network).dying_at_store.insert(node_id(node));
     }
 
+    fn idle(&mut self) {
+        // Only inside the paused runtime can time pass at once on the standard library's clocks.
+        self.runtime.block_on(async {
+            for _ in 0..IDLE_SLEEPS {
+                runner::std_hooks::skip_sleep(IDLE_SLEEP);
+            }
+        });
+        self.runtime.advance(IDLE_SLEEP * IDLE_SLEEPS);
+    }
+
     fn receive(&mut self, from: u16, message: Message) -> Option<Message> {
         let reply = self.runtime.block_on(async {
             let node = self.lone_node.get_or_insert_with(|| KademliaNode::new(member(0).id));
@@ -152,6 +180,10 @@ impl Kademlia for Driver {
 
     fn find(&mut self, node: u16, target: Id) -> Found {
         nodes::find(self, node, target)
+    }
+
+    fn find_both(&mut self, node: u16, first: Id, second: Id) -> (Vec<Id>, Vec<Id>) {
+        nodes::find_both(self, node, first, second)
     }
 
     fn put(&mut self, node: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> {

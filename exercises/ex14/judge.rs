@@ -7,6 +7,7 @@
 mod bootstrap;
 mod buckets;
 mod churn;
+mod corners;
 mod identifiers;
 mod local_values;
 mod lookup_cost;
@@ -16,6 +17,7 @@ mod messages;
 mod metric;
 mod nearest_contacts;
 mod network;
+mod network_corners;
 mod puts;
 mod reads;
 mod tables;

@@ -140,10 +140,10 @@ impl fmt::Debug for Message {
             Self::Pong => f.write_str("Pong"),
             Self::FindNode(target) => write!(f, "FindNode {{ target: {target:?} }}"),
             Self::NodesFound(nodes) => write!(f, "NodesFound {{ nodes: {nodes:?} }}"),
-            Self::Store(key, value) => write!(f, "Store {{ key: {}, value: {value:?} }}", key.key_text()),
+            Self::Store(key, value) => write!(f, "Store {{ key: {}, value: {} }}", key.key_text(), bytes_text(value)),
             Self::StoreAck => f.write_str("StoreAck"),
             Self::FindValue(key) => write!(f, "FindValue {{ key: {} }}", key.key_text()),
-            Self::ValueFound(value) => write!(f, "ValueFound {{ value: {value:?} }}"),
+            Self::ValueFound(value) => write!(f, "ValueFound {{ value: {} }}", bytes_text(value)),
             Self::ValueNotFound(nodes) => write!(f, "ValueNotFound {{ closer_nodes: {nodes:?} }}"),
         }
     }
@@ -269,6 +269,10 @@ runner::protocol! {
             format!("NodeId::from_public_key(&{})", bytes_text(key))
         };
 
+        /// Gives all later contacts the same addresses.
+        fn set_addresses(addresses: Vec<String>) => "// from now on, each contact has the addresses {addresses:?}";
+        /// Returns the first wrong addresses that the submission has returned or sent for a contact.
+        fn wrong_addresses() -> Option<Vec<String>> => "// the first changed addresses in a result, a response or a request";
         /// Replaces the bucket with an empty one.
         fn bucket(k: u16) => "let mut bucket = KBucket::new({k});";
         /// Adds a contact to the bucket.
@@ -302,13 +306,18 @@ runner::protocol! {
         fn revive(node: u16) => "// n{node} answers again";
         /// Makes a node die when it is next sent a `Store`.
         fn kill_at_store(node: u16) => "// n{node} will die just before it receives a Store";
+        /// Lets ten minutes pass on every clock, after which a node no longer avoids a contact that has failed.
+        fn idle() => "// ten minutes pass";
         /// Passes a message to a node.
         fn handle(node: u16, from: Id, message: Message) -> Option<Message> => "n{node}.handle_message({from:?}, {message:?})";
         /// Calls `find_node`.
         fn find(node: u16, target: Id) -> Found => "n{node}.find_node({target:?}).await";
+        /// Calls `find_node` twice on one node, and polls both calls in turn.
+        fn find_both(node: u16, first: Id, second: Id) -> (Vec<Id>, Vec<Id>) =>
+            "join!(n{node}.find_node({first:?}), n{node}.find_node({second:?}))";
         /// Calls `put`. Returns the nodes that a `Store` has reached, sorted.
         fn put(node: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> => {
-            format!("n{node}.put({}, vec!{value:?}).await /* the recipients of Store */", key.key_text())
+            format!("n{node}.put({}, vec!{}).await /* the recipients of Store */", key.key_text(), bytes_text(value))
         };
         /// Gets a value.
         fn get(node: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => {

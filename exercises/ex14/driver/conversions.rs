@@ -4,12 +4,35 @@ use ex14::{DhtError, KademliaMessage, Key, NodeAddr, NodeId};
 use ex14_protocol::{ErrorKind, Id, Message, addresses, node_id};
 use runner::errors::*;
 use runner::sorting::sort;
+use std::cell::RefCell;
+
+thread_local! {
+/// The addresses of all contacts, if the current script has set them.
+pub(super) static SHARED_ADDRESSES: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
+/// The first addresses in the current script that were not those of their contact.
+pub(super) static WRONG_ADDRESSES: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
+}
 
 pub(super) fn contact(id: Id) -> NodeAddr {
+    let shared = SHARED_ADDRESSES.with_borrow(Clone::clone);
     NodeAddr {
         id: NodeId(id.0),
-        addresses: addresses(id),
+        addresses: shared.unwrap_or_else(|| addresses(id)),
     }
+}
+
+/// Returns the ID of a contact that comes from the submission, and records wrong addresses.
+pub(super) fn checked_id(node: &NodeAddr) -> Id {
+    let is_wrong = SHARED_ADDRESSES.with_borrow(|shared| {
+        let Some(shared) = shared else { return false };
+        let lacks_one = shared.iter().any(|address| !node.addresses.contains(address));
+        lacks_one || node.addresses.iter().any(|address| !shared.contains(address))
+    });
+
+    if is_wrong && WRONG_ADDRESSES.with_borrow(Option::is_none) {
+        WRONG_ADDRESSES.set(Some(node.addresses.clone()));
+    }
+    Id(node.id.0)
 }
 
 /// Returns the ID and the address of the node with this number.
@@ -18,7 +41,7 @@ pub(super) fn member(number: u16) -> NodeAddr {
 }
 
 pub(super) fn ids(nodes: &[NodeAddr]) -> Vec<Id> {
-    nodes.iter().map(|node| Id(node.id.0)).collect()
+    nodes.iter().map(checked_id).collect()
 }
 
 pub(super) fn sorted_ids(nodes: &[NodeAddr]) -> Vec<Id> {

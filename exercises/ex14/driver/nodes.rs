@@ -129,6 +129,19 @@ pub(super) fn find(driver: &Driver, number: u16, target: Id) -> Found {
     }
 }
 
+/// Runs two lookups of one node at once, and returns their results.
+pub(super) fn find_both(driver: &Driver, number: u16, first: Id, second: Id) -> (Vec<Id>, Vec<Id>) {
+    let node = take(driver, number);
+    trace::local(format_args!("n{number}"), "find_node");
+
+    let both = async { tokio::join!(node.find_node(NodeId(first.0)), node.find_node(NodeId(second.0))) };
+    let (first_found, second_found) = driver.runtime.block_on(both);
+    driver.runtime.advance(SETTLING_TIME);
+
+    give_back(driver, number, node);
+    (ids(&first_found), ids(&second_found))
+}
+
 /// Calls `put`, and returns the nodes that a `Store` has reached, sorted.
 pub(super) fn put(driver: &Driver, number: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> {
     let mut node = take(driver, number);

@@ -4,7 +4,7 @@
 //! order without a clock. The node that the script is calling, the *caller*, is taken out of the
 //! map and receives no requests.
 
-use super::conversions::label;
+use super::conversions::{checked_id, label};
 use ex14::{DhtError, KademliaMessage, KademliaNode, NodeAddr, Reply, Transport};
 use ex14_protocol::Id;
 use runner::collections::{VecMap, VecSet};
@@ -49,7 +49,7 @@ pub(super) struct TestTransport {
 impl Transport for TestTransport {
     fn call(&self, from: NodeAddr, to: NodeAddr, message: KademliaMessage) -> Reply {
         let network = Arc::clone(&self.network);
-        Box::pin(deliver(network, from, Id(to.id.0), message))
+        Box::pin(deliver(network, from, checked_id(&to), message))
     }
 }
 
@@ -91,7 +91,7 @@ async fn deliver(
     recipient: Id,
     message: KademliaMessage,
 ) -> Result<KademliaMessage, DhtError> {
-    let sender = Id(from.id.0);
+    let sender = checked_id(&from);
     let _in_flight = InFlight::start(&network, sender, &message);
     let arrow = trace::send(
         format_args!("{sender:?}"),

@@ -9,6 +9,7 @@ use std::ops::RangeInclusive;
 use crate::judge::lookups::check_each_lookup;
 use crate::judge::metric::any_id;
 use crate::judge::network::{Read, require_ids};
+use crate::judge::network_corners::newcomer_corners;
 
 /// Generates the steps in which n1, n2 and so on each bootstrap through a random earlier node.
 /// `counts` limits the number of steps.
@@ -52,14 +53,16 @@ pub fn find_node_finds_a_node_that_has_joined(property: &mut PropertyRunner<Scri
 
     let target = node_id(NEWCOMER);
     let own_id_is_not_looked_up = [network(NEWCOMER), kill(0), join(NEWCOMER, 1), find(2, target)];
-    property.every(shrink::never([own_id_is_not_looked_up]), |case| {
-        check_each_lookup(case, |lookup| require_ids(lookup.at, &[target], &lookup.found.nodes))
-    })
+    property
+        .every(shrink::never([own_id_is_not_looked_up]), |case| {
+            check_each_lookup(case, |lookup| require_ids(lookup.at, &[target], &lookup.found.nodes))
+        })
+        .and_then(|| newcomer_corners(property))
 }
 
 /// Checks that each join succeeds, and that each member then lists all other members.
 /// This holds only for fewer than [`K`] members, which overflow no bucket.
-fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut members = BTreeSet::from([0]);
     for (at, step, response) in case.steps() {
         match (step, response) {

@@ -26,7 +26,7 @@ fn fill_bucket(capacity: u16, nodes: Range<u16>) -> Vec<Step> {
 }
 
 /// Checks `is_full` and the number of contacts against the number of different IDs added.
-fn has_the_right_size(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn has_the_right_size(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut capacity = K;
     let mut added = BTreeSet::new();
     for (at, step, response) in case.steps() {
@@ -70,7 +70,7 @@ pub fn full_bucket_evicts_only_the_least_recently_seen(property: &mut PropertyRu
 }
 
 /// Checks that each listing of the bucket can result from the choices that R3 allows.
-fn follows_an_eviction_policy(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn follows_an_eviction_policy(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut bucket = PossibleContents::new(K);
     for (at, step, response) in case.steps() {
         match (step, response) {

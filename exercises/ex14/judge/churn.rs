@@ -1,10 +1,9 @@
 //! The checks of histories in which nodes die, come back and join.
 
-use ex14_protocol::{Id, Response, Script, Step, pseudo_random_id, steps::*};
+use ex14_protocol::{Id, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::local_values::MANY_VALUES;
 use crate::judge::metric::{any_id, fixed_key};
 use crate::judge::network::{Model, Read, is_found_value, ranked, require_ids};
 use crate::judge::{FAILURE_RULE, VALUE_RULE};
@@ -29,14 +28,7 @@ pub fn put_on_a_lone_node_loses_no_value(property: &mut PropertyRunner<Script>) 
     let bootstrap_clears_the_values = vec![network(1), put(0, key, vec![1]), join(0, 1), get(0, key)];
     let lone_writers = [bootstrap_clears_the_values, put_succeeds_without_any_copy()];
 
-    let keys = (0..MANY_VALUES).map(pseudo_random_id);
-    let mut full_node_drops_values = vec![network(1)];
-    full_node_drops_values.extend(keys.clone().map(|key| put(0, key, vec![1])));
-    full_node_drops_values.extend(keys.map(|key| get(0, key)));
-
-    let verdict = property
-        .every(lone_writers, nothing_is_lost)
-        .and_then(|| property.burst(&full_node_drops_values, nothing_is_lost));
+    let verdict = property.every(lone_writers, nothing_is_lost);
     require_found_value(property, verdict)
 }
 
@@ -138,7 +130,7 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
 
 /// Checks that `get` on a live node finds each acknowledged value. Until a node joins or comes
 /// back, lookups must also find the closest live nodes.
-fn nothing_is_lost(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn nothing_is_lost(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut network = Model::default();
     for (at, step, response) in case.steps() {
         network.apply(step, response);

@@ -47,7 +47,7 @@ pub fn random_ids_vary_in_every_bit(property: &mut PropertyRunner<Script>) -> Ve
     property.every(shrink::never([[random(COUNT)]]), are_well_distributed)
 }
 
-/// Checks that random IDs are distinct, and that no bit is the same in all of them.
+/// Checks that random IDs are distinct, and that no bit is the same in all of them or copies another.
 fn are_well_distributed(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         let Response::random(ids) = response else { continue };
@@ -55,10 +55,19 @@ fn are_well_distributed(case: &Case<'_, Script>) -> Result<(), Violation> {
         let are_distinct = BTreeSet::from_iter(ids).len() == ids.len();
         ensure!(are_distinct, Violation::new(at, "distinct IDs", "an ID occurs twice"));
 
+        let mut positions_by_column = BTreeMap::new();
         for position in 0..BITS {
-            let values: BTreeSet<bool> = ids.iter().map(|id| is_bit_set(id, position)).collect();
-            let actual = format!("bit {position} never changes");
-            ensure!(values.len() == 2, Violation::new(at, "every bit varies", actual));
+            let column: Vec<bool> = ids.iter().map(|id| is_bit_set(id, position)).collect();
+            let varies = column.contains(&true) && column.contains(&false);
+            ensure!(
+                varies,
+                Violation::new(at, "every bit varies", format!("bit {position} never changes"))
+            );
+
+            if let Some(earlier) = positions_by_column.insert(column, position) {
+                let actual = format!("bit {position} always equals bit {earlier}");
+                return Err(Violation::new(at, "every bit is drawn", actual));
+            }
         }
     }
     Ok(())
@@ -78,7 +87,7 @@ pub fn from_public_key_gives_each_key_its_own_id(property: &mut PropertyRunner<S
 }
 
 /// Checks that two public keys have the same ID if and only if they are equal.
-fn is_injective(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn is_injective(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut earlier_ids = BTreeMap::<&Vec<u8>, &Id>::new();
     for (at, step, response) in case.steps() {
         let (Step::public_key_id { key }, Response::public_key_id(id)) = (step, response) else {

@@ -1,13 +1,12 @@
 //! The values that a single node or a `Dht` keeps.
 
-use ex14_protocol::{
-    FIRST_SIMILAR, Id, Message, Response, Script, Step, bytes_text, node_id, pseudo_random_id, steps::*,
-};
+use ex14_protocol::{FIRST_SIMILAR, Id, Message, Response, Script, Step, bytes_text, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 
+use crate::judge::corners::storage_corners;
 use crate::judge::messages::pings_from;
 use crate::judge::metric::fixed_key;
 
@@ -15,9 +14,6 @@ use crate::judge::metric::fixed_key;
 const OPPOSITE_NODE: u16 = 255;
 /// A number of contacts that leaves n0 outside the 20 nodes closest to [`OPPOSITE_NODE`].
 const CROWD: u16 = 24;
-/// A number of values that overflows a store with 1024 places.
-pub const MANY_VALUES: u64 = 1100;
-
 /// Generates one of a few keys: the ID of n0, a far key, a key that differs from that key only in
 /// its first byte, and two keys that differ only in their last byte.
 fn few_keys() -> impl Strategy<Value = Id> {
@@ -53,7 +49,7 @@ fn no_or_many_contacts() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Checks that n0 returns the last value stored under each key, and no value under another key.
-fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut kept = BTreeMap::new();
     for (at, step, response) in case.steps() {
         let (Step::receive { message, .. }, Response::receive(reply)) = (step, response) else {
@@ -61,7 +57,7 @@ fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
 
         match message {
-            // A full node may refuse further values.
+            // A full node that refuses further values loses none, and fails only an ordinary check.
             Message::Store(..) if reply.is_none() && kept.len() >= 100 => return Ok(()),
             Message::Store(key, value) => {
                 kept.insert(key, value);
@@ -85,7 +81,7 @@ fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 fn describe(value: Option<&Vec<u8>>) -> String {
     match value {
-        Some(value) => format!("Some(ValueFound {{ value: {value:?} }})"),
+        Some(value) => format!("Some(ValueFound {{ value: {} }})", bytes_text(value)),
         None => "Some(ValueNotFound { .. })".to_owned(),
     }
 }
@@ -95,28 +91,10 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
     let scripts =
         (no_or_many_contacts(), vec(value_request(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
 
-    let keys = (0..MANY_VALUES).map(pseudo_random_id);
-    let stores = keys.clone().map(|key| receive(1, Message::Store(key, vec![1])));
-    let reads = keys.map(|key| receive(1, Message::FindValue(key)));
-    let full_node_drops_values: Vec<Step> = stores.chain(reads).collect();
-
-    let verdict = property.cases(64).forall(scripts, keeps_the_last_values);
-    verdict.and_then(|| property.burst(&full_node_drops_values, keeps_the_last_values))
-}
-
-fn fetches_accepted_data(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, step, response) in case.steps() {
-        if let (Step::dht { data }, Response::dht(Some(stored))) = (step, response)
-            && stored.fetched.as_ref() != Ok(data)
-        {
-            return Err(Violation::new(
-                at,
-                format!("Some((.., Ok({})))", bytes_text(data)),
-                format!("Some({stored:?})"),
-            ));
-        }
-    }
-    Ok(())
+    property
+        .cases(64)
+        .forall(scripts, keeps_the_last_values)
+        .and_then(|| storage_corners(property))
 }
 
 /// R12: `known_peers` is 0 for a new `Dht`.
@@ -128,17 +106,13 @@ pub fn new_dht_has_no_peers(property: &mut PropertyRunner<Script>) -> Verdict {
 /// keys.
 pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -> Verdict {
     let items = vec(vec(any::<u8>(), 1..200), 1..5);
-    let mut unusual_input_is_dropped = vec![dht(Vec::new()), dht(vec![1; 70_000])];
-    unusual_input_is_dropped.extend((0..MANY_VALUES).map(|number| dht(number.to_be_bytes().into())));
-
     property
         .cases(4)
         .forall(items.prop_map(store_and_fetch), matches_reference)
-        .and_then(|| property.burst(&unusual_input_is_dropped, fetches_accepted_data))
 }
 
 /// Returns a script that fetches all `items` by their hashes before and after it stores them.
-fn store_and_fetch(items: Vec<Vec<u8>>) -> Vec<Step> {
+pub fn store_and_fetch(items: Vec<Vec<u8>>) -> Vec<Step> {
     let fetch_by_hash = |data: &Vec<u8>| dht_fetch(Id(Sha256::digest(data).into()));
     let fetches: Vec<Step> = items.iter().map(fetch_by_hash).collect();
 

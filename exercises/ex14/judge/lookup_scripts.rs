@@ -64,7 +64,7 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
 }
 
 /// Returns a lookup by the first of `nodes`, in a ring where each node knows only the next.
-fn ring(nodes: &[u16], target: Id) -> Vec<Step> {
+pub fn ring(nodes: &[u16], target: Id) -> Vec<Step> {
     let mut script = Vec::new();
     for (index, &node) in nodes.iter().enumerate() {
         let next = nodes[(index + 1) % nodes.len()];

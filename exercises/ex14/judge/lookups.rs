@@ -10,6 +10,7 @@ use crate::judge::lookup_scripts::{
 };
 use crate::judge::metric::any_id;
 use crate::judge::network::{Model, SIZE, require_ids};
+use crate::judge::network_corners::{failure_corners, lookup_corners};
 
 /// A call of `find_node` in a script.
 pub struct Lookup<'a> {
@@ -44,7 +45,7 @@ pub fn check_each_lookup(
 }
 
 /// Checks that lookups return the closest live nodes and no dead node.
-fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_each_lookup(case, returns_no_dead_node)?;
     misses_no_close_node(case)
 }
@@ -66,7 +67,7 @@ fn returns_no_dead_node(lookup: &Lookup<'_>) -> Result<(), Violation> {
 
 /// Checks that lookups return the closest live nodes. In a hand-built network, the reference
 /// determines which nodes can be reached.
-fn misses_no_close_node(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn misses_no_close_node(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_each_lookup(case, |lookup| {
         let expected = match lookup.network.size {
             Some(size) if lookup.caller < size => lookup.network.must_find(lookup.caller, lookup.target),
@@ -100,12 +101,15 @@ pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>
         .cases(8)
         .forall(scripts, finds_the_closest)
         .and_then(|| property.every(shrink::if_short(fixed), finds_the_closest))
+        .and_then(|| lookup_corners(property))
 }
 
 /// R9, R7: `find_node` leaves out none of the closest live nodes, even if other nodes are dead.
 pub fn find_node_misses_no_live_node_after_failures(property: &mut PropertyRunner<Script>) -> Verdict {
     let [scripts @ .., _] = lookups_among_the_dead();
-    property.every(shrink::if_short(scripts), misses_no_close_node)
+    property
+        .every(shrink::if_short(scripts), misses_no_close_node)
+        .and_then(|| failure_corners(property, misses_no_close_node))
 }
 
 /// R7: in a network, `find_node` returns 1 to 20 nodes, each once.

@@ -69,7 +69,7 @@ fn known_target_is_special(request: fn(Id) -> Message) -> [Vec<Step>; 3] {
 
 /// Checks that n0 answers `FindNode` and `FindValue` with the closest of the nodes that have sent
 /// it a message. The script must ask for no stored value.
-fn lists_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn lists_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut contacts = BTreeSet::new();
     for (at, step, response) in case.steps() {
         let (Step::receive { from, message }, Response::receive(reply)) = (step, response) else {

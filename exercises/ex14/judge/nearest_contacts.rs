@@ -5,6 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
+use crate::judge::corners::{Demand, closest_corners};
 use crate::judge::metric::{any_id, sort_by_distance};
 use crate::judge::network::require_ids;
 use crate::judge::tables::{
@@ -27,6 +28,7 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
         .forall(sparse_tables, includes_the_nearest)
         .and_then(|| property.cases(32).forall(crowded_tables(), includes_the_nearest))
         .and_then(|| property.every(shrink::if_short(fixed), includes_the_nearest))
+        .and_then(|| closest_corners(property, Demand::NoneIsMissing))
 }
 
 /// Generates a call of `closest` with a random target, a target near the local ID, or that ID.

@@ -6,6 +6,7 @@ use proptest::{collection::vec, option, prelude::*, sample::select};
 
 use crate::judge::metric::fixed_key;
 use crate::judge::network::{FARTHEST, Model, SIZE, any_key, ranked};
+use crate::judge::network_corners::put_corners;
 
 const LOCAL_COPY_RULE: &str = "R11: `put` makes 20 copies, of which the local node may hold one.";
 
@@ -35,6 +36,7 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
         .cases(4)
         .forall(scripts, is_replicated)
         .and_then(|| property.every(shrink::if_short(fixed), is_replicated))
+        .and_then(|| put_corners(property))
 }
 
 /// R11, R9: a successful `put` reaches the live nodes among the 20 closest, even if other nodes die.
@@ -55,7 +57,7 @@ pub fn put_reaches_the_live_replicas_after_failures(property: &mut PropertyRunne
         .and_then(|| property.every(shrink::if_short([put_ends_at_a_failed_store]), is_replicated))
 }
 
-fn is_replicated(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn is_replicated(case: &Case<'_, Script>) -> Result<(), Violation> {
     stores_on_the_closest(case)?;
     close_writer_has_the_value(case)
 }

@@ -7,13 +7,14 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::VALUE_RULE;
 use crate::judge::metric::{any_id, fixed_key};
 use crate::judge::network::{FARTHEST, Model, Read, SIZE, any_key, introduce, ranked};
+use crate::judge::network_corners::get_corners;
 
 /// The rank of a reader that keeps no copy.
 const READER_RANK: usize = 25;
 
 /// Checks that each `get` returns the value of the script's last `Store`. The script must use one
 /// key, and must not be shrunk.
-fn finds_the_stored_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn finds_the_stored_value(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut expected: Read = Ok(None);
     for (at, step, response) in case.steps() {
         if let Step::handle { message, .. } = step
@@ -82,11 +83,11 @@ fn check_reads(case: &Case<'_, Script>, if_missing: IfMissing) -> Result<(), Vio
     Ok(())
 }
 
-fn gets_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn gets_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_reads(case, IfMissing::NoneOrError)
 }
 
-fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_reads(case, IfMissing::OnlyNone)
 }
 
@@ -99,6 +100,7 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
         .forall(writes_then_reads(), gets_the_last_value)
         .and_then(|| property.every(shrink::if_short(mistakes_in_reads()), gets_the_last_value))
         .and_then(|| property.every(shrink::never(without_put), finds_the_stored_value))
+        .and_then(|| get_corners(property))
 }
 
 /// Generates a network in which one node writes a key once or twice. Then several nodes read the

@@ -186,7 +186,7 @@ pub fn full_bucket_does_not_affect_other_buckets(property: &mut PropertyRunner<S
 }
 
 /// Checks each listing of the table against the added contacts.
-fn buckets_are_filled(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn buckets_are_filled(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut table = Table::initial();
     for (at, step, response) in case.steps() {
         table.apply(step);
