@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use cluster::Cluster;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
 use ex15_protocol::{
-    Algorithm, Answer, Clusters, Crash, Health, Message, Move, Node, Outcome, Outgoing, Phi, Slot, State,
+    Algorithm, Answer, Clusters, Condition, Crash, Health, Message, Move, Node, Outcome, Outgoing, Phi, Slot, State,
 };
 use manager::Manager;
 use messages::{new_node, to_node_ids, to_outgoing};
@@ -27,6 +27,7 @@ const DEFAULT_PEERS: [u64; 4] = [1, 2, 4, 5];
 const DEFAULT_CLUSTER: [u64; 5] = [1, 2, 3, 4, 5];
 const DEFAULT_SHARDS: u16 = 16;
 const DEFAULT_MANAGER: u64 = 5;
+const DEFAULT_MANAGER_SHARDS: u32 = 64;
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A detector, and the time of its last heartbeat.
@@ -98,8 +99,14 @@ impl Driver {
     }
 
     fn current_manager(&mut self) -> &mut Manager {
-        self.manager
-            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_INTERVAL, DEFAULT_THRESHOLD))
+        self.manager.get_or_insert_with(|| {
+            Manager::new(
+                DEFAULT_MANAGER,
+                DEFAULT_INTERVAL,
+                DEFAULT_THRESHOLD,
+                DEFAULT_MANAGER_SHARDS,
+            )
+        })
     }
 
     /// Returns the name of the single node in diagrams.
@@ -257,14 +264,13 @@ impl Clusters for Driver {
         owners
     }
 
-    fn manager(&mut self, id: u64, seconds: u8) {
-        let interval = Duration::from_secs(seconds.into());
-        self.manager = Some(Manager::new(id, interval, DEFAULT_THRESHOLD));
+    fn manager(&mut self, id: u64, interval_ms: u32, num_shards: u32) {
+        self.manager = Some(Manager::new(id, millis(interval_ms), DEFAULT_THRESHOLD, num_shards));
     }
 
     fn detection_delay(&mut self, tenths: u16) -> Option<u32> {
         let threshold = f64::from(tenths) / 10.0;
-        Manager::new(DEFAULT_MANAGER, DEFAULT_INTERVAL, threshold).detection_delay()
+        Manager::new(DEFAULT_MANAGER, DEFAULT_INTERVAL, threshold, DEFAULT_MANAGER_SHARDS).detection_delay()
     }
 
     fn pass(&mut self, time_ms: u32) {
@@ -289,6 +295,30 @@ impl Clusters for Driver {
         self.current_manager().published().into_iter().map(Node).collect()
     }
 
+    fn subscribe(&mut self) {
+        self.current_manager().subscribe();
+    }
+
+    fn notified(&mut self) -> Vec<(bool, Vec<Node>)> {
+        self.current_manager().notified()
+    }
+
+    fn join(&mut self) -> bool {
+        self.current_manager().join()
+    }
+
+    fn leave(&mut self) -> bool {
+        self.current_manager().leave()
+    }
+
+    fn members(&mut self) -> Vec<(Node, State)> {
+        self.current_manager().members()
+    }
+
+    fn my_shards(&mut self) -> Vec<u32> {
+        self.current_manager().my_shards()
+    }
+
     fn trigger_election(&mut self) -> Option<Node> {
         self.current_manager().elect().map(Node)
     }
@@ -299,6 +329,10 @@ impl Clusters for Driver {
 
     fn probe_unanswered(&mut self, interval_ms: u32) -> Health {
         probes::probe_unanswered(millis(interval_ms))
+    }
+
+    fn probe_series(&mut self, live: String, ready: String, conditions: Vec<Condition>) -> Vec<Health> {
+        probes::probe_series(&live, &ready, &conditions)
     }
 
     fn probe_joining(&mut self) -> Health {

@@ -5,8 +5,12 @@
 
 mod bully_safety;
 mod clusters;
+mod corners;
+mod detector_corners;
+mod election_corners;
 mod elections;
 mod health;
+mod manager_corners;
 mod members;
 mod messages;
 mod progress;

@@ -220,6 +220,17 @@ impl fmt::Debug for Answer {
     }
 }
 
+/// The condition of a node, on which its `NodeState` and its server agree.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Condition {
+    /// Both endpoints give 200.
+    Healthy,
+    /// Readiness gives 503.
+    Joining,
+    /// Connections are refused.
+    Unreachable,
+}
+
 /// A `HealthProbes` without its time.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Health {
@@ -303,9 +314,9 @@ runner::protocol! {
         /// Returns the owner of each shard.
         fn owners() -> Vec<Option<Node>> => "all_shards.map(|shard| shards.get_owner(shard))";
 
-        /// Creates a `ClusterManager` with a `heartbeat_interval` of this many `seconds`.
-        fn manager(id: u64, seconds: u8) =>
-            "let manager = ClusterManager::new(n{id}, ..); // {seconds} s, phi_threshold: 8.0, Bully";
+        /// Creates a `ClusterManager` with a `heartbeat_interval` of this many `millis`.
+        fn manager(id: u64, millis: u32, num_shards: u32) =>
+            "let manager = ClusterManager::new(n{id}, ..); // {millis} ms, phi_threshold: 8.0, Bully, num_shards: {num_shards}";
         /// Returns the silence in milliseconds after which a manager with this threshold, in
         /// tenths, suspects an irregular node.
         fn detection_delay(tenths: u16) -> Option<u32> => {
@@ -326,6 +337,18 @@ runner::protocol! {
         fn check() -> Vec<(Node, State)> => "manager.check_members_at(now); manager.members().map(|m| (m.id, m.state)) /* sorted */";
         /// Returns the IDs that a new subscriber sees, sorted.
         fn published() -> Vec<Node> => "manager.subscribe().borrow() /* sorted */";
+        /// Creates two subscribers, which live until the end of the script.
+        fn subscribe() => "let mut subscribers = [manager.subscribe(), manager.subscribe()];";
+        /// Returns, for each such subscriber, whether it was notified and the IDs that it sees, sorted.
+        fn notified() -> Vec<(bool, Vec<Node>)> => "subscribers.map(|s| (s.has_changed(), s.borrow_and_update()))";
+        /// Joins through a seed that closes each connection. Returns whether `join` has succeeded.
+        fn join() -> bool => "manager.join(seed).await.is_ok()";
+        /// Returns whether `leave` has succeeded.
+        fn leave() -> bool => "manager.leave().await.is_ok()";
+        /// Returns the ID and the state of each member, sorted, without a check.
+        fn members() -> Vec<(Node, State)> => "manager.members().map(|m| (m.id, m.state)) /* sorted */";
+        /// Returns the shards of the manager's own node, sorted.
+        fn my_shards() -> Vec<u32> => "manager.my_shards() /* sorted */";
         /// Holds an election. Returns the manager's leader.
         fn trigger_election() -> Option<Node> => "manager.trigger_election().await; manager.leader()";
 
@@ -334,6 +357,9 @@ runner::protocol! {
             "checker.check(&member).await // Healthy; /live gives {live:?}; /ready gives {ready:?}";
         /// Probes a `Joining` node whose server is alive but not ready.
         fn probe_joining() -> Health => "checker.check(&member).await // Joining; /live gives 200; /ready gives 503";
+        /// Probes a node in each of these conditions, with one checker that has these endpoints.
+        fn probe_series(live: String, ready: String, conditions: Vec<Condition>) -> Vec<Health> =>
+            "{conditions:?}.map(|member| checker.check(&member).await) // the endpoints are {live:?} and {ready:?}";
         /// Probes a server that never answers.
         fn probe_unanswered(interval_ms: u32) -> Health =>
             "checker.check(&member).await // interval of {interval_ms} ms; the server never answers";

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use ex15::{HealthChecker, NodeId, NodeInfo, NodeState};
-use ex15_protocol::{Answer, Health};
+use ex15_protocol::{Answer, Condition, Health};
 use tokio::net::TcpSocket;
 
 use super::server::Server;
@@ -18,7 +18,10 @@ const READY_PATH: &str = "/ready";
 const SUCCESS: Answer = Answer::Status(200);
 
 fn start_server(live: Option<Answer>, ready: Option<Answer>) -> Server {
-    Server::start(HashMap::from([(LIVE_PATH, live), (READY_PATH, ready)]))
+    Server::start(HashMap::from([
+        (LIVE_PATH.to_owned(), live),
+        (READY_PATH.to_owned(), ready),
+    ]))
 }
 
 fn new_checker(interval: Duration) -> HealthChecker {
@@ -68,12 +71,35 @@ pub(super) fn probe_joining() -> Health {
     check_health(&new_checker(PATIENT_INTERVAL), server.address, NodeState::Joining)
 }
 
-/// Checks a port that is bound, but refuses connections because nothing listens.
+/// Checks a node in each of the `conditions`, with one checker that has these endpoints.
+pub(super) fn probe_series(live: &str, ready: &str, conditions: &[Condition]) -> Vec<Health> {
+    let checker = HealthChecker::new(PATIENT_INTERVAL)
+        .with_readiness(ready)
+        .with_liveness(live);
+    let check_server = |readiness, state| {
+        let answers = [(live.to_owned(), Some(SUCCESS)), (ready.to_owned(), Some(readiness))];
+        let server = Server::start(HashMap::from(answers));
+        check_health(&checker, server.address, state)
+    };
+
+    let check = |condition: &Condition| match condition {
+        Condition::Healthy => check_server(SUCCESS, NodeState::Healthy),
+        Condition::Joining => check_server(Answer::Status(503), NodeState::Joining),
+        Condition::Unreachable => check_closed_port(&checker),
+    };
+    conditions.iter().map(check).collect()
+}
+
 pub(super) fn probe_closed_port() -> Health {
+    check_closed_port(&new_checker(PATIENT_INTERVAL))
+}
+
+/// Checks a port that is bound, but refuses connections because nothing listens.
+fn check_closed_port(checker: &HealthChecker) -> Health {
     let any_port = SocketAddr::from(([127, 0, 0, 1], 0));
     let socket = TcpSocket::new_v4().expect("the host has a free socket");
     socket.bind(any_port).expect("a loopback has free ports");
 
     let address = socket.local_addr().expect("the socket is bound");
-    check_health(&new_checker(PATIENT_INTERVAL), address, NodeState::Unreachable)
+    check_health(checker, address, NodeState::Unreachable)
 }

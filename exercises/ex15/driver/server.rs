@@ -16,7 +16,7 @@ const READ_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_REQUEST_BYTES: u64 = 8192;
 
 /// The answer for each path. `None` leaves the connection open without an answer.
-type Answers = HashMap<&'static str, Option<Answer>>;
+type Answers = HashMap<String, Option<Answer>>;
 
 /// The state that the threads of a server share.
 struct Shared {

@@ -9,6 +9,7 @@ use proptest::sample::{select, subsequence};
 use runner::Protocol;
 
 use crate::judge::distinct_ids;
+use crate::judge::election_corners::bully_node_corners;
 use crate::judge::messages::{claims_to_lead, coordinator_from, election_from, ok_from, sends_election, sent_messages};
 
 /// The facts that decide whether a bully node may lead.
@@ -52,7 +53,7 @@ impl BullyNode {
 
 /// The property that a node answers each lower candidate, and leads only if it is the highest node
 /// or its election has timed out unanswered.
-fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((_, Step::node { id, peers, .. }, _)) = case.steps().next() else {
         return Ok(());
     };
@@ -133,7 +134,10 @@ fn histories(calls: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
 /// R3: a bully node answers lower candidates, and yields to higher peers.
 pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = histories(vec![start()]);
-    property.cases(192).forall(scripts, yields_to_higher_nodes)
+    property
+        .cases(192)
+        .forall(scripts, yields_to_higher_nodes)
+        .and_then(|| bully_node_corners(property, yields_to_higher_nodes))
 }
 
 /// R14: `on_timeout` does not let a node win after a higher node has answered.

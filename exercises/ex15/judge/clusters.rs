@@ -6,6 +6,7 @@ use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::distinct_ids;
+use crate::judge::election_corners::cluster_corners;
 use crate::judge::elections::{Election, elections};
 use crate::judge::progress::elects_a_leader;
 
@@ -52,11 +53,13 @@ fn election_after_faults(kind: Faults, ids: Vec<u64>) -> impl Strategy<Value = V
 
 /// Generates a cluster and several elections, with faults of this `kind` in between.
 fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy<Value = Vec<Step>> {
-    let parts = distinct_ids(0..LATECOMER, 2..7).prop_flat_map(move |ids| {
-        let first_starter = select(ids.clone());
-        let later_elections = vec(election_after_faults(kind, ids.clone()), 1..4);
-        (Just(ids), first_starter, any::<u16>(), later_elections)
-    });
+    let parts = distinct_ids(0..LATECOMER, 2..7)
+        .prop_shuffle()
+        .prop_flat_map(move |ids| {
+            let first_starter = select(ids.clone());
+            let later_elections = vec(election_after_faults(kind, ids.clone()), 1..4);
+            (Just(ids), first_starter, any::<u16>(), later_elections)
+        });
 
     parts.prop_map(move |(ids, first_starter, order, later_elections)| {
         let mut script = vec![cluster(algorithm, ids), elect(vec![first_starter], order)];
@@ -67,7 +70,7 @@ fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy<Val
 
 /// The property that all nodes recognise the highest running node, and that no other node
 /// becomes leader meanwhile.
-fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
     for election in elections(case) {
         let Some(&highest) = election.live.last() else { continue };
         if election.starters.is_empty() {
@@ -104,8 +107,9 @@ fn informed_elections(algorithm: Algorithm) -> impl Strategy<Value = Vec<Step>> 
 /// node.
 pub fn bully_elects_the_highest_node(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .cases(160)
+        .cases(128)
         .forall(informed_elections(Algorithm::Bully), elects_the_highest)
+        .and_then(|| cluster_corners(property, Algorithm::Bully, elects_the_highest))
 }
 
 /// The property that after an election, `is_leader` is true on no node but the highest.
@@ -146,7 +150,7 @@ pub fn first_bully_election_has_one_leader(property: &mut PropertyRunner<Script>
 }
 
 /// The property that an election has one winner, whom all running nodes then follow.
-fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
     for election in elections(case) {
         if election.starters.is_empty() {
             continue;
@@ -169,7 +173,7 @@ fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R4: with `Ring`, exactly one running node wins, and all running nodes then follow that node.
 pub fn ring_agrees_on_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .cases(160)
+        .cases(128)
         .forall(informed_elections(Algorithm::Ring), agrees_on_one_leader)
 }
 

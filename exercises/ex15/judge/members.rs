@@ -7,12 +7,21 @@ use ex15_protocol::{Node, Response, Script, State, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
+use crate::judge::manager_corners::member_corners;
 use crate::judge::{LONG_SILENCE, SILENT_INTERVALS, check_fixed, distinct_ids};
 
 /// A silence that is short even if all members share one detector, as in the course text.
 const SHORT_SILENCE_MS: u32 = 100;
+/// The default `num_shards`.
+pub const USUAL_SHARDS: u32 = 64;
+
 /// Enough heartbeats for a detector that waits for some samples.
-const BEATS: u8 = 14;
+pub const BEATS: u8 = 14;
+
+/// Returns the step that creates the manager `id`, which expects a heartbeat every second.
+pub fn usual_manager(id: u64) -> Step {
+    manager(id, 1000, USUAL_SHARDS)
+}
 
 /// The heartbeats of one node.
 #[derive(Default)]
@@ -34,7 +43,7 @@ struct Heartbeats {
 impl Heartbeats {
     fn apply(&mut self, step: &Step) {
         match step {
-            Step::manager { seconds, .. } => self.interval_ms = 1000 * u32::from(*seconds),
+            Step::manager { millis, .. } => self.interval_ms = *millis,
             Step::pass { millis } => self.pass(*millis),
             Step::beat_regularly { ids, times } => {
                 for _ in 0..*times {
@@ -85,17 +94,26 @@ fn trusted_silence_ms(sender_count: usize, interval_ms: u32) -> u32 {
 
 /// Returns whether a script starts by creating a valid manager. Shrinking may change that step.
 fn creates_its_manager(case: &Case<'_, Script>) -> bool {
-    matches!(case.steps().next(), Some((_, Step::manager { seconds: 1.., .. }, _)))
+    matches!(case.steps().next(), Some((_, Step::manager { millis: 1.., .. }, _)))
 }
 
 /// The property that a check trusts the members that are on time, and no silent member.
-fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_trust(case, true)
+}
+
+/// Like [`trusts_only_live_members`], and a heartbeat must bring back a member that was removed.
+pub fn trusts_exactly_the_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_trust(case, false)
+}
+
+fn check_trust(case: &Case<'_, Script>, may_stay_removed: bool) -> Result<(), Violation> {
     if !creates_its_manager(case) {
         return Ok(());
     }
 
     let mut heartbeats = Heartbeats::default();
-    // A manager may refuse to take back a member that it has removed.
+    // The members that the manager has removed, if it need not take them back.
     let mut removed = Vec::new();
     for (at, step, response) in case.steps() {
         heartbeats.apply(step);
@@ -118,7 +136,7 @@ fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
             if heartbeats.is_silent(sender) {
                 ensure!(!is_trusted, violation(State::Suspected));
             }
-            if !is_trusted && !members.contains(&(Node(id), State::Suspected)) {
+            if may_stay_removed && !is_trusted && !members.contains(&(Node(id), State::Suspected)) {
                 removed.push(id);
             }
         }
@@ -150,7 +168,10 @@ fn periods(nodes: Vec<u64>, seconds: u8) -> impl Strategy<Value = Vec<Step>> {
 pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let seconds = prop_oneof![1 => Just(1), 2 => 2..=10_u8];
     let parts = (local_and_others(), seconds).prop_flat_map(|((local, others), seconds)| {
-        (Just(manager(local, seconds)), vec(periods(others, seconds), 2..5))
+        (
+            Just(manager(local, 1000 * u32::from(seconds), USUAL_SHARDS)),
+            vec(periods(others, seconds), 2..5),
+        )
     });
     let scripts = parts.prop_map(|(creation, periods)| {
         [
@@ -160,15 +181,15 @@ pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<
         ]
         .concat()
     });
-    let full_table_ignores_senders = [manager(0, 1), beat_regularly((1..300).collect(), 1), check()];
-
-    let verdict = property.cases(96).forall(scripts, trusts_only_live_members);
-    verdict.and_then(|| property.burst(&full_table_ignores_senders, trusts_only_live_members))
+    property
+        .cases(64)
+        .forall(scripts, trusts_only_live_members)
+        .and_then(|| member_corners(property, trusts_only_live_members))
 }
 
 /// R8: `trigger_election` does not make the local node leader over a higher live member.
 pub fn trigger_election_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![manager(2, 1), beat_regularly(vec![1, 7], BEATS), trigger_election()];
+    let script = vec![usual_manager(2), beat_regularly(vec![1, 7], BEATS), trigger_election()];
     check_fixed(property, &[script], |case| match case.steps().next_back() {
         Some((at, _, Response::trigger_election(Some(Node(2))))) => {
             Err(Violation::new(at, "Some(n7) or None", "Some(n2)"))
@@ -203,7 +224,7 @@ pub fn check_members_uses_the_configured_phi_threshold(property: &mut PropertyRu
 }
 
 /// The property that a subscriber sees each node that was just heard.
-fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
     if !creates_its_manager(case) {
         return Ok(());
     }
@@ -227,7 +248,7 @@ fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: a subscriber sees each new member, even if nobody had subscribed when the member came.
 pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = local_and_others().prop_map(|(local, others)| {
-        let mut script = vec![manager(local, 1)];
+        let mut script = vec![usual_manager(local)];
         for count in 1..=others.len() {
             script.extend([beat_regularly(others[..count].to_vec(), BEATS), check(), published()]);
         }

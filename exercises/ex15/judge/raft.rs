@@ -14,7 +14,7 @@ use crate::judge::progress::elects_a_leader;
 
 /// Requires that the nodes end up naming at most one of the winners. The winner of a later term
 /// replaces the earlier winner everywhere, whereas two winners of one term divide the nodes.
-fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
+pub fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
     let leaders = &election.outcome.leaders;
     let followed_winners: BTreeSet<u64> = leaders
         .iter()
@@ -48,7 +48,7 @@ pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>)
 }
 
 /// Returns a script in which `live` of `size` nodes run, and the highest stands `attempts` times.
-fn sole_candidacy(size: u64, live: u64, attempts: usize) -> Vec<Step> {
+pub fn sole_candidacy(size: u64, live: u64, attempts: usize) -> Vec<Step> {
     let mut script = vec![cluster(Algorithm::RaftBased, (1..=size).collect())];
     script.extend((1..=size - live).map(|id| crash(id, Crash::Silent)));
     script.push(elect(vec![size; attempts], 0));
@@ -56,7 +56,7 @@ fn sole_candidacy(size: u64, live: u64, attempts: usize) -> Vec<Step> {
 }
 
 /// The property that the sole candidate leads exactly if more than half of the nodes run.
-fn wins_with_a_majority(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn wins_with_a_majority(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((_, Step::cluster { ids, .. }, _)) = case.steps().next() else {
         return Ok(());
     };

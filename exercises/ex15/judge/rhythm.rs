@@ -14,7 +14,7 @@ const SECOND_MS: u32 = 1000;
 
 /// Returns a script that gives each of two detectors its intervals, and then reads phi of both
 /// after the same silence.
-fn compare_detectors(
+pub fn compare_detectors(
     samples: u16,
     first_intervals_ms: Vec<u32>,
     second_intervals_ms: Vec<u32>,
@@ -32,7 +32,7 @@ fn compare_detectors(
 
 /// The property that a silence of two intervals of a quick node is clearly less suspicious from a
 /// node that is at least three times slower.
-fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violation> {
     /// An interval well above any floor of the mean, and any grace period.
     const MIN_INTERVAL_MS: u32 = 5000;
     const CLEAR_DIFFERENCE: f64 = 0.2;
@@ -128,7 +128,7 @@ pub fn phi_is_lower_for_irregular_intervals(property: &mut PropertyRunner<Script
 }
 
 /// Returns whether two values of phi are equal but for the rounding errors of running sums.
-fn are_close(first: f64, second: f64) -> bool {
+pub fn are_close(first: f64, second: f64) -> bool {
     const ABSOLUTE_TOLERANCE: f64 = 0.05;
     const RELATIVE_TOLERANCE: f64 = 0.01;
 
@@ -137,7 +137,7 @@ fn are_close(first: f64, second: f64) -> bool {
 }
 
 /// The property that two detectors with the same retained intervals give the same phi.
-fn depends_only_on_the_window(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn depends_only_on_the_window(case: &Case<'_, Script>) -> Result<(), Violation> {
     let readings = readings(case)?;
     for (first, second) in ordered_pairs(&readings) {
         let Some(window) = first.history.window() else { continue };

@@ -9,13 +9,13 @@ use crate::judge::shards::changes::{Change, Rebalance, assignments, changes, reb
 use crate::judge::shards::histories;
 
 /// The property that only the given nodes own shards after `assign`.
-fn assigns_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn assigns_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     assignments(case).iter().try_for_each(require_given_owners)
 }
 
 /// The property that only the given nodes own shards after `rebalance`, and that the moves lead to
 /// the new owners.
-fn moves_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn moves_to_given_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     for change in changes(case) {
         if change.is_rebalance() {
             require_given_owners(&change)?;
@@ -47,16 +47,18 @@ fn require_moves_to_the_new_owners(rebalance: &Rebalance<'_>) -> Result<(), Viol
         let (&Some(Node(old_owner)), &Some(Node(new_owner))) = owners else {
             continue;
         };
-        let moves_of_shard = Vec::from_iter(rebalance.moves.iter().filter(|moved| moved.shard as usize == shard));
+        // The moves are sorted by shard.
+        let moves_before = |shard| rebalance.moves.partition_point(|moved| (moved.shard as usize) < shard);
+        let moves_of_shard = &rebalance.moves[moves_before(shard)..moves_before(shard + 1)];
 
         let mut holder = old_owner;
-        for moved in &moves_of_shard {
-            if moved.from == holder {
-                holder = moved.to;
-            }
+        let mut were_all_made = true;
+        for moved in moves_of_shard {
+            were_all_made &= moved.from == holder;
+            holder = moved.to;
         }
 
-        if holder != new_owner {
+        if holder != new_owner || !were_all_made {
             let expected = format!("moves that take shard {shard} from n{old_owner} to n{new_owner}");
             let violation = Violation::new(rebalance.at, expected, format!("{moves_of_shard:?}"));
             return Err(violation.rule("R9: `rebalance` returns the moves that take each shard to its new owner."));

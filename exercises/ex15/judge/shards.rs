@@ -33,7 +33,7 @@ fn histories_with_many_shards() -> impl Strategy<Value = Vec<Step>> {
 
 /// Requires that after `change` each node holds at least a quarter of an even share, which hashing
 /// achieves.
-fn require_spread(change: &Change<'_>) -> Result<(), Violation> {
+pub fn require_spread(change: &Change<'_>) -> Result<(), Violation> {
     let least = change.after.len() / change.nodes.len() / 4;
     let loads = descending_loads(change.after, change.nodes);
 

@@ -4,13 +4,14 @@ use ex15_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::detector_corners::suspicion_corners;
 use crate::judge::readings::{
     ENOUGH_INTERVALS, ROUNDING, WINDOW_SIZES, ordered_pairs, readings, usual_intervals, wrong_relation,
 };
 use crate::judge::{LONG_SILENCE, SILENT_INTERVALS, THRESHOLD, progress};
 
 /// Returns a script that gives a detector these intervals, and then reads phi after each silence.
-fn phi_script(samples: u16, intervals_ms: Vec<u32>, silences_ms: &[u32]) -> Vec<Step> {
+pub fn phi_script(samples: u16, intervals_ms: Vec<u32>, silences_ms: &[u32]) -> Vec<Step> {
     let mut script = vec![detector(0, THRESHOLD, samples), beats(0, intervals_ms)];
     for &silence_ms in silences_ms {
         script.push(phi(0, silence_ms));
@@ -20,7 +21,7 @@ fn phi_script(samples: u16, intervals_ms: Vec<u32>, silences_ms: &[u32]) -> Vec<
 
 /// Returns a script that gives a detector these intervals, and then calls both `phi` and
 /// `is_suspected` after one silence.
-fn suspicion_script(threshold_tenths: u16, samples: u16, intervals_ms: Vec<u32>, silence_ms: u32) -> Vec<Step> {
+pub fn suspicion_script(threshold_tenths: u16, samples: u16, intervals_ms: Vec<u32>, silence_ms: u32) -> Vec<Step> {
     vec![
         detector(0, threshold_tenths, samples),
         beats(0, intervals_ms),
@@ -30,7 +31,7 @@ fn suspicion_script(threshold_tenths: u16, samples: u16, intervals_ms: Vec<u32>,
 }
 
 /// The property that after the same intervals, a longer silence never gives a lower phi.
-fn never_falls(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn never_falls(case: &Case<'_, Script>) -> Result<(), Violation> {
     /// The value above which a formula may saturate or lose its precision.
     const HIGH_PHI: f64 = 10.0;
     /// The step that may lie between two pieces of an approximation.
@@ -67,7 +68,7 @@ pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict 
 
 /// The property that a silence within the shortest recent interval is not suspicious, and that a
 /// silence of [`SILENT_INTERVALS`] times the longest is.
-fn suspects_only_a_long_silence(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn suspects_only_a_long_silence(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((_, Step::detector { samples, .. }, _)) = case.steps().next() else {
         return Ok(());
     };
@@ -119,11 +120,14 @@ pub fn detector_suspects_only_a_silent_node(property: &mut PropertyRunner<Script
         }
         script
     });
-    property.cases(160).forall(scripts, suspects_only_a_long_silence)
+    property
+        .cases(128)
+        .forall(scripts, suspects_only_a_long_silence)
+        .and_then(|| suspicion_corners(property))
 }
 
 /// The property that `is_suspected` agrees with the last reading of phi, for the same silence.
-fn suspects_above_the_threshold(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn suspects_above_the_threshold(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some(reading) = readings(case)?.pop() else {
         return Ok(());
     };

@@ -96,10 +96,9 @@ pub fn rebalances<'a>(case: &Case<'a, Script>) -> Vec<Rebalance<'a>> {
     rebalances
 }
 
-/// Returns whether the script begins by creating the `ShardManager` and assigning its shards.
+/// Returns whether the script begins by creating the `ShardManager` .
 fn creates_its_shards(case: &Case<'_, Script>) -> bool {
-    let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
-    matches!(steps[..], [Step::shards { .. }, Step::assign { .. }, ..])
+    matches!(case.steps().next(), Some((_, Step::shards { .. }, _)))
 }
 
 fn owners_in(response: &Response) -> Option<&Owners> {
