@@ -13,7 +13,7 @@ use cluster::Cluster;
 use ex22::{GossipMessage, GossipProtocol};
 use ex22_protocol::{
     AverageCall, Comparison, DEFAULT_FANOUT, Difference, Gossip, Id, KeyCall, KeyState, MemberCall, Message, Mode,
-    Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
+    Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, State, Update,
 };
 use keys::Keys;
 use runner::aio::{Flavor, Runtime};
@@ -63,6 +63,28 @@ impl Gossip for Driver {
         members::announce(self, port);
     }
 
+    fn named_node(&mut self, id: String, mode: Mode) {
+        let mode = conversions::to_gossip_mode(mode);
+        self.node = Some(wait(&self.runtime, async { GossipProtocol::new(id, mode) }));
+    }
+
+    fn announce_at(&mut self, address: String) {
+        let (runtime, node) = single_node(self);
+        wait(runtime, node.announce(address));
+    }
+
+    fn own_addresses(&mut self) -> Vec<(String, State)> {
+        members::own_addresses(self)
+    }
+
+    fn receive_seen(&mut self, updates: Vec<Update>, last_seen: u64) {
+        let mut members = conversions::to_member_infos(updates);
+        for member in &mut members {
+            member.last_seen = last_seen;
+        }
+        members::deliver(self, GossipMessage::Push(members));
+    }
+
     fn receive(&mut self, updates: Vec<Update>) {
         members::push(self, updates);
     }
@@ -109,6 +131,14 @@ impl Gossip for Driver {
 
     fn meet(&mut self, one: Vec<Update>, other: Vec<Update>) -> bool {
         convergence::meet(&self.runtime, &one, &other)
+    }
+
+    fn agree_with_itself(&mut self) -> bool {
+        wait(&self.runtime, convergence::agree_with_itself())
+    }
+
+    fn agree_after_round(&mut self) -> Comparison {
+        wait(&self.runtime, convergence::agree_after_round())
     }
 
     fn cluster(&mut self, nodes: u16, mode: Mode, fanout: u16) {
@@ -167,6 +197,10 @@ impl Gossip for Driver {
         self.averages.value(node, value);
     }
 
+    fn value_named(&mut self, node: Node, id: String, value: f64) {
+        self.averages.value_named(node, id, value);
+    }
+
     fn weighted(&mut self, node: Node, value: f64, weight: f64) {
         self.averages.value(node, value);
         wait(&self.runtime, self.averages.weigh(node, value, weight));
@@ -174,6 +208,10 @@ impl Gossip for Driver {
 
     fn exchange(&mut self, node: Node, peer: Node) {
         wait(&self.runtime, self.averages.exchange(node, peer));
+    }
+
+    fn exchange_while_read(&mut self, node: Node, peer: Node, times: u16) {
+        wait(&self.runtime, self.averages.exchange_while_read(node, peer, times));
     }
 
     fn together(&mut self, exchanges: Vec<PausedExchange>) {
@@ -185,6 +223,13 @@ impl Gossip for Driver {
     }
 
     fn set(&mut self, replica: Replica, key: u8, value: u8) {
+        wait(
+            &self.runtime,
+            self.keys.set(replica, format!("k{key}"), format!("v{value}")),
+        );
+    }
+
+    fn set_text(&mut self, replica: Replica, key: String, value: String) {
         wait(&self.runtime, self.keys.set(replica, key, value));
     }
 
@@ -224,6 +269,35 @@ impl Gossip for Driver {
 
     fn records(&mut self) -> Vec<Record> {
         members::records(self)
+    }
+
+    fn set_mode(&mut self, mode: Mode) {
+        let (_, node) = single_node(self);
+        node.mode = conversions::to_gossip_mode(mode);
+    }
+
+    fn push_pull_records(&mut self, records: Vec<Record>) {
+        members::deliver(self, GossipMessage::PushPull(conversions::from_records(records)));
+    }
+
+    fn pull_records(&mut self) -> Vec<Record> {
+        let (runtime, node) = single_node(self);
+        let reply = wait(runtime, node.handle_data(GossipMessage::Pull));
+        conversions::records_in(reply, &node.node_id)
+    }
+
+    fn peer_records(&mut self) -> Vec<Record> {
+        let (runtime, node) = single_node(self);
+        conversions::to_records(wait(runtime, node.select_peers()))
+    }
+
+    fn round_records(&mut self) -> Vec<Vec<Record>> {
+        let (runtime, node) = single_node(self);
+        let messages = wait(runtime, node.gossip_round());
+        messages
+            .into_iter()
+            .map(|message| conversions::records_in(message, &node.node_id))
+            .collect()
     }
 
     fn pull_has_own(&mut self) -> bool {

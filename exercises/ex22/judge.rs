@@ -8,7 +8,9 @@ mod agreement;
 mod averages;
 mod cluster;
 mod convergence;
+mod corners;
 mod keys;
+mod member_corners;
 mod member_model;
 mod member_safety;
 mod peers;
@@ -20,7 +22,7 @@ mod share_model;
 mod totals;
 mod updates;
 
-use ex22_protocol::{Mode, Node, Script};
+use ex22_protocol::{Mode, Script};
 
 judge::main!(crate::driver::Driver);
 
@@ -30,8 +32,3 @@ const PORT: u16 = 7000;
 const NEXT_PORT: u16 = 7001;
 
 const MODES: [Mode; 3] = [Mode::Push, Mode::Pull, Mode::PushPull];
-
-/// More members than one byte can count.
-const PAST_U8: Node = 257;
-/// More members than a batch of 1024 holds.
-const PAST_A_BATCH: Node = 1025;

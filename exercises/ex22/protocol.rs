@@ -288,6 +288,16 @@ runner::protocol! {
         fn node(mode: Mode, fanout: u16) => "let mut node = GossipProtocol::new(\"n0\", {mode:?}); node.fanout = {fanout};";
         /// Calls `announce`.
         fn announce(port: u16) => "node.announce(\"127.0.0.1:{port}\");";
+        /// Replaces the single node with a node that has this ID.
+        fn named_node(id: String, mode: Mode) => "let mut node = GossipProtocol::new({id:?}, {mode:?});";
+        /// Calls `announce` with any address.
+        fn announce_at(address: String) => "node.announce({address:?});";
+        /// Returns the address and the state of each entry that has the node's ID.
+        fn own_addresses() -> Vec<(String, State)> => "node.members() // the node's own address and state";
+        /// Delivers a `Push` whose members all have this `last_seen`, and ignores the reply.
+        fn receive_seen(updates: Vec<Update>, last_seen: u64) => {
+            format!("node.handle_data(Push({})); // last_seen: {last_seen}", show_updates(updates))
+        };
         /// Delivers a `Push` and ignores the reply.
         fn receive(updates: Vec<Update>) => { format!("node.handle_data(Push({}));", show_updates(updates)) };
         /// Delivers a `Push`.
@@ -316,6 +326,16 @@ runner::protocol! {
         fn push_records(records: Vec<Record>) => "node.handle_data(Push({records:?}));";
         /// Returns the full records of the other members, sorted.
         fn records() -> Vec<Record> => "node.members() // apart from n0";
+        /// Changes the mode.
+        fn set_mode(mode: Mode) => "node.mode = {mode:?};";
+        /// Delivers a `PushPull` of full records, and ignores the reply.
+        fn push_pull_records(records: Vec<Record>) => "node.handle_data(PushPull({records:?}));";
+        /// Returns the full records of the other members in the reply to a `Pull`, sorted.
+        fn pull_records() -> Vec<Record> => "node.handle_data(Pull) // the other members";
+        /// Returns the full records of the selected peers, sorted.
+        fn peer_records() -> Vec<Record> => "node.select_peers()";
+        /// Returns the full records of the other members in each message of a round, sorted.
+        fn round_records() -> Vec<Vec<Record>> => "node.gossip_round() // the other members";
         /// Returns whether the reply to a `Pull` includes the node itself.
         fn pull_has_own() -> bool => "node.handle_data(Pull) // is the reply a Push that includes n0?";
         /// Makes two calls on two threads.
@@ -338,6 +358,11 @@ runner::protocol! {
             format!("{NEW_PAIR} a.announce(..); b.announce(..); {pushes} {exchange} a.check_convergence(&b)")
         };
 
+        /// Compares a node that knows one member with itself.
+        fn agree_with_itself() -> bool => "a.announce(..); a.check_convergence(&a)";
+        /// Compares two nodes that have met, after a round of the first whose messages are lost.
+        fn agree_after_round() -> Comparison =>
+            "/* a and b have converged */ a.gossip_round(); (a.check_convergence(&b), b.check_convergence(&a))";
         /// A new cluster whose nodes know each other.
         fn cluster(nodes: u16, mode: Mode, fanout: u16) => "// {nodes} announced nodes that know each other, mode {mode:?}, fanout {fanout}";
         /// A new cluster whose nodes know the first one only.
@@ -358,6 +383,8 @@ runner::protocol! {
 
         /// Creates an `AggregateGossip`.
         fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\", {value:?});";
+        /// Like `value`, with any ID.
+        fn value_named(node: Node, id: String, value: f64) => "let n{node} = AggregateGossip::new({id:?}, {value:?});";
         /// Like `value`, with a weight.
         fn weighted(node: Node, value: f64, weight: f64) => {
             let estimate = *value * *weight;
@@ -365,6 +392,9 @@ runner::protocol! {
         };
         /// Two nodes exchange.
         fn exchange(node: Node, peer: Node) => "n{node}.exchange(&n{peer});";
+        /// Two nodes exchange, while another task reads the peer's estimate and yields so many `times`.
+        fn exchange_while_read(node: Node, peer: Node, times: u16) =>
+            "n{node}.exchange(&n{peer}); // another task holds n{peer}.estimate.read(), and yields {times} times";
         /// Runs concurrent exchanges. Exchanges of a node with itself are skipped.
         fn together(exchanges: Vec<PausedExchange>) => {
             let made = exchanges.iter().filter(|exchange| exchange.node != exchange.peer);
@@ -380,6 +410,8 @@ runner::protocol! {
 
         /// A node writes a key.
         fn set(replica: Replica, key: u8, value: u8) => "c{replica}.set(\"k{key}\", \"v{value}\");";
+        /// Like `set`, with any key and value.
+        fn set_text(replica: Replica, key: String, value: String) => "c{replica}.set({key:?}, {value:?});";
         /// Returns a node's own keys, sorted.
         fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().map(|state| state.key_values)";
         /// Returns the keys that a node knows, sorted by writer. Nodes without keys are left out.
@@ -467,7 +499,7 @@ impl fmt::Debug for Id {
 
 impl fmt::Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?} (heartbeat: {}, ", self.id, self.state, self.heartbeat)?;
+        write!(f, "{:?} {:?} (heartbeat: {}, ", self.id, self.state, self.heartbeat)?;
         write!(f, "address: {:?}, metadata: {:?})", self.address, self.metadata)
     }
 }

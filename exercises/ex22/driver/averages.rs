@@ -33,7 +33,12 @@ impl Averages {
 
     /// Creates `node` with this value, in place of any earlier node with that number.
     pub(super) fn value(&mut self, node: Node, value: f64) {
-        let created = AggregateGossip::new(name(node), value);
+        self.value_named(node, name(node), value);
+    }
+
+    /// Like [`Self::value`], with any ID.
+    pub(super) fn value_named(&mut self, node: Node, id: String, value: f64) {
+        let created = AggregateGossip::new(id, value);
         self.nodes.insert(node, Arc::new(created));
 
         if trace::is_on() {
@@ -60,6 +65,20 @@ impl Averages {
             trace::message(name(node), name(peer), "exchange");
             self.trace_states();
         }
+    }
+
+    /// Runs an exchange while a task holds a read lock of the peer's estimate, and yields so many `times`.
+    pub(super) async fn exchange_while_read(&mut self, node: Node, peer: Node, times: u16) {
+        let guard = Arc::clone(&self.get_or_create(peer).estimate).read_owned().await;
+        let reader = runner::task::spawn(async move {
+            for _ in 0..times {
+                runner::aio::yield_now().await;
+            }
+            drop(guard);
+        });
+
+        self.exchange(node, peer).await;
+        reader.await.expect("the reader ends");
     }
 
     /// Runs each exchange between two different nodes in a task, and waits for all tasks.

@@ -88,3 +88,22 @@ pub(super) async fn compare(known_to_a: Vec<Record>, known_to_b: Vec<Record>) ->
     node_b.handle_data(push_of_records(known_to_b)).await;
     compare_both_ways(&node_a, &node_b).await
 }
+
+/// Compares an announced node with itself.
+pub(super) async fn agree_with_itself() -> bool {
+    let [node, _] = new_pair();
+    node.announce(local_address(1)).await;
+    node.check_convergence(&node).await
+}
+
+/// Compares two nodes that differ only in the first node's own heartbeat.
+pub(super) async fn agree_after_round() -> Comparison {
+    let [node_a, node_b] = new_pair();
+    node_a.announce(local_address(1)).await;
+    node_b.announce(local_address(2)).await;
+    node_b.handle_data(GossipMessage::Push(node_a.members().await)).await;
+    node_a.handle_data(GossipMessage::Push(node_b.members().await)).await;
+
+    node_a.gossip_round().await;
+    compare_both_ways(&node_a, &node_b).await
+}

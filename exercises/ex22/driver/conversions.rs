@@ -124,6 +124,11 @@ pub(super) fn push_of_updates(updates: Vec<Update>) -> GossipMessage {
 
 /// Returns a `Push` of these `records`.
 pub(super) fn push_of_records(records: Vec<Record>) -> GossipMessage {
+    GossipMessage::Push(from_records(records))
+}
+
+/// Completes `records` with a recent `last_seen`.
+pub(super) fn from_records(records: Vec<Record>) -> Vec<MemberInfo> {
     let mut members = Vec::new();
     for record in records {
         members.push(MemberInfo {
@@ -135,11 +140,27 @@ pub(super) fn push_of_records(records: Vec<Record>) -> GossipMessage {
             last_seen: now_ms(),
         });
     }
-    GossipMessage::Push(members)
+    members
+}
+
+/// Converts and sorts `members`.
+pub(super) fn to_records(members: Vec<MemberInfo>) -> Vec<Record> {
+    let mut records: Vec<Record> = members.into_iter().map(to_record).collect();
+    sort(&mut records);
+    records
+}
+
+/// Returns the members in `message` other than `own_id`, sorted.
+pub(super) fn records_in(message: GossipMessage, own_id: &str) -> Vec<Record> {
+    let (GossipMessage::Push(mut members) | GossipMessage::PushPull(mut members)) = message else {
+        return Vec::new();
+    };
+    members.retain(|member| member.id != own_id);
+    to_records(members)
 }
 
 /// Drops `last_seen`, and sorts the metadata.
-pub(super) fn to_record(info: MemberInfo) -> Record {
+fn to_record(info: MemberInfo) -> Record {
     let mut metadata = Vec::from_iter(info.metadata);
     sort(&mut metadata);
 

@@ -53,9 +53,7 @@ impl Keys {
         writers
     }
 
-    pub(super) async fn set(&mut self, replica: Replica, key: u8, value: u8) {
-        let key = format!("k{key}");
-        let value = format!("v{value}");
+    pub(super) async fn set(&mut self, replica: Replica, key: String, value: String) {
         trace::local(format_args!("c{replica}"), format_args!("set({key:?}, {value:?})"));
         self.get_or_create(replica).set(key, value).await;
         if trace::is_on() {

@@ -2,14 +2,13 @@
 
 use super::conversions::{
     local_address, name, other_members, own_entry, push_of_updates, to_gossip_mode, to_member_infos, to_message,
-    to_record, to_state,
+    to_records, to_state,
 };
 use super::{Driver, single_node, wait};
 use ex22::{GossipMessage, GossipProtocol};
-use ex22_protocol::{MemberCall, Message, Mode, Own, Record, SELF, Update};
+use ex22_protocol::{MemberCall, Message, Mode, Own, Record, SELF, State, Update};
 use runner::aio::Runtime;
 use runner::schedule::{Raced, Schedule};
-use runner::sorting::sort;
 
 /// Creates `n0` inside the runtime, so that `new` reads the runtime's clock.
 pub(super) fn create_node(runtime: &Runtime, mode: Mode, fanout: u16) -> GossipProtocol {
@@ -69,15 +68,22 @@ pub(super) fn own(driver: &mut Driver) -> Option<Own> {
     })
 }
 
-/// Returns the full records of the members other than `n0`, sorted.
-pub(super) fn records(driver: &mut Driver) -> Vec<Record> {
+/// Returns the address and the state of each entry that has the single node's ID.
+pub(super) fn own_addresses(driver: &mut Driver) -> Vec<(String, State)> {
     let (runtime, node) = single_node(driver);
     let members = wait(runtime, node.members());
+    let own_entries = members.iter().filter(|member| member.id == node.node_id);
+    own_entries
+        .map(|own| (own.address.clone(), to_state(&own.state)))
+        .collect()
+}
 
-    let mut records: Vec<Record> = members.into_iter().map(to_record).collect();
-    records.retain(|record| record.id != name(SELF));
-    sort(&mut records);
-    records
+/// Returns the full records of the members other than the single node, sorted.
+pub(super) fn records(driver: &mut Driver) -> Vec<Record> {
+    let (runtime, node) = single_node(driver);
+    let mut members = wait(runtime, node.members());
+    members.retain(|member| member.id != node.node_id);
+    to_records(members)
 }
 
 /// Makes two calls on the single node from two threads, which `schedule` interleaves.

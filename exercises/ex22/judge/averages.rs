@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*};
 const RELATIVE_TOLERANCE: f64 = 1e-11;
 
 /// Compares each average and each reading of a node's shares with the model.
-fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
         model.apply(step);

@@ -26,7 +26,7 @@ fn size_if_bound_applies(case: &Case<'_, Script>) -> Option<u64> {
 }
 
 /// Checks that each wait ended within the bound of R8.
-fn ends_within_bound(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn ends_within_bound(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some(size) = size_if_bound_applies(case) else {
         return Ok(());
     };

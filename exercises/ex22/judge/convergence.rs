@@ -7,7 +7,7 @@ use ex22_protocol::{Difference, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::prelude::*;
 
-const DIFFERENCES: [Difference; 4] = [
+pub const DIFFERENCES: [Difference; 4] = [
     Difference::Heartbeat,
     Difference::Missing,
     Difference::More,
@@ -37,8 +37,7 @@ pub fn check_convergence_compares_members_and_heartbeats(property: &mut Property
     }
 
     let tables_never_agree = vec![agree(1, Difference::Nothing)];
-    let large_table_is_compared_in_part = vec![agree(98, Difference::Heartbeat), agree(299, Difference::More)];
-    scripts.extend([tables_never_agree, large_table_is_compared_in_part]);
+    scripts.push(tables_never_agree);
 
     scripts.push(heartbeats_are_summed());
 

@@ -2,13 +2,13 @@
 //!
 //! The critical checks read the public field `state`, so that they need no accessor.
 
-use crate::judge::PAST_A_BATCH;
+use crate::judge::corners::key_corners;
 use crate::judge::progress::About;
 use crate::judge::updates::owned_pairs;
 use ex22_protocol::{KeyCall, KeyState, Replica, Response, Script, Step, steps::*};
 use judge::replicas::Replicas;
 use judge::replicas::traffic::{REPLICAS, some};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -84,23 +84,9 @@ pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Sc
     let reads: Vec<Step> = REPLICAS.flat_map(KEYS.look).collect();
 
     property
-        .cases(112)
+        .cases(80)
         .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
-        .and_then(|| property.every(shrink::never([large_state_is_truncated()]), matches_reference))
-}
-
-/// Returns a script that merges a node with many keys, and then a state with many nodes.
-fn large_state_is_truncated() -> Vec<Step> {
-    let many_nodes = (0..PAST_A_BATCH).map(|number| KeyState {
-        id: format!("m{number}"),
-        version: 1,
-        keys: owned_pairs(&[("a", "1")]),
-    });
-
-    let mut script = Vec::from_iter((0..=u8::MAX).map(|key| set(0, key, 0)));
-    script.extend([merge(1, 0), stored_keys(1)]);
-    script.extend([merge_nodes(2, many_nodes.collect()), stored_keys(2)]);
-    script
+        .and_then(|| key_corners(property))
 }
 
 /// Returns the step in which c0 merges a state of n1 with this version and these keys.

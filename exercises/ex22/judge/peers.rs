@@ -43,7 +43,7 @@ fn selections(fanouts: Range<u16>, known: Vec<Update>) -> impl Strategy<Value = 
 }
 
 /// Checks that each selection has the right number of distinct `Alive` members.
-fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::new();
     for (at, step, response) in case.steps() {
         model.apply(step);
@@ -79,12 +79,8 @@ pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdi
         |fanout, members, times| vec![node(Mode::Push, fanout), announce(PORT), receive(members), draws(times)];
     let index_is_off_by_one = sample(1, alive_members(2), 1500);
     let dead_members_bias_the_draw = sample(1, mixed_members(4), 600);
-    let only_the_first_members_are_drawn = sample(60, alive_members(70), 30);
-    let fixed = [
-        index_is_off_by_one,
-        dead_members_bias_the_draw,
-        only_the_first_members_are_drawn,
-    ];
+
+    let fixed = [index_is_off_by_one, dead_members_bias_the_draw];
 
     property
         .cases(1)
@@ -93,7 +89,7 @@ pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdi
 }
 
 /// Checks the counts of each step that selects peers many times.
-fn check_draws_are_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn check_draws_are_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::new();
     for (at, step, response) in case.steps() {
         model.apply(step);

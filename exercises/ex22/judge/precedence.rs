@@ -1,9 +1,9 @@
 //! The update that wins among several about the same member (R3).
 
-use crate::judge::PAST_A_BATCH;
-use crate::judge::updates::{STATES, alive, mixed_members, record, state_at, updates_without_ties};
-use ex22_protocol::{Record, Script, Step, steps::*};
-use judge::generators::boundary_values;
+use crate::judge::member_corners::precedence_corners;
+use crate::judge::updates::{STATES, record, state_at, updates_without_ties};
+use ex22_protocol::{Record, Script, steps::*};
+
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -13,14 +13,11 @@ pub fn update_with_a_higher_heartbeat_is_adopted(property: &mut PropertyRunner<S
     let update_step = prop_oneof![3 => updates_without_ties().prop_map(receive), 2 => Just(members())];
     let record_step = prop_oneof![3 => vec(any_record(), 1..4).prop_map(push_records), 2 => Just(records())];
 
-    let long_message_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), members()];
-    let fixed = [heartbeat_is_narrowed(), long_message_is_truncated];
-
     property
         .cases(48)
         .forall(vec(update_step, 1..10), matches_reference)
-        .and_then(|| property.cases(96).forall(vec(record_step, 4..12), matches_reference))
-        .and_then(|| property.every(fixed, matches_reference))
+        .and_then(|| property.cases(64).forall(vec(record_step, 4..12), matches_reference))
+        .and_then(|| precedence_corners(property))
 }
 
 /// Generates a record of one of two members. The other fields follow from the heartbeat, so there
@@ -35,15 +32,6 @@ fn any_record() -> impl Strategy<Value = Record> {
         let metadata = METADATA[number / ADDRESSES.len()];
         record(id, heartbeat, state_at(heartbeat), address, metadata)
     })
-}
-
-/// Returns a script in which the heartbeat of n1 rises through the limits of narrow number types.
-fn heartbeat_is_narrowed() -> Vec<Step> {
-    let mut script = Vec::new();
-    for heartbeat in boundary_values(1..=1 << 40) {
-        script.extend([receive(vec![alive(1, heartbeat), alive(1, 0)]), members()]);
-    }
-    script
 }
 
 /// R3: of two updates with the same heartbeat and state, `handle_data` keeps the first.

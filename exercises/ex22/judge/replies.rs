@@ -1,7 +1,7 @@
 //! The replies of `handle_data` (R4).
 
 use crate::judge::updates::{mixed_members, updates_without_conflicts};
-use crate::judge::{MODES, PAST_A_BATCH, PAST_U8, PORT};
+use crate::judge::{MODES, PORT};
 use ex22_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
@@ -21,9 +21,7 @@ pub fn push_is_merged_and_acknowledged(property: &mut PropertyRunner<Script>) ->
 pub fn pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![updates_without_conflicts().prop_map(receive), Just(pull())];
 
-    let long_reply_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), pull()];
-    let mut fixed = MODES.map(reply_omits_the_node_itself).to_vec();
-    fixed.push(long_reply_is_truncated);
+    let fixed = MODES.map(reply_omits_the_node_itself);
 
     property
         .cases(48)
@@ -53,23 +51,13 @@ pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner
         1 => Just(members()),
     ];
 
-    let script = |mode, member_count| {
-        vec![
-            node(mode, 1),
-            push_pull(mixed_members(member_count)),
-            push_pull(Vec::new()),
-        ]
-    };
-    let reply_depends_on_mode_or_length = [
-        script(Mode::Push, 4),
-        script(Mode::Pull, 4),
-        script(Mode::PushPull, PAST_U8),
-    ];
+    let reply_depends_on_mode =
+        MODES.map(|mode| vec![node(mode, 1), push_pull(mixed_members(4)), push_pull(Vec::new())]);
 
     property
         .cases(48)
         .forall(vec(step, 1..6), matches_reference)
-        .and_then(|| property.every(reply_depends_on_mode_or_length, matches_reference))
+        .and_then(|| property.every(reply_depends_on_mode, matches_reference))
 }
 
 /// R4: `handle_data` accepts an `Ack`, and keeps its members.

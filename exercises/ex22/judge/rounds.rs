@@ -1,8 +1,8 @@
 //! The messages and the heartbeat of a round (R6).
 
 use crate::judge::progress::About;
-use crate::judge::updates::{enough_peers, mixed_members, updates_without_conflicts};
-use crate::judge::{MODES, PAST_U8, PORT};
+use crate::judge::updates::{enough_peers, updates_without_conflicts};
+use crate::judge::{MODES, PORT};
 use ex22_protocol::{DEFAULT_FANOUT, Mode, Response, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, assuming, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -23,7 +23,7 @@ fn rounds(
 
 /// Returns whether shrinking has kept the announcement. The statement leaves open the rounds of a
 /// node that has no entry for itself.
-fn is_announced(steps: &[&Step]) -> bool {
+pub fn is_announced(steps: &[&Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::announce { .. }))
 }
 
@@ -60,13 +60,12 @@ pub fn round_accepts_too_few_peers(property: &mut PropertyRunner<Script>) -> Ver
 /// Checks the rounds of a node in `mode` that knows at least `fanout` peers.
 fn check_mode(property: &mut PropertyRunner<Script>, mode: Mode) -> Verdict {
     let generated = rounds((Just(mode), 1..6_u16), enough_peers());
-    let long_message_is_truncated = vec![node(mode, 1), announce(PORT), receive(mixed_members(PAST_U8)), round()];
+
     let round_keeps_the_heartbeat = read_heartbeats(mode, enough_peers());
 
     let verdict = property
         .cases(16)
         .forall(generated, assuming(is_announced, matches_reference))
-        .and_then(|| property.every([long_message_is_truncated], assuming(is_announced, matches_reference)))
         .and_then(|| property.every([round_keeps_the_heartbeat], check_rounds_increase_the_heartbeat));
     property.require_progress(verdict, About::Oneself.progress())
 }
@@ -79,7 +78,7 @@ fn read_heartbeats(mode: Mode, known: Vec<Update>) -> Vec<Step> {
 }
 
 /// Checks that the node's heartbeat rises between two reads that have a round between them.
-fn check_rounds_increase_the_heartbeat(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn check_rounds_increase_the_heartbeat(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut last_read = None;
     let mut has_run_a_round = false;
 

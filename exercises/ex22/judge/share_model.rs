@@ -37,9 +37,9 @@ impl Model {
     /// Applies `step`. Concurrent exchanges are left out, so only the totals are exact after them.
     pub fn apply(&mut self, step: &Step) {
         match *step {
-            Step::value { node, value } => self.create(node, value, 1.0),
+            Step::value { node, value } | Step::value_named { node, value, .. } => self.create(node, value, 1.0),
             Step::weighted { node, value, weight } => self.create(node, value, weight),
-            Step::exchange { node, peer } => self.exchange(node, peer),
+            Step::exchange { node, peer } | Step::exchange_while_read { node, peer, .. } => self.exchange(node, peer),
             _ => {}
         }
     }
