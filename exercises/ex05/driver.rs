@@ -6,7 +6,9 @@ mod leases;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
-use ex05_protocol::{Answer, At, Epoch, GuardToken, Info, Locks, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN};
+use ex05_protocol::{
+    Answer, At, Epoch, GuardToken, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
+};
 use runner::collections::VecMap;
 use runner::errors::ErrorVariant;
 use runner::{real_time, trace};
@@ -115,6 +117,14 @@ impl Locks for Driver {
 
     fn release(&mut self, lock: String, client: String, token: Token) -> Timed<Result<(), ErrorVariant>> {
         leases::release(self, &lock, &client, token)
+    }
+
+    fn acquire_error(&mut self, lock: String, millis: u64) -> Option<Refusal> {
+        leases::acquire_error(self, lock, millis)
+    }
+
+    fn release_error(&mut self, lock: String, client: String, token: Token) -> Option<Refusal> {
+        leases::release_error(self, &lock, &client, token)
     }
 
     fn renew(&mut self, lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, ErrorVariant>> {

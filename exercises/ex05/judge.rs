@@ -10,6 +10,7 @@
 mod acquisition;
 mod auto_renewal;
 mod cleanup;
+mod corners;
 mod expiry;
 mod generators;
 mod guards;
@@ -35,9 +36,6 @@ const NOTICEABLE_MS: u8 = 6;
 const CASES: u32 = 96;
 /// The number of generated scripts in a check that sleeps.
 const SLEEPING_CASES: u32 = 4;
-
-/// More locks or calls than one byte can count.
-const PAST_U8: usize = 257;
 
 /// Enforces `rules` on the `generated` scripts, and then on each group of `fixed` scripts.
 fn check(

@@ -147,7 +147,7 @@ pub enum Term {
     Hours(u8),
     /// Milliseconds, at least one. The `wait` step outlasts such leases.
     Millis(u8),
-    /// Milliseconds, at least one. The `wait` step ignores such leases.
+    /// Milliseconds. The `wait` step ignores such leases.
     Exact(u64),
 }
 
@@ -157,7 +157,7 @@ impl Term {
     pub fn duration(self) -> Option<Duration> {
         match self {
             Self::Default => None,
-            Self::Exact(millis) => Some(Duration::from_millis(millis.max(1))),
+            Self::Exact(millis) => Some(Duration::from_millis(millis)),
             Self::Hours(hours) => Some(Duration::from_millis(HOUR_MS * u64::from(hours.max(1)))),
             Self::Millis(millis) => Some(Duration::from_millis(u64::from(millis.max(1)))),
         }
@@ -179,7 +179,7 @@ impl Term {
     fn duration_code(self) -> String {
         match self {
             Self::Default => "1 h".to_owned(),
-            Self::Exact(millis) => format!("{} ms", millis.max(1)),
+            Self::Exact(millis) => format!("{millis} ms"),
             Self::Hours(hours) => format!("{} h", hours.max(1)),
             Self::Millis(millis) => format!("{} ms", millis.max(1)),
         }
@@ -207,6 +207,8 @@ pub enum Token {
     Above(Slot),
     /// The next smaller one.
     Below(Slot),
+    /// A token that is greater by this much.
+    Plus(Slot, u64),
 }
 
 impl Token {
@@ -218,6 +220,7 @@ impl Token {
             Self::Of(slot) => of(slot),
             Self::Above(slot) => of(slot).saturating_add(1),
             Self::Below(slot) => of(slot).saturating_sub(1),
+            Self::Plus(slot, distance) => of(slot).saturating_add(distance),
         }
     }
 
@@ -226,6 +229,7 @@ impl Token {
             Self::Of(slot) => token_variable(slot),
             Self::Above(slot) => format!("FencingToken({}.0 + 1)", token_variable(slot)),
             Self::Below(slot) => format!("FencingToken({}.0 - 1)", token_variable(slot)),
+            Self::Plus(slot, distance) => format!("FencingToken({}.0 + {distance})", token_variable(slot)),
         }
     }
 }
@@ -275,6 +279,29 @@ pub enum Answer {
     Other,
     /// An error.
     Error(ErrorVariant),
+}
+
+/// A `LockError`, with the fields that the statement fixes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Refusal {
+    /// `NotHolder`.
+    NotHolder,
+    /// `InvalidFencingToken`.
+    InvalidFencingToken {
+        /// The token of the current lease.
+        expected: u64,
+        /// The given token.
+        actual: u64,
+    },
+    /// `LeaseTooLong`.
+    LeaseTooLong {
+        /// The requested duration, in milliseconds.
+        requested: u64,
+        /// The maximum, in milliseconds.
+        max: u64,
+    },
+    /// Any other error.
+    AnotherError,
 }
 
 /// The token of a guard, or `None` if the guard was not granted.
@@ -346,6 +373,13 @@ runner::protocol! {
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), ErrorVariant>> => {
             format!("service.release({lock:?}, {client:?}, {})", token.code())
+        };
+        /// Asks for a lock, and returns only the error.
+        fn acquire_error(lock: String, millis: u64) -> Option<Refusal> =>
+            "service.try_acquire({lock:?}, \"A\", Some({millis} ms), ..).err()";
+        /// Releases a lock, and returns only the error.
+        fn release_error(lock: String, client: String, token: Token) -> Option<Refusal> => {
+            format!("service.release({lock:?}, {client:?}, {}).err()", token.code())
         };
         /// Renews a lease.
         fn renew(lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, ErrorVariant>> => {

@@ -2,10 +2,11 @@
 
 use super::{Driver, trace_call};
 use ex05::{AcquireResult, LockError};
-use ex05_protocol::{Answer, At, Epoch, Slot, Term, Timed, Token};
+use ex05_protocol::{Answer, At, Epoch, Refusal, Slot, Term, Timed, Token};
 use runner::errors::*;
 use std::collections::BTreeMap;
 use std::collections::HashMap;
+use std::time::Duration;
 
 fn to_answer(epoch: Epoch, result: Result<AcquireResult, LockError>) -> Answer {
     match result {
@@ -63,6 +64,24 @@ pub(super) fn release(
 
     trace_call(client, "release", lock, &answer);
     answer
+}
+
+pub(super) fn acquire_error(driver: &mut Driver, lock: String, millis: u64) -> Option<Refusal> {
+    let lease = Some(Duration::from_millis(millis));
+    let answer = driver.service.try_acquire(lock, "A".to_owned(), lease, HashMap::new());
+    match answer.err()? {
+        LockError::LeaseTooLong { requested, max } => Some(Refusal::LeaseTooLong { requested, max }),
+        _ => Some(Refusal::AnotherError),
+    }
+}
+
+pub(super) fn release_error(driver: &mut Driver, lock: &String, client: &String, token: Token) -> Option<Refusal> {
+    let token = driver.token(token);
+    match driver.service.release(lock, client, token).err()? {
+        LockError::NotHolder(_) => Some(Refusal::NotHolder),
+        LockError::InvalidFencingToken { expected, actual } => Some(Refusal::InvalidFencingToken { expected, actual }),
+        _ => Some(Refusal::AnotherError),
+    }
 }
 
 pub(super) fn renew(

@@ -23,8 +23,6 @@ pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> 
         (slot(), lock(), client(), term).prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
     let generated = after(configuring_the_default(), script(requests, 8));
 
-    let durations_ms = [1, 50, 999, 1500];
-    let duration_is_rounded = durations_ms.map(|millis| vec![FIRST.acquire(Term::Exact(millis))]);
     let expired_duration_is_inherited = [AGAIN, NEXT].map(|next| expired(&[next.acquire(Term::Default)]));
     let released_start_is_inherited = vec![
         FIRST.acquire(LONG),
@@ -33,11 +31,7 @@ pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> 
         AGAIN.acquire(SHORT),
     ];
 
-    let fixed = [
-        duration_is_rounded.into(),
-        expired_duration_is_inherited.into(),
-        vec![released_start_is_inherited],
-    ];
+    let fixed = [expired_duration_is_inherited.into(), vec![released_start_is_inherited]];
     check(property.cases(CASES), &[Rule::Duration], generated, &fixed)
 }
 

@@ -1,12 +1,18 @@
-//! The check that a guard keeps its lock.
+//! The checks that guards keep their locks.
 //!
-//! This is the only check that needs timely work of the submission, so it repeats a failed scenario
+//! Only these checks need timely work of the submission, so they repeat a failed scenario
 //! with longer leases.
 
 use ex05_protocol::{Answer, Response, Script, Step, Term, Token, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 
-use crate::judge::scenarios::{AGAIN, FIRST, Lease, NEXT, OTHER, SELDOM, configure_ticks};
+use crate::judge::corners::{configure_leases, unusual_names};
+use crate::judge::guards::contender_gets_each_lock;
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SELDOM, TICK_MS, configure_ticks};
+use crate::judge::{Rule, obeys};
+
+/// The largest number of guards, each of which may own a thread.
+const MANY_GUARDS: u8 = 65;
 
 /// The leases of successive attempts, in milliseconds.
 const LEASES_MS: [u64; 4] = [80, 160, 320, 640];
@@ -116,4 +122,68 @@ fn keeps_the_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
     }
     Ok(())
+}
+
+/// R10: guards work with any names, in large numbers, and for many times the maximum lease.
+pub fn guards_handle_unusual_names_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let names_are_changed = unusual_names().into_iter().map(|name| {
+        let lease = FIRST.named(&name);
+        let reads = [guard_lock(lease.slot), guard_token(lease.slot), lease.validate()];
+        [&[lease.guard(LONG), lease.contend()][..], &reads].concat()
+    });
+    let rules = &[Rule::Guard, Rule::GuardIdentity, Rule::AlreadyHeld, Rule::Valid];
+
+    property.corners(|property| {
+        property
+            .every(names_are_changed, obeys(rules))
+            .and_then(|| property.retry([32, 96, 320].map(renewals_run_out), keeps_the_lock))
+            .and_then(|| property.retry(LEASES_MS.map(some_guards_are_left_out), keeps_the_lock))
+            .and_then(|| {
+                property.retry(
+                    [TICK_MS, 50, 250].map(some_drops_are_left_out),
+                    contender_gets_each_lock,
+                )
+            })
+    })
+}
+
+/// Returns a script in which a guard lives for nine maximal leases, which takes at least 17 renewals
+/// at the default margin.
+fn renewals_run_out(lease_ms: u64) -> Vec<Step> {
+    vec![
+        configure_leases(lease_ms),
+        FIRST.guard(Term::Exact(lease_ms)),
+        guard_token(FIRST.slot),
+        tick_while_valid(FIRST.lock.into(), 9 * lease_ms),
+    ]
+}
+
+/// Returns the step of `each_guard` for [`MANY_GUARDS`] numbered locks.
+fn for_each_guard(each_guard: impl Fn(Lease<'_>) -> Step) -> Vec<Step> {
+    let step = |slot| {
+        let lock = format!("lock-{slot}");
+        each_guard(Lease {
+            slot,
+            lock: &lock,
+            ..FIRST
+        })
+    };
+    (0..MANY_GUARDS).map(step).collect()
+}
+
+/// Returns a script in which many guards must outlast their first lease.
+fn some_guards_are_left_out(lease_ms: u64) -> Vec<Step> {
+    let mut script = for_each_guard(|lease| lease.guard(Term::Exact(lease_ms)));
+    script.extend([guard_token(0), tick_while_valid("lock-0".into(), lease_ms * 5 / 4)]);
+    script.extend(for_each_guard(|lease| lease.contend()));
+    script
+}
+
+/// Returns a script in which many guards are dropped before one tick.
+fn some_drops_are_left_out(pause_ms: u8) -> Vec<Step> {
+    let mut script = for_each_guard(|lease| lease.guard(LONG));
+    script.extend(for_each_guard(|lease| drop_guard(lease.slot)));
+    script.extend([pause(pause_ms), tick_expired()]);
+    script.extend(for_each_guard(|lease| lease.contend()));
+    script
 }

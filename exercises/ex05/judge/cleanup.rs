@@ -133,8 +133,8 @@ pub fn tick_reports_expiring_soon_within_the_renewal_margin(property: &mut Prope
     check(property.cases(SLEEPING_CASES), &[Rule::Warning], generated, &fixed)
 }
 
-/// Returns a script that ticks through a lease. The lease has the default duration, because the
-/// margin may be a fraction of either.
+/// Returns a script that ticks through a lease. The lease has the default duration, so that a
+/// margin which is taken from that default fails only the corner check.
 fn ticks_through_a_lease(lease_ms: u8, margin_ppm: u32) -> Vec<Step> {
     let settings = Settings {
         default_ms: lease_ms.into(),

@@ -1,13 +1,13 @@
-//! Checks of lock guards. Scripts use few guards, because each may own a thread that is slow to
+//! Checks of lock guards. These scripts use few guards, because each may own a thread that is slow to
 //! end.
 
-use ex05_protocol::{Answer, CONTENDER_SLOT, Response, Script, Slot, Step, Term, Token, steps::*};
+use ex05_protocol::{Answer, At, CONTENDER_SLOT, Response, Script, Slot, Step, Term, Token, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
 use crate::judge::generators::{acquiring, after, client, lock, long, script};
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SELDOM, TICK_MS, configure_ticks, with_ticks};
-use crate::judge::{Rule, check, obeys};
+use crate::judge::{NOTICEABLE_MS, Rule, check, obeys};
 
 /// The number of generated scripts in a check.
 const CASES: u32 = 20;
@@ -66,14 +66,72 @@ pub fn guard_describes_its_lease(property: &mut PropertyRunner<Script>) -> Verdi
         guard_token(FIRST.slot),
         FIRST.validate(),
     ];
+    let time_of_the_successor_is_shown = vec![
+        FIRST.guard(LONG),
+        guard_token(FIRST.slot),
+        FIRST.release(),
+        NEXT.acquire(Term::Hours(8)),
+        remaining(FIRST.slot),
+    ];
+
+    let comparison = [FIRST.contend(), remaining(FIRST.slot), FIRST.contend()];
+    let time_stands_still = [&[FIRST.guard(LONG), pause(NOTICEABLE_MS)][..], &comparison].concat();
+    let start = [FIRST.guard(RENEWED), remaining(FIRST.slot)];
+    let renewals_are_ignored = with_ticks(&start, tick_expired, RENEWED_MS, &comparison);
 
     let rules = &[Rule::Guard, Rule::GuardIdentity, Rule::Remaining, Rule::Valid];
     check(
         property.cases(CASES),
         rules,
         guarded(steps, 12),
-        &[vec![token_is_made_up]],
+        &[vec![token_is_made_up, time_of_the_successor_is_shown]],
     )
+    .and_then(|| {
+        property.every(
+            [time_stands_still, renewals_are_ignored],
+            time_left_agrees_with_the_service,
+        )
+    })
+}
+
+/// Requires that the time left, if it is read between two refusals, leads to the end that they give.
+fn time_left_agrees_with_the_service(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let steps = Vec::from_iter(case.steps());
+    for calls in steps.windows(3) {
+        let (at, _, Response::remaining(answer)) = calls[1] else {
+            continue;
+        };
+        let ends = (refused_until(calls[0].2), refused_until(calls[2].2));
+        let (Some(time_left), (Some(first_end), Some(second_end))) = (answer.value, ends) else {
+            continue;
+        };
+
+        // The lease may be renewed between the calls.
+        let least = first_end.min(second_end).minus(answer.to);
+        let most = first_end.max(second_end).minus(answer.from);
+        let expected = "the time left until the lock's expires_at, within 2 ms";
+        let actual = if time_left < least {
+            "a shorter time"
+        } else {
+            "a longer time"
+        };
+        ensure!(
+            time_left.is_about_between(least, most),
+            Violation::new(at, expected, actual)
+        );
+    }
+    Ok(())
+}
+
+/// Returns the end of the lease that `response` names, if it is `AlreadyHeld`.
+fn refused_until(response: &Response) -> Option<At> {
+    let Response::try_acquire(answer) = response else {
+        return None;
+    };
+    match answer.value {
+        Answer::AlreadyHeld { expires_at, .. } => Some(expires_at),
+        _ => None,
+    }
 }
 
 /// R10: once a guard is dropped, its lock is free by the next tick.
@@ -100,7 +158,7 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
 
 /// Requires a grant for each request of the contender. The model demands these grants only after a
 /// tick, and a script has no ticks if `tick` is unwritten.
-fn contender_gets_each_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn contender_gets_each_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         if let (Step::try_acquire { t: CONTENDER_SLOT, .. }, Response::try_acquire(answer)) = (step, response) {
             let is_granted = matches!(answer.value, Answer::Acquired { .. });

@@ -6,8 +6,8 @@ use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::generators::{client, lock, releasing, script, slot};
 use crate::judge::progress::require_grant;
-use crate::judge::scenarios::{FIRST, LONG, NEXT, expired, many};
-use crate::judge::{CASES, NOTICEABLE_MS, PAST_U8, Rule, check, obeys};
+use crate::judge::scenarios::{FIRST, LONG, NEXT, expired};
+use crate::judge::{CASES, NOTICEABLE_MS, Rule, check, obeys};
 
 /// Generates `query` among releases and acquisitions with metadata.
 fn among_acquisitions(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -49,8 +49,7 @@ fn replaces_the_expired_lease(steps: &[&Step]) -> bool {
 /// R7: `list_locks` describes each held lock once, and no other lock.
 pub fn list_locks_returns_every_held_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = among_acquisitions(Just(list()));
-    let list_is_truncated = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[list()]);
-    check(property.cases(CASES), &[Rule::List], generated, &[list_is_truncated])
+    check(property.cases(CASES), &[Rule::List], generated, &[])
 }
 
 /// R7: `list_client_locks` describes each lock that the client holds once, and no other lock.

@@ -34,16 +34,14 @@ pub fn a_renewal_prolongs_the_lease(property: &mut PropertyRunner<Script>) -> Ve
         2 => own_lease().prop_map(Lease::info),
     ];
 
-    let extension_is_rounded = [999, 1999].map(|millis| {
-        vec![
-            FIRST.acquire(FIRST_TERM),
-            pause(NOTICEABLE_MS),
-            FIRST.renew(Term::Exact(millis)),
-            FIRST.info(),
-        ]
-    });
+    let extension_counts_from_the_grant = vec![
+        FIRST.acquire(FIRST_TERM),
+        pause(NOTICEABLE_MS),
+        FIRST.renew(LONG),
+        FIRST.info(),
+    ];
 
-    let fixed = [extension_is_rounded.into()];
+    let fixed = [vec![extension_counts_from_the_grant]];
     let rules = &[Rule::Renew, Rule::Extension, Rule::End];
     check(property.cases(CASES), rules, after_own_leases(steps), &fixed)
 }

@@ -4,11 +4,11 @@
 use ex05_protocol::{Script, Settings, Step, Term, steps::*};
 use judge::{PropertyRunner, Verdict};
 
-use crate::judge::PAST_U8;
+use crate::judge::corners::{name_corners, number_corners, size_corners, table_corners, turn_corners};
 use crate::judge::histories::{SHAPES, TICKS_GO_ON, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::progress::require_grant;
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, many, with_ticks};
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, with_ticks};
 
 /// Checks `invariant` on the `fixed` scripts, and then on generated histories after which time
 /// passes.
@@ -34,9 +34,13 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
         stale_guard_shortens_the_next_lease(),
         sweep_comes_before_the_end(),
         vec![age_counts_from_the_first_grant()],
-        full_table_evicts_a_lock(),
     ];
-    check(property, &[Rule::Exclusion], fixed.concat())
+    let invariant = &[Rule::Exclusion];
+    check(property, invariant, fixed.concat())
+        .and_then(|| name_corners(property, invariant))
+        .and_then(|| number_corners(property, invariant))
+        .and_then(|| turn_corners(property, invariant))
+        .and_then(|| table_corners(property, invariant))
 }
 
 /// Returns scripts in which the guard of a released lease lives on during a long lease of the same
@@ -60,16 +64,6 @@ fn stale_guard_shortens_the_next_lease() -> Vec<Vec<Step>> {
             next.contend(),
         ];
         scripts.push(with_ticks(&start, tick_expired, GUARD_MS, &end));
-    }
-    scripts
-}
-
-/// Returns scripts that acquire many locks, and then request each lock as another client.
-fn full_table_evicts_a_lock() -> Vec<Vec<Step>> {
-    let mut scripts = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
-    let endings = many(PAST_U8, &[], |lease| vec![lease.contend()], &[]);
-    for (script, ending) in scripts.iter_mut().zip(endings) {
-        script.extend(ending);
     }
     scripts
 }
@@ -110,16 +104,13 @@ fn age_counts_from_the_first_grant() -> Vec<Step> {
 
 /// R2: each grant of a free lock has a greater token than all earlier grants, across all locks.
 pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -> Verdict {
-    let counter_wraps = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
-    let counter_of_one_lock_wraps = many(PAST_U8, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]);
     let empty_table_resets_the_counter = [cleanup, tick_expired].map(|sweep| expired(&[sweep(), OTHER.acquire(LONG)]));
 
-    let fixed = [
-        counter_wraps,
-        counter_of_one_lock_wraps,
-        empty_table_resets_the_counter.into(),
-    ];
-    check(property, &[Rule::Order], fixed.concat())
+    let invariant = &[Rule::Order];
+    check(property, invariant, empty_table_resets_the_counter.into())
+        .and_then(|| name_corners(property, invariant))
+        .and_then(|| turn_corners(property, invariant))
+        .and_then(|| size_corners(property, invariant))
 }
 
 /// R5, R4, R6, R10: `is_valid` and `renew` refuse the token of a lease that is over, and only the
@@ -130,5 +121,8 @@ pub fn stale_token_is_never_accepted(property: &mut PropertyRunner<Script>) -> V
 
     let validation_extends_the_lease = with_ticks(&[FIRST.acquire(SHORT)], || FIRST.validate(), POLLING_MS, &[]);
 
-    check(property, &[Rule::Fencing], vec![validation_extends_the_lease])
+    let invariant = &[Rule::Fencing];
+    check(property, invariant, vec![validation_extends_the_lease])
+        .and_then(|| name_corners(property, invariant))
+        .and_then(|| turn_corners(property, invariant))
 }

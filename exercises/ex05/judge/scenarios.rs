@@ -1,7 +1,6 @@
-//! Building blocks of fixed scripts: large tables and successive leases.
+//! Building blocks of fixed scripts: leases, settings and ticks.
 
 use ex05_protocol::{CONTENDER_SLOT, HOUR_MS, Settings, Slot, Step, Term, Token, steps::*};
-use judge::generators::long_lengths;
 
 /// A lease that outlasts any script.
 pub const LONG: Term = Term::Hours(1);
@@ -98,6 +97,15 @@ impl Lease<'_> {
         }
     }
 
+    /// Uses this slot for a lock and a client that both have this `name`.
+    pub fn named(self, name: &str) -> Lease<'_> {
+        Lease {
+            slot: self.slot,
+            lock: name,
+            client: name,
+        }
+    }
+
     /// Uses this lock and token with the client of `other`.
     pub fn by(self, other: Self) -> Self {
         Self {
@@ -122,21 +130,6 @@ pub fn configure_rare_cleanups() -> Step {
         cleanup_ms: 2 * HOUR_MS,
         ..Settings::default()
     })
-}
-
-/// Runs `each_lock` on 17, 65, ... and up to `max` other locks, between `start` and `end`.
-pub fn many(max: usize, start: &[Step], each_lock: fn(Lease<'_>) -> Vec<Step>, end: &[Step]) -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for length in long_lengths(max) {
-        let mut script = start.to_vec();
-        for number in 0..length {
-            let lock = format!("lock-{number}");
-            script.extend(each_lock(Lease { lock: &lock, ..OTHER }));
-        }
-        script.extend_from_slice(end);
-        scripts.push(script);
-    }
-    scripts
 }
 
 /// Lets [`FIRST`] expire, then appends `rest`.

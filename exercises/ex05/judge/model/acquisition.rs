@@ -24,6 +24,10 @@ impl Model<'_> {
             Answer::Acquired { token, expires_at } => {
                 let index = self.grant(request, Some(*token));
                 self.check_duration(index, request, *expires_at);
+                if self.tokens.is_empty() && index == 0 {
+                    let expected = "token 1, because this is the service's first grant";
+                    self.report.require(*token == 1, Rule::FirstToken, expected);
+                }
                 self.add_token(request.lock, index, *token);
                 self.slots.insert(t, *token);
 

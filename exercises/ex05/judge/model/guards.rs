@@ -110,10 +110,14 @@ impl Model<'_> {
         let lease = &self.leases[guard.lease];
 
         // A renewal that counts from the old end can nearly double the time left.
-        let least = lease.expires_at.minus(answer.to);
+        let is_held = lease.phase(answer.window()) == Phase::Held;
+        let least = if is_held {
+            lease.expires_at.minus(answer.to)
+        } else {
+            At::default()
+        };
         let most = lease.max_duration.plus(lease.max_duration);
-        let is_known = lease.phase(answer.window()) == Phase::Held && !lease.is_repeated;
-        if is_known && !time_left.is_about_between(least, most) {
+        if !lease.is_repeated && !time_left.is_about_between(least, most) {
             self.report.fail_time_left(Rule::Remaining, time_left, least);
         }
     }

@@ -84,7 +84,7 @@ pub(super) struct Lease {
     pub has_dropped_guard: bool,
     pub ending: Option<Ending>,
 
-    /// Whether a tick has warned about the lease.
+    /// Whether a tick has warned about the lease since its end last moved.
     pub was_warned: bool,
 }
 

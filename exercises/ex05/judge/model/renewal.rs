@@ -13,9 +13,10 @@ impl Model<'_> {
         if let Some(index) = self.last_lease(request.lock)
             && self.leases[index].phase(request.window) == Phase::Held
             && self.leases[index].belongs_to(request.client, token)
-            && !request.is_too_long
         {
             match answer {
+                Ok(expires_at) if request.is_too_long => self.check_shortening(index, request, *expires_at),
+                Err(_) if request.is_too_long => {}
                 Ok(expires_at) => self.check_extension(index, request, *expires_at),
                 Err(_) => self.report.reject(Rule::Renew, "Ok, because the caller holds the lock"),
             }
@@ -30,6 +31,19 @@ impl Model<'_> {
             }
         }
         self.last_change = request.window.to;
+    }
+
+    /// Requires that a renewal which asks for too much adds at most the maximum.
+    fn check_shortening(&mut self, index: usize, request: &Request<'_>, expires_at: At) {
+        let lease = &self.leases[index];
+        let start = request.window.to.max(lease.expires_at);
+        let latest = start.plus(At::from_millis(self.settings.max_ms));
+
+        if lease.is_end_exact && latest.is_well_before(expires_at) {
+            let expected = "an error, or an extension by at most `max_lease_duration`";
+            self.report
+                .fail(Rule::Extension, expected, describe_error(expires_at, latest));
+        }
     }
 
     /// Requires that the new end is the requested duration after the call, or after the old end.
@@ -71,6 +85,9 @@ impl Model<'_> {
             return self.reject_renewal("the caller is not the holder");
         }
 
+        if lease.expires_at.is_well_before(expires_at) {
+            lease.was_warned = false;
+        }
         lease.set_end(expires_at);
         lease.min_duration = lease.min_duration.min(request.duration);
         lease.max_duration = lease.max_duration.max(expires_at.minus(lease.acquired.from));

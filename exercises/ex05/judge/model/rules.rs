@@ -22,6 +22,8 @@ pub enum Rule {
     Grant,
     /// `AlreadyHeld` has the right fields.
     AlreadyHeld,
+    /// The first token is 1.
+    FirstToken,
     /// A lease has the requested duration.
     Duration,
 
