@@ -26,8 +26,8 @@ use std::time::Duration;
 use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHandle};
 use ex09_protocol::{
     Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, LeaseName,
-    Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Registry, Relation, Reply, ResponseRevisions, RevisionName,
-    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, pass_time, rewritten_value,
+    Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Query, Registry, Relation, Reply, ResponseRevisions,
+    RevisionName, Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, pass_time, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -214,6 +214,12 @@ impl Registry for Driver {
         revisions::compact(self, moment)
     }
 
+    fn compact_earlier(&mut self) {
+        if let Some(first) = self.handles.compacted_revision(0) {
+            let _ = self.wait(self.registry.compact(first.requested));
+        }
+    }
+
     fn get_compacted(&mut self, key: String, moment: Moment) -> bool {
         revisions::get_compacted(self, &key, moment)
     }
@@ -240,6 +246,10 @@ impl Registry for Driver {
 
     fn keys_only(&mut self, prefix: String) -> Vec<(String, Vec<u8>)> {
         prefixes::keys_only(self, &prefix)
+    }
+
+    fn query(&mut self, key: String, options: Query) -> Vec<(String, Vec<u8>)> {
+        prefixes::query(self, &key, options)
     }
 
     fn if_version(&mut self, key: String, relation: Relation, version: u64) -> Result<bool, ErrorKind> {
@@ -288,6 +298,10 @@ impl Registry for Driver {
 
     fn watch_with(&mut self, slot: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> {
         watches::watch_filtered(self, slot, &prefix, wanted, Some(moment))
+    }
+
+    fn watch_with_both_filters(&mut self, is_no_put_first: bool) -> Result<Vec<Event>, ErrorKind> {
+        watches::watch_with_both_filters(self, is_no_put_first)
     }
 
     fn drain(&mut self, slot: Slot) -> Delivery {

@@ -29,6 +29,7 @@
 //! - One thread that probes all services in turn. A new service may wait for the next round.
 
 mod concurrency;
+mod corners;
 mod etcd_numbering;
 mod expiry;
 mod generators;
@@ -36,6 +37,7 @@ mod health;
 mod keys;
 mod lease_durations;
 mod leases;
+mod live_corners;
 mod live_services;
 mod model;
 mod prefixes;
@@ -82,14 +84,12 @@ const SHORT_MS: u16 = 50;
 /// A sleep that lets background tasks run, in milliseconds.
 const PAUSE_MS: u16 = 30;
 
-/// More keys than one byte can count.
-const PAST_U8: u16 = 260;
-/// More keys than a table of 1024 holds.
-const MANY_KEYS: u16 = 1025;
+/// The largest size that a design which copies its table in each commit handles quickly.
+const FEW: u16 = 257;
+/// More items than a table of 1024 holds.
+const MANY: u16 = 1025;
 /// The default `event_buffer_size`.
 const DEFAULT_BUFFER: u16 = 1000;
-/// More commits than [`DEFAULT_BUFFER`].
-const MANY_COMMITS: u16 = 1100;
 
 /// Checks `holds` on the `generated` scripts, and then on the `fixed` scripts.
 fn check(

@@ -25,7 +25,7 @@ pub use protocol::helpers::*;
 pub use protocol::in_runtime::InRuntime;
 pub use protocol::keys::*;
 pub use protocol::races::{Action, Reply};
-pub use protocol::servers::Servers;
+pub use protocol::servers::{NO_ANSWER, Servers};
 pub use protocol::services::*;
 pub use protocol::watches::*;
 
@@ -95,6 +95,8 @@ runner::protocol! {
         fn compact_to(moment: Moment) => { format!("registry.compact({}).await; /* unless already compacted */", render_revision(*moment)) };
         /// Compacts to a moment later than the last compaction; otherwise does nothing.
         fn compact(moment: Moment) -> bool => { format!("registry.compact({}).await.is_ok() /* later arguments index only the newer revs */", render_revision(*moment)) };
+        /// Compacts to the first moment, if `compact` has already gone past that moment.
+        fn compact_earlier() => "let _ = registry.compact(/* the first revision */).await;";
         /// Reads at a moment below the one compacted to. Whether that is refused as it should be,
         /// if there is such a moment.
         fn get_compacted(key: String, moment: Moment) -> bool => "registry.get({key:?}, GetOptions {{ revision: Some(requested), .. }}).await == Err(RevisionCompacted {{ requested, compact }}) /* for requested < compact, with and without prefix */";
@@ -113,6 +115,8 @@ runner::protocol! {
         fn first(prefix: String, order: Order, limit: u8) -> Vec<String> => "registry.get({prefix:?}, GetOptions {{ prefix: true, limit: Some({limit}), sort_order: {order:?}, .. }}).await?.kvs";
         /// The keys with a prefix and what comes as their values. Sorted.
         fn keys_only(prefix: String) -> Vec<(String, Vec<u8>)> => "registry.get({prefix:?}, GetOptions {{ prefix: true, keys_only: true, .. }}).await?.kvs";
+        /// Reads with all options. Returns the entries in their order, or none on an error.
+        fn query(key: String, options: Query) -> Vec<(String, Vec<u8>)> => "registry.get({key:?}, {options}).await?.kvs";
 
         /// A transaction that compares a key's version, then writes `/yes` or `/no`. Whether it
         /// succeeded.
@@ -145,6 +149,12 @@ runner::protocol! {
         fn watch_with_prev_kv(slot: Slot, prefix: String) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, prev_kv: true, .. }}).await?;";
         /// Watches a prefix from a moment, with a filter and `prev_kv`.
         fn watch_with(slot: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> => { format!("let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, prev_kv: true, start_revision: Some({}), filters: {wanted} }}).await?;", render_revision(*moment)) };
+        /// Watches `/a` with both filters, writes and deletes that key, and returns the events that
+        /// arrive within one poll.
+        fn watch_with_both_filters(is_no_put_first: bool) -> Result<Vec<Event>, ErrorKind> => {
+            let filters = if *is_no_put_first { "[NoPut, NoDelete]" } else { "[NoDelete, NoPut]" };
+            format!("let w = registry.watch(\"/a\", WatchOptions {{ filters: {filters}, .. }}).await?; registry.put(\"/a\", [0], ..).await; registry.delete(\"/a\", false).await; w.next().await")
+        };
         /// Reads all that a watch has to deliver. To know that nothing is missing, writes more and
         /// reads until that arrives.
         fn drain(slot: Slot) -> Delivery => "w{slot}.next().await /* repeated: all events */";
@@ -220,8 +230,14 @@ runner::protocol! {
 
         /// A new registry that carries out health checks each second.
         fn probe_each_second() => "let registry = ServiceRegistry::new(RegistryConfig {{ health_check_interval_secs: 1, .. }});";
-        /// Starts a test server that answers health checks with this status.
-        fn open(server: Slot, status: u16) => "let server{server} = /* a server that answers {status} */;";
+        /// Starts a test server that answers health checks with this status, or never for
+        /// [`NO_ANSWER`].
+        fn open(server: Slot, status: u16) => {
+            match *status {
+                NO_ANSWER => format!("let server{server} = /* a server that never answers */;"),
+                _ => format!("let server{server} = /* a server that answers {status} */;"),
+            }
+        };
         /// Stops a test server. All servers start stopped.
         fn stop(server: Slot) => "drop(server{server});";
         /// Registers a service with these health checks; its lease goes to a slot.

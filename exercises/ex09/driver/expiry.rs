@@ -40,6 +40,7 @@ pub(super) fn grant_short(driver: &mut Driver, slot: Slot, millis: u16) -> bool 
             slot,
             id,
             ttl,
+            requested: ttl,
             renewed,
             service: None,
         },
@@ -71,6 +72,7 @@ pub(super) fn register_with_ttl(driver: &mut Driver, slot: Slot, service: Servic
                 slot,
                 id,
                 ttl,
+                requested: timeout,
                 renewed,
                 service: Some(service),
             },
@@ -95,7 +97,10 @@ pub(super) fn exists_before_deadline(driver: &mut Driver, key: &str, slot: Slot)
 
 /// Sleeps until `margin` after the last deadline of `leases`, and polls until each witness is gone.
 fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> Expiry {
-    let has_stalled = leases.iter().any(ShortLease::may_have_expired);
+    let may_have_expired = leases.iter().any(ShortLease::may_have_expired);
+    if leases.iter().any(ShortLease::has_stalled) {
+        real_time::report_stall();
+    }
 
     if let Some(time_left) = leases.iter().map(ShortLease::time_left).max() {
         pass_time(&driver.runtime, time_left + margin);
@@ -108,8 +113,7 @@ fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> 
         }
     }
 
-    if has_stalled {
-        real_time::report_stall();
+    if may_have_expired {
         Expiry::ExpiredEarlier
     } else {
         Expiry::Expired

@@ -2,7 +2,7 @@
 
 use super::{Driver, keys};
 use ex09::{GetOptions, KeyValue, SortOrder};
-use ex09_protocol::Order;
+use ex09_protocol::{Order, Query};
 
 /// Returns the entries in the submission's order, or none on an error.
 pub(super) fn read_entries(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
@@ -62,6 +62,22 @@ pub(super) fn first(driver: &Driver, prefix: &str, order: Order, limit: u8) -> V
         ..prefix_options()
     };
     read_keys(driver, prefix, options)
+}
+
+pub(super) fn query(driver: &Driver, key: &str, query: Query) -> Vec<(String, Vec<u8>)> {
+    let options = GetOptions {
+        prefix: query.prefix,
+        sort_order: sort_order(query.order),
+        limit: query.limit.map(|limit| limit as usize),
+        keys_only: query.keys_only,
+        revision: driver.handles.revision(query.moment),
+    };
+
+    let mut entries = Vec::new();
+    for kv in read_entries(driver, key, options) {
+        entries.push((kv.key, kv.value));
+    }
+    entries
 }
 
 pub(super) fn keys_only(driver: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {

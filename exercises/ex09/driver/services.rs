@@ -148,10 +148,13 @@ pub(super) fn probe_each_second(driver: &mut Driver) {
 
 /// Registers the service of `slot`, with health checks of the script's servers.
 pub(super) fn register_checked(driver: &mut Driver, slot: Slot, checks: Vec<Probe>) -> bool {
-    // Long enough for a busy host.
-    let timeout = Duration::from_secs(60);
     let mut health_checks = Vec::new();
     for check in checks {
+        let timeout = match check {
+            Probe::Brief(.., millis) => Duration::from_millis(millis.into()),
+            // Long enough for a busy host.
+            _ => Duration::from_secs(60),
+        };
         let method = if matches!(check, Probe::Head(..)) {
             "HEAD"
         } else {
@@ -163,7 +166,9 @@ pub(super) fn register_checked(driver: &mut Driver, slot: Slot, checks: Vec<Prob
                 address: driver.servers.address(server),
                 timeout,
             },
-            Probe::Http(server, expected_status) | Probe::Head(server, expected_status) => HealthCheckDef::Http {
+            Probe::Http(server, expected_status)
+            | Probe::Head(server, expected_status)
+            | Probe::Brief(server, expected_status, _) => HealthCheckDef::Http {
                 url: format!("http://{}/health", driver.servers.address(server)),
                 method: method.to_owned(),
                 expected_status,

@@ -1,11 +1,11 @@
 //! Starts and ends watches.
 
 use ex09::{RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
-use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted};
+use ex09_protocol::{ErrorKind, Event, InRuntime, KeyRange, Moment, Slot, Wanted};
 use runner::errors::*;
 use runner::polling::{INTERVAL, give_up, polls};
 
-use super::{Driver, Watch, keys};
+use super::{Driver, Watch, events, keys};
 
 type Started = Result<(), ErrorKind>;
 
@@ -61,10 +61,10 @@ fn start(driver: &mut Driver, slot: Slot, range: KeyRange, options: WatchOptions
     Ok(())
 }
 
-/// Restarts with a registry that accepts `limit` watches of a key, and at least one.
+/// Restarts with a registry that accepts `limit` watches of a key.
 pub(super) fn limit(driver: &mut Driver, limit: u8) {
     driver.restart(RegistryConfig {
-        max_watchers_per_key: usize::from(limit.max(1)),
+        max_watchers_per_key: usize::from(limit),
         ..RegistryConfig::default()
     });
 }
@@ -112,6 +112,31 @@ pub(super) fn watch_with_prev_kv(driver: &mut Driver, slot: Slot, prefix: &str) 
     let mut options = watch_options(&range, None);
     options.prev_kv = true;
     start(driver, slot, range, options, Wanted::All)
+}
+
+/// Writes and deletes a key whose watch excludes both kinds of event. Returns the events that arrive
+/// within one poll.
+pub(super) fn watch_with_both_filters(driver: &Driver, is_no_put_first: bool) -> Result<Vec<Event>, ErrorKind> {
+    let range = KeyRange::key("/a");
+    let mut options = watch_options(&range, None);
+    options.filters = vec![WatchFilter::NoDelete, WatchFilter::NoPut];
+    if is_no_put_first {
+        options.filters.reverse();
+    }
+
+    let answer = driver.wait(driver.registry.watch(&range.key, options));
+    let mut handle = InRuntime::new(&driver.runtime, answer.map_err(error_kind)?);
+    keys::put(driver, &range.key, 0);
+    keys::delete(driver, &range);
+
+    let mut received = Vec::new();
+    let reading = async {
+        while let Some(response) = handle.next().await {
+            received.extend(response.events.iter().filter_map(events::to_event));
+        }
+    };
+    let _ = driver.wait(async { tokio::time::timeout(INTERVAL, reading).await });
+    Ok(received)
 }
 
 /// Watches `key`, and tries again while it has too many watchers. Writes the key between attempts,

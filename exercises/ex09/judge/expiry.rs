@@ -10,7 +10,7 @@ use runner::Protocol;
 
 use crate::judge::generators::key;
 use crate::judge::safety::{is_refusal, read_all, read_all_at, require_progress, safe};
-use crate::judge::{L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
+use crate::judge::{FEW, L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
 
 /// A short lease that is neither renewed nor revoked.
 const EARLY: Slot = L0;
@@ -153,8 +153,18 @@ pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> V
     let rule = "R10: a key lives as long as its current lease, and an ended lease cannot be used again.";
     let verdict = require_progress(property, &grants_a_short_lease(), rule);
 
+    let large_lease_leaves_keys = [
+        limit_leases(0),
+        grant_short(L0, 4 * SHORT_MS),
+        fill_leased(FEW, L0),
+        await_expiry(),
+        read_all(),
+    ];
+
     property.cases(3).epilogue(READ_AFTER_EXPIRY);
-    verdict.and_then(|| property.forall(histories(Vec::new()), safe(rule)))
+    verdict
+        .and_then(|| property.forall(histories(Vec::new()), safe(rule)))
+        .and_then(|| property.corners(|property| property.every(shrink::never([large_lease_leaves_keys]), safe(rule))))
 }
 
 /// R10: a watch delivers every event, including a `Delete` for each key of an expired lease.
@@ -243,7 +253,7 @@ pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) ->
 
 /// The property that a lease is usable, and keeps its key, until its deadline. Judging stops once
 /// the host has stalled past that deadline.
-fn lease_lasts_until_its_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn lease_lasts_until_its_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
     // A refusal is wrong only if the next read shows that the deadline had not passed.
     let mut refusal = None;
 

@@ -1,6 +1,9 @@
 //! Checks of the granted duration of a lease, and of the time left.
 
+use std::time::Duration;
+
 use ex09_protocol::{Response, Script, Step, steps::*};
+use judge::generators::boundary_durations;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::{L0, L1, ONE_HOUR, PAUSE_MS};
@@ -49,9 +52,26 @@ pub fn short_leases_are_raised_or_refused(property: &mut PropertyRunner<Script>)
     property.every(shrink::if_short(scripts), grants_the_right_duration)
 }
 
+/// Returns scripts that request unusual durations, and durations next to unusual minimums.
+pub fn unusual_requests() -> Vec<Vec<Step>> {
+    // A shorter lease could expire before `lease_info` is called.
+    let range = Duration::from_secs(DEFAULT_MINIMUM_SECS)..=Duration::from_hours(24 * 366);
+    let requests = boundary_durations(range).into_iter().map(|it| it.as_millis() as u64);
+
+    let mut scripts = vec![requests.map(granted).collect()];
+    for minimum_secs in [5, 257, u16::MAX] {
+        let minimum = u64::from(minimum_secs) * MILLIS_PER_SEC;
+
+        let mut steps = vec![limit_leases(minimum_secs)];
+        steps.extend([0, 1, minimum - 1, minimum + 1].map(granted));
+        scripts.push(steps);
+    }
+    scripts
+}
+
 /// The property that a request is granted exactly, unless it is below the minimum. Such a request
 /// gets the minimum or an error.
-fn grants_the_right_duration(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn grants_the_right_duration(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut minimum = DEFAULT_MINIMUM_SECS * MILLIS_PER_SEC;
 
     for (at, step, response) in case.steps() {

@@ -4,9 +4,10 @@ use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::live_corners::{FEW_THREADS, services_are_confused, services_are_dropped};
 use crate::judge::safety::{require_progress, safe};
 use crate::judge::service_scripts::{NAMES, NAMESPACES, register_as, service, similar_services};
-use crate::judge::{CASES, L0, L1, L2, PAUSE_MS, SHORT_MS};
+use crate::judge::{CASES, FEW, L0, L1, L2, PAUSE_MS, SHORT_MS};
 
 const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
 
@@ -22,7 +23,10 @@ const DISCOVER_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
 /// R11: `discover` returns exactly the live services, at their current addresses.
 pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
     let simple = [register_as(L0, "i", "a", "p"), find("a"), revoke(L0), find("a")];
-    require_progress(property, &simple, RULE).and_then(|| property.cases(CASES).forall(histories(), safe(RULE)))
+    require_progress(property, &simple, RULE)
+        .and_then(|| property.cases(CASES).forall(histories(), safe(RULE)))
+        .and_then(|| property.corners(|property| property.every(services_are_confused(), safe(RULE))))
+        .and_then(|| property.burst(FEW_THREADS, FEW, services_are_dropped, safe(RULE)))
 }
 
 /// R11: `deregister_service` removes its service for good, and no service with a similar ID.

@@ -111,7 +111,10 @@ impl Model {
     fn take(&mut self, step: &Step, response: &Response) -> Judged {
         let is_restart = matches!(
             step,
-            Step::limit_buffer { .. } | Step::limit_leases { .. } | Step::compact_each_second {}
+            Step::limit_watchers { .. }
+                | Step::limit_buffer { .. }
+                | Step::limit_leases { .. }
+                | Step::compact_each_second {}
         );
         if is_restart {
             *self = Self::default();

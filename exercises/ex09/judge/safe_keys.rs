@@ -2,15 +2,16 @@
 
 use ex09_protocol::Operation::{GetPrefixAt, Put};
 use ex09_protocol::{Script, Step, Wanted, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::{BURST, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
+use crate::judge::corners::{keys_are_changed, large_table_loses_keys, late_writes_are_lost};
 use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, script, similar_values, writes};
 use crate::judge::safety::{
-    BURST, Invariant, changes, fallible_transactions, grant_two_leases, leased_writes, past_reads, plain_changes,
-    read_all, read_all_at, read_key_at, safe,
+    Invariant, changes, fallible_transactions, grant_two_leases, leased_writes, past_reads, plain_changes, read_all,
+    read_all_at, read_key_at, safe,
 };
-use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS, W0, W1};
+use crate::judge::{FEW, MANY, PAUSE_MS, W0, W1};
 
 /// R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -25,9 +26,8 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
         2 => prefix().prop_map(list),
     ];
 
-    let large_table_loses_keys = fill_and_empty(MANY_KEYS);
     let values_are_altered = rewrite_with_similar_values(put_bytes);
-    let fixed = vec![large_table_loses_keys, values_are_altered];
+    let fixed = vec![values_are_altered];
 
     let rule = "R1: `get` returns the last `put` of each key, and `delete` removes exactly its key or prefix.";
     let invariant = Invariant {
@@ -41,19 +41,10 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
     let aging_rule = "R5: automatic compaction does not change the present.";
     invariant
         .check(property)
-        .and_then(|| property.burst(&fill_and_empty(BURST), safe(rule)))
+        .and_then(|| property.corners(|property| property.every(keys_are_changed(), safe(rule))))
+        .and_then(|| property.sizes(MANY, late_writes_are_lost, safe(rule)))
+        .and_then(|| property.burst(FEW, BURST, large_table_loses_keys, safe(rule)))
         .and_then(|| property.every(aging, safe(aging_rule)))
-}
-
-/// Returns a script that writes `count` keys and deletes them at once, reading after each phase.
-fn fill_and_empty(count: u16) -> Vec<Step> {
-    let read_everything = list(String::new());
-    vec![
-        fill("/a".into(), count),
-        read_everything.clone(),
-        delete_prefix("/a".into()),
-        read_everything,
-    ]
 }
 
 /// Returns a script that stores similar values with `store`, and reads each back.
@@ -74,13 +65,6 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         2 => (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment)),
     ];
 
-    let long_history_is_cut = vec![
-        rewrite("/a".into(), MANY_COMMITS),
-        read_all_at(1),
-        read_all_at(PAST_U8),
-        read_all_at(MANY_COMMITS - 1),
-        revisions(),
-    ];
     let mut final_reads = vec![read_all(), revisions()];
     final_reads.extend((1..12).map(read_all_at));
 
@@ -89,20 +73,9 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         rule,
         simple: vec![write("/a".into(), 1), write("/a".into(), 2), read_all_at(1)],
         histories: framed(Vec::new(), script(steps, 30), final_reads),
-        fixed: vec![long_history_is_cut],
+        fixed: Vec::new(),
     };
-
-    let old_versions_are_dropped = [rewrite("/a".into(), BURST), read_all_at(1)];
-    let large_deletion_is_cut = [
-        fill("/a".into(), BURST),
-        erase_prefix("/a".into()),
-        read_all_at(BURST),
-        read_all_at(BURST + 1),
-    ];
-    invariant
-        .check(property)
-        .and_then(|| property.burst(&old_versions_are_dropped, safe(rule)))
-        .and_then(|| property.burst(&large_deletion_is_cut, safe(rule)))
+    invariant.check(property)
 }
 
 /// R4: reads and watches of the past show each revocation and transaction, and no failed transaction.

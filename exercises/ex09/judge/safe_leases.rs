@@ -2,12 +2,15 @@
 
 use ex09_protocol::Operation::{Delete, Put};
 use ex09_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{BURST, PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::generators::{framed, grants, key, leased_puts, script, slot};
-use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, plain_transactions, read_all, safe};
-use crate::judge::{L0, L1, L2, MANY_KEYS, ONE_HOUR};
+use crate::judge::live_corners::{
+    FEW_THREADS, large_lease_forgets_keys, leased_keys_are_confused, leases_are_confused,
+};
+use crate::judge::safety::{Invariant, changes, grant_two_leases, plain_transactions, read_all, safe};
+use crate::judge::{FEW, L0, L1, L2, ONE_HOUR};
 
 /// R10: a key lives as long as its current lease, and an ended lease cannot be used again.
 pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -22,9 +25,6 @@ pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRun
     ];
     let revoke_each_lease = vec![revoke(L0), read_all(), revoke(L1), revoke(L2), read_all()];
 
-    let mut fixed = key_keeps_a_wrong_lease();
-    fixed.push(large_lease_forgets_keys(MANY_KEYS));
-
     let rule = "R10: a key lives as long as its current lease, and an ended lease cannot be used again.";
     let invariant = Invariant {
         rule,
@@ -37,19 +37,17 @@ pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRun
             read_all(),
         ],
         histories: framed(grant_two_leases(), script(steps, 24), revoke_each_lease),
-        fixed,
+        fixed: key_keeps_a_wrong_lease(),
     };
-    let verdict = invariant.check(property);
-    verdict.and_then(|| property.burst(&large_lease_forgets_keys(BURST), safe(rule)))
+    invariant
+        .check(property)
+        .and_then(|| property.corners(|property| property.every([leased_keys_are_confused()], safe(rule))))
+        .and_then(|| property.burst(FEW_THREADS, FEW, leases_are_confused, safe(rule)))
+        .and_then(|| property.burst(FEW, BURST, large_lease_forgets_keys, safe(rule)))
 }
 
 fn attach(key: &str, slot: Slot) -> Step {
     put_leased(key.to_owned(), 0, slot)
-}
-
-/// Returns a script that revokes a lease with `count` keys.
-fn large_lease_forgets_keys(count: u16) -> Vec<Step> {
-    vec![grant(L0, ONE_HOUR), fill_leased(count, L0), revoke(L0), read_all()]
 }
 
 /// Returns scripts that attach `/a` to a lease, change the key in one way, and revoke the lease.

@@ -3,16 +3,19 @@
 
 use ex09_protocol::Operation::Put;
 use ex09_protocol::{Action, Event, Script, Slot, Step, Wanted, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::{BURST, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{
     drain_all, framed, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
 };
-use crate::judge::safety::{
-    BURST, Invariant, changes, grant_two_leases, makes_progress, plain_changes, plain_transactions, safe,
+use crate::judge::live_corners::{
+    FEW_THREADS, large_commit_loses_events, some_watches_are_left_out, watched_keys_are_confused,
 };
-use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2, check};
+use crate::judge::safety::{
+    Invariant, changes, grant_two_leases, makes_progress, plain_changes, plain_transactions, safe,
+};
+use crate::judge::{DEFAULT_BUFFER, FEW, L0, MANY, ONE_HOUR, W0, W1, W2, check};
 
 /// The number of generated scripts with waiting watches, each of which sleeps for about 10 ms.
 const WAITING_CASES: u32 = 12;
@@ -31,10 +34,10 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
             drain(W1),
         ],
         histories: histories(),
-        fixed: [dispatch_loses_events(), full_buffer_drops_events()].concat(),
+        fixed: [dispatch_loses_events(), vec![full_buffer_drops_events(2, 10)]].concat(),
     };
 
-    let huge_backlog_is_cut = [watch(W0, "/a".into()), rewrite("/a".into(), BURST), drain(W0)];
+    let huge_backlog_is_cut = |count| vec![watch(W0, "/a".into()), rewrite("/a".into(), count), drain(W0)];
     let with_an_ended_watch = shrink::never(ended_watch_ends_another());
     let lag_rule = "R9: a lagging watch delivers all its events or ends; it never skips one.";
     let waiting_rule = "R8: an event wakes every watch that waits for it.";
@@ -46,7 +49,11 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
                 .forall(waiting_watches(), safe(waiting_rule))
         })
         .and_then(|| property.every(with_an_ended_watch, |case| makes_progress(case, rule)))
-        .and_then(|| property.burst(&huge_backlog_is_cut, safe(lag_rule)))
+        .and_then(|| property.corners(|property| property.every(watched_keys_are_confused(), safe(rule))))
+        .and_then(|| property.burst(FEW_THREADS as Slot, Slot::MAX, some_watches_are_left_out, safe(rule)))
+        .and_then(|| property.sizes(FEW, large_commit_loses_events, safe(rule)))
+        .and_then(|| property.sizes(FEW, |size| full_buffer_drops_events(size, 2 * size), safe(lag_rule)))
+        .and_then(|| property.burst(MANY, BURST, huge_backlog_is_cut, safe(lag_rule)))
 }
 
 /// Helper: checks that watches which start in the past skip and repeat no event.
@@ -58,10 +65,8 @@ pub fn check_replays(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     let step = prop_oneof![12 => plain_changes(), 5 => replays];
     let generated = framed(Vec::new(), script(step, 30), drain_all());
-    let huge_replay_is_cut = [rewrite("/a".into(), BURST), watch_from(W0, "/a".into(), 2), drain(W0)];
 
     check(property, generated, replay_loses_events(), safe(rule))
-        .and_then(|| property.burst(&huge_replay_is_cut, safe(rule)))
 }
 
 /// Generates histories of changes and watches. A third have a buffer that overflows.
@@ -118,12 +123,6 @@ fn waiting_watches() -> impl Strategy<Value = Vec<Step>> {
 fn replay_loses_events() -> Vec<Vec<Step>> {
     let watch_all_from = |moment| watch_with(W0, "/".into(), moment, Wanted::All);
 
-    let replay_overflows_the_buffer = vec![
-        rewrite("/a".into(), MANY_COMMITS),
-        watch_from(W0, "/a".into(), 2),
-        write("/a".into(), 0),
-        drain(W0),
-    ];
     let commit_is_replayed_in_part = vec![
         write("/c".into(), 0),
         commit(vec![Put("/a".into(), 1), Put("/b".into(), 2)]),
@@ -148,11 +147,7 @@ fn replay_loses_events() -> Vec<Vec<Step>> {
         ]
     });
 
-    let mut scripts = vec![
-        replay_overflows_the_buffer,
-        commit_is_replayed_in_part,
-        repeated_value_is_skipped,
-    ];
+    let mut scripts = vec![commit_is_replayed_in_part, repeated_value_is_skipped];
     scripts.extend(compacted_events_are_skipped);
     scripts
 }
@@ -160,7 +155,7 @@ fn replay_loses_events() -> Vec<Vec<Step>> {
 /// Returns scripts in which it takes care to find the watches of an event.
 fn dispatch_loses_events() -> Vec<Vec<Step>> {
     let prefix_deletion_misses_a_key_watch = vec![
-        fill("/a".into(), PAST_U8),
+        fill("/a".into(), 8),
         watch_prefix(W0, "/a".into()),
         watch(W1, "/a7".into()),
         delete_prefix("/a".into()),
@@ -198,17 +193,14 @@ fn ended_watch_ends_another() -> [Vec<Step>; 2] {
     })
 }
 
-/// Returns scripts in which two watches overflow a tiny buffer, and a buffer of the default size.
-fn full_buffer_drops_events() -> Vec<Vec<Step>> {
-    let overflow = |buffer, writes| {
-        vec![
-            limit_buffer(buffer),
-            watch(W0, "/a".into()),
-            watch(W1, "/a".into()),
-            rewrite("/a".into(), writes),
-            drain(W0),
-            drain(W1),
-        ]
-    };
-    vec![overflow(2, 10), overflow(DEFAULT_BUFFER, MANY_COMMITS)]
+/// Returns a script in which two watches overflow a `buffer`.
+fn full_buffer_drops_events(buffer: u16, writes: u16) -> Vec<Step> {
+    vec![
+        limit_buffer(buffer),
+        watch(W0, "/a".into()),
+        watch(W1, "/a".into()),
+        rewrite("/a".into(), writes),
+        drain(W0),
+        drain(W1),
+    ]
 }

@@ -11,9 +11,6 @@ use crate::judge::generators::{distinct_writes, grants, key, leased_puts, moment
 use crate::judge::model::is_safe;
 use crate::judge::{L0, L1, ONE_HOUR, check};
 
-/// More commits or keys than a history, a table or a channel of 10,000 or 16,384 holds.
-pub const BURST: u16 = 17_000;
-
 /// The scripts that test one rule.
 pub struct Invariant {
     /// The requirement that a violation names.
@@ -71,7 +68,10 @@ pub fn is_refusal(response: &Response) -> bool {
         | Response::watch(result)
         | Response::watch_prefix(result) => result.is_err(),
         Response::commit(result) => result.as_ref().map_or(true, Vec::is_empty),
-        Response::if_modified(result) | Response::keep_alive(result) => result.is_err(),
+        Response::if_modified(result)
+        | Response::if_version(result)
+        | Response::if_all(result)
+        | Response::keep_alive(result) => result.is_err(),
         Response::read_at(result) => result.is_none(),
         Response::drain(delivery) => delivery.end != End::Complete,
         _ => false,

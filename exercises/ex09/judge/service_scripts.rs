@@ -16,6 +16,7 @@ pub fn service(number: u8, id: &str, name: &str, namespace: &str) -> Service {
         name: name.to_owned(),
         namespace: namespace.to_owned(),
         tags: Vec::new(),
+        fields: None,
     }
 }
 

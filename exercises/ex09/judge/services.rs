@@ -35,6 +35,7 @@ fn registrations() -> BoxedStrategy<Step> {
                 name,
                 namespace,
                 tags,
+                fields: None,
             },
         )
     });

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::one_of;
-use crate::judge::{MANY_COMMITS, W0, W1};
+use crate::judge::{W0, W1};
 
 /// The number of generated scripts. The scripts vary little, so few are enough.
 const FEW_CASES: u32 = 16;
@@ -34,18 +34,8 @@ pub fn watcher_lagging_within_the_buffer_loses_no_event(property: &mut PropertyR
         steps
     });
 
-    let buffer_size_is_capped = vec![
-        limit_buffer(MANY_COMMITS + 100),
-        watch(W0, "/a".into()),
-        rewrite("/a".into(), MANY_COMMITS + 50),
-        drain(W0),
-        rewrite("/a".into(), 100),
-        drain(W0),
-    ];
-
     let loses_no_event = assuming::<Script>(lags_within_the_buffer, matches_reference);
-    let verdict = property.cases(FEW_CASES).forall(scripts, loses_no_event);
-    verdict.and_then(|| property.every(shrink::never([buffer_size_is_capped]), matches_reference))
+    property.cases(FEW_CASES).forall(scripts, loses_no_event)
 }
 
 /// Returns whether shrinking has kept enough reads that no watch may end.

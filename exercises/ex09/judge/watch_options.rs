@@ -7,7 +7,7 @@ use proptest::{prelude::*, sample::select};
 use crate::judge::generators::{distinct_writes, key, moment, one_of, prefix, script, slot};
 use crate::judge::safe_watches::check_replays;
 use crate::judge::watches::{compare_deliveries, key_changes};
-use crate::judge::{CASES, DEFAULT_BUFFER, W0, W1, W2};
+use crate::judge::{CASES, W0, W1, W2};
 
 const FILTERS: [Wanted; 3] = [Wanted::All, Wanted::Puts, Wanted::Deletes];
 
@@ -23,14 +23,7 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
         1 => slot().prop_map(drain),
     ];
 
-    let long_replay_is_cut = vec![
-        rewrite("/a".into(), DEFAULT_BUFFER - 100),
-        watch_from(W0, "/a".into(), 2),
-        write("/a".into(), 0),
-        drain(W0),
-    ];
-
-    compare_deliveries(property, steps.boxed(), vec![long_replay_is_cut]).and_then(|| check_replays(property))
+    compare_deliveries(property, steps.boxed(), Vec::new()).and_then(|| check_replays(property))
 }
 
 /// R8: a watch delivers all events of its keys, except the kinds that `filters` excludes.

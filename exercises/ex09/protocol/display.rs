@@ -7,7 +7,7 @@ use std::fmt;
 
 use crate::{
     Aged, Delivery, Done, End, Entry, ErrorKind, Expiry, Instance, LeaseName, Lifetime, Moment, Operation, Probe,
-    Relation, Reply, ResponseRevisions, RevisionName, Service, Slot, StatusFilter, Step, Waited, Wanted,
+    Query, Relation, Reply, ResponseRevisions, RevisionName, Service, Slot, StatusFilter, Step, Waited, Wanted,
     specified_operations,
 };
 
@@ -81,6 +81,21 @@ impl fmt::Display for Operation {
     }
 }
 
+impl fmt::Display for Query {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "GetOptions {{ prefix: {}, sort_order: {:?}, ",
+            self.prefix, self.order
+        )?;
+        write!(f, "limit: {:?}, keys_only: {}, ", self.limit, self.keys_only)?;
+        match self.moment {
+            0 => write!(f, "revision: None }}"),
+            moment => write!(f, "revision: Some({}) }}", render_revision(moment)),
+        }
+    }
+}
+
 impl fmt::Display for Wanted {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -97,6 +112,9 @@ impl fmt::Display for Service {
         if !self.tags.is_empty() {
             write!(f, ", tags: {:?}", self.tags)?;
         }
+        if let Some(fields) = &self.fields {
+            write!(f, ", weight: {}, metadata: {:?}", fields.weight, fields.metadata)?;
+        }
         Ok(())
     }
 }
@@ -107,6 +125,7 @@ impl fmt::Debug for Probe {
             Self::Tcp(server) => write!(f, "Tcp(server{server})"),
             Self::Http(server, status) => write!(f, "Http(server{server}, {status})"),
             Self::Head(server, status) => write!(f, "Http(HEAD, server{server}, {status})"),
+            Self::Brief(server, status, millis) => write!(f, "Http(server{server}, {status}, timeout: {millis} ms)"),
             Self::Ttl => write!(f, "Ttl(HOUR)"),
         }
     }

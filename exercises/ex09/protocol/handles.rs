@@ -17,7 +17,7 @@ pub const DEADLINE_SLACK: Duration = Duration::from_millis(5);
 pub enum Expiry {
     /// The leases expired during the wait.
     Expired,
-    /// The leases have expired, but the host stalled: they may have expired in an earlier step.
+    /// The leases have expired, but perhaps in an earlier step.
     ExpiredEarlier,
     /// A lease has kept its witness for seconds after its deadline.
     Overdue,
@@ -34,6 +34,8 @@ pub struct ShortLease {
     pub id: u64,
     /// The granted duration.
     pub ttl: Duration,
+    /// The duration that the script has asked for.
+    pub requested: Duration,
     /// The time just before the grant or the last renewal.
     pub renewed: Instant,
     /// The service whose registration returned the lease.
@@ -54,6 +56,12 @@ impl ShortLease {
     /// Returns whether a correct submission may have ended the lease by now.
     pub fn may_have_expired(&self) -> bool {
         self.time_left() <= DEADLINE_SLACK
+    }
+
+    /// Returns whether the script has used up the time that it asked for. A lease that the
+    /// submission has made shorter ends early on any host.
+    pub fn has_stalled(&self) -> bool {
+        self.may_have_expired() && self.renewed.elapsed() + DEADLINE_SLACK >= self.requested
     }
 }
 

@@ -54,6 +54,21 @@ pub enum Order {
     Descend,
 }
 
+/// Mirrors `GetOptions`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Query {
+    /// `prefix`.
+    pub prefix: bool,
+    /// `sort_order`.
+    pub order: Order,
+    /// `limit`.
+    pub limit: Option<u64>,
+    /// `keys_only`.
+    pub keys_only: bool,
+    /// The moment of `revision`, or 0 for the present.
+    pub moment: Moment,
+}
+
 /// How a key's field, on the left, relates to the one given.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Relation {

@@ -12,6 +12,9 @@ use tokio::task::JoinHandle;
 
 use crate::Slot;
 
+/// The status of a server that accepts connections, and never answers.
+pub const NO_ANSWER: u16 = 0;
+
 /// The servers of a script. Each gets its address on first use and starts stopped.
 #[derive(Debug, Default)]
 pub struct Servers(Vec<Server>);
@@ -99,6 +102,10 @@ async fn answer(mut stream: TcpStream, status: u16) -> io::Result<()> {
             return Ok(());
         }
     }
+    if status == NO_ANSWER {
+        return std::future::pending().await;
+    }
+
     let line = String::from_utf8_lossy(&head);
     let mut words = line.split(' ');
     let status = match (words.next(), words.next()) {

@@ -11,7 +11,7 @@ use crate::Slot;
 pub struct Service {
     /// Its ID.
     pub id: String,
-    /// Determines its address, port, weight and metadata.
+    /// Determines its address, port, weight and metadata, unless it has `fields`.
     pub number: u8,
     /// Its name.
     pub name: String,
@@ -19,26 +19,54 @@ pub struct Service {
     pub namespace: String,
     /// Its tags.
     pub tags: Vec<String>,
+    /// Fields that a script has chosen.
+    pub fields: Option<Fields>,
+}
+
+/// The fields of a registration that discovery only passes on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fields {
+    /// `address`.
+    pub host: String,
+    /// `port`.
+    pub port: u16,
+    /// `weight`.
+    pub weight: u32,
+    /// `metadata`.
+    pub metadata: Vec<(String, String)>,
 }
 
 impl Service {
     /// Returns the host to register.
     pub fn host(&self) -> String {
-        format!("10.0.0.{}", self.number)
+        match &self.fields {
+            Some(fields) => fields.host.clone(),
+            None => format!("10.0.0.{}", self.number),
+        }
     }
 
     /// Returns the port to register.
     pub fn port(&self) -> u16 {
-        8000 + u16::from(self.number)
+        match &self.fields {
+            Some(fields) => fields.port,
+            None => 8000 + u16::from(self.number),
+        }
     }
 
     /// Returns the weight to register.
     pub fn weight(&self) -> u32 {
-        1 + u32::from(self.number)
+        match &self.fields {
+            Some(fields) => fields.weight,
+            None => 1 + u32::from(self.number),
+        }
     }
 
-    /// Returns the metadata to register, which includes a capital letter and an empty value.
+    /// Returns the metadata to register. By default, it has a capital letter and an empty value.
     pub fn metadata(&self) -> HashMap<String, String> {
+        if let Some(fields) = &self.fields {
+            return fields.metadata.iter().cloned().collect();
+        }
+
         HashMap::from([
             ("number".to_owned(), self.number.to_string()),
             (format!("Flag-{}", self.number), String::new()),
@@ -58,6 +86,7 @@ impl Service {
             name: "api".to_owned(),
             namespace: "prod".to_owned(),
             tags: Vec::new(),
+            fields: None,
         }
     }
 
@@ -69,6 +98,7 @@ impl Service {
             name: "service".to_owned(),
             namespace: "checked".to_owned(),
             tags: Vec::new(),
+            fields: None,
         }
     }
 }
@@ -110,6 +140,8 @@ pub enum Probe {
     Http(Slot, u16),
     /// Like `Http`, with the method `HEAD`, which every open server answers with status 204.
     Head(Slot, u16),
+    /// Like `Http`, with a timeout in milliseconds.
+    Brief(Slot, u16, u16),
     /// A `Ttl` check of one hour.
     Ttl,
 }

@@ -38,7 +38,7 @@ impl Model {
                 self.require_lease(*slot)?;
             }
             (Step::revoke { slot }, Response::revoke(Ok(()))) => self.revoke(*slot),
-            (_, Response::await_expiry(Expiry::Overdue)) => {
+            (_, Response::await_expiry(Expiry::Overdue) | Response::await_service_expiry(Expiry::Overdue)) => {
                 let actual = "a key of a lease still exists, seconds after the deadline";
                 return Err(mismatch("the keys of each lease disappear when it expires", actual));
             }
