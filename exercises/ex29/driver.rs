@@ -3,22 +3,30 @@
 //! A submission may keep one simulated server for all clients of a process. To keep scripts apart,
 //! every key, service name and ID contains [`STEM`], to which the driver adds the script's number.
 
+use std::any::Any;
 use std::cell::OnceCell;
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use ex29::{ConsulClient, ConsulServiceConfig, DnsServiceDiscovery, EtcdClient, EtcdServiceRegistry, HealthCheck};
-use ex29_protocol::{Discovery, Health, Instance, Srv};
+use ex29_protocol::{Backend, Discovery, Health, Instance, Srv};
 use runner::aio::{Flavor, Runtime};
 
 const STEM: &str = "web";
+
+const ETCD_ENDPOINT: &str = "localhost:2379";
+const CONSUL_ADDRESS: &str = "localhost:8500";
 
 /// The number of scripts that this process has started.
 static SCRIPTS: AtomicU32 = AtomicU32::new(0);
 
 /// The clients of a script, created on first use.
 pub struct Driver {
+    // These three do not name their types, which the submission may lack.
+    watches: Vec<Box<dyn Any>>,
+    dns: OnceCell<Box<dyn Any>>,
+    unified: OnceCell<Box<dyn Any>>,
     etcd: OnceCell<EtcdClient>,
     registry: OnceCell<EtcdServiceRegistry>,
     consul: OnceCell<ConsulClient>,
@@ -33,6 +41,9 @@ impl Default for Driver {
     fn default() -> Self {
         let number = SCRIPTS.fetch_add(1, Ordering::Relaxed);
         Self {
+            watches: Vec::new(),
+            dns: OnceCell::new(),
+            unified: OnceCell::new(),
             etcd: OnceCell::new(),
             registry: OnceCell::new(),
             consul: OnceCell::new(),
@@ -50,7 +61,16 @@ fn sorted<T: Ord>(mut items: Vec<T>) -> Vec<T> {
 }
 
 fn connect_to_etcd() -> EtcdClient {
-    EtcdClient::new(vec!["localhost:2379".to_owned()])
+    EtcdClient::new(vec![ETCD_ENDPOINT.to_owned()])
+}
+
+fn to_srv(endpoint: &ex29::ServiceEndpoint) -> Srv {
+    Srv {
+        priority: endpoint.priority,
+        weight: endpoint.weight,
+        port: endpoint.port,
+        host: endpoint.address.to_string(),
+    }
 }
 
 impl Driver {
@@ -77,17 +97,37 @@ impl Driver {
     }
 
     fn consul_client(&self) -> &ConsulClient {
-        let create = async { ConsulClient::new("localhost:8500") };
+        let create = async { ConsulClient::new(CONSUL_ADDRESS) };
         self.consul.get_or_init(|| self.wait(create))
     }
 
-    fn add_instance(&self, instance: Instance, check: Option<HealthCheck>) -> bool {
+    fn dns_client(&self) -> &DnsServiceDiscovery {
+        let create = async { DnsServiceDiscovery::new("cluster.local") };
+        let client = self.dns.get_or_init(|| Box::new(self.wait(create)));
+        client.downcast_ref().expect("only this type is stored")
+    }
+
+    fn healthy_instances(&self, client: &ConsulClient, service: &str) -> Vec<Instance> {
+        let found = self.wait(client.healthy_services(&self.numbered(service)));
+        let mut instances = Vec::new();
+        for instance in found.unwrap_or_default() {
+            instances.push(Instance {
+                id: self.unnumbered(&instance.id),
+                name: self.unnumbered(&instance.name),
+                address: instance.address,
+                port: instance.port,
+            });
+        }
+        sorted(instances)
+    }
+
+    fn add_instance(&self, instance: Instance, tags: &[String], check: Option<HealthCheck>) -> bool {
         let config = ConsulServiceConfig {
             name: self.numbered(&instance.name),
             id: self.numbered(&instance.id),
             address: instance.address,
             port: instance.port,
-            tags: vec!["v1".to_owned()],
+            tags: tags.iter().map(|tag| self.numbered(tag)).collect(),
             check,
         };
         self.wait(self.consul_client().register_service(config)).is_ok()
@@ -140,9 +180,54 @@ impl Discovery for Driver {
         let found = self.wait(self.etcd_client().get_prefix(&self.numbered(&prefix)));
         let mut entries = Vec::new();
         for (key, value) in found.unwrap_or_default() {
-            entries.push((self.unnumbered(&key), value));
+            // A prefix without the stem also matches the keys of earlier scripts.
+            if prefix.contains(STEM) || key.contains(&self.numbered_stem) {
+                entries.push((self.unnumbered(&key), value));
+            }
         }
         sorted(entries)
+    }
+
+    fn get_is_ok(&mut self, key: String) -> bool {
+        self.wait(self.etcd_client().get(&self.numbered(&key))).is_ok()
+    }
+
+    fn get_prefix_is_ok(&mut self, prefix: String) -> bool {
+        self.wait(self.etcd_client().get_prefix(&self.numbered(&prefix)))
+            .is_ok()
+    }
+
+    fn put_many(&mut self, count: u16) -> bool {
+        (0..count).all(|number| self.put(format!("/web/{number}"), number.to_string()))
+    }
+
+    fn get_many(&mut self, count: u16) -> Vec<Option<String>> {
+        (0..count).map(|number| self.get(format!("/web/{number}"))).collect()
+    }
+
+    fn watch(&mut self, key: String) -> bool {
+        let Ok(stream) = self.wait(self.etcd_client().watch(&self.numbered(&key))) else {
+            return false;
+        };
+        self.watches.push(Box::new(stream));
+        true
+    }
+
+    fn drop_watches(&mut self) {
+        let watches = std::mem::take(&mut self.watches);
+        self.wait(async { drop(watches) });
+    }
+
+    fn connect_to_etcd(&mut self) {
+        self.wait(async {
+            connect_to_etcd();
+        });
+    }
+
+    fn new_registry(&mut self, prefix: String) {
+        let client = self.etcd.take();
+        let create = async { EtcdServiceRegistry::new(client.unwrap_or_else(connect_to_etcd), &prefix) };
+        self.registry = self.wait(create).into();
     }
 
     fn register(&mut self, service: String, address: String) -> bool {
@@ -155,6 +240,20 @@ impl Discovery for Driver {
         sorted(found.unwrap_or_default())
     }
 
+    fn discover_is_ok(&mut self, service: String) -> bool {
+        self.wait(self.etcd_registry().discover(&self.numbered(&service)))
+            .is_ok()
+    }
+
+    fn register_many(&mut self, count: u16, services: u16) -> bool {
+        (0..count).all(|number| {
+            self.register(
+                format!("web-{}", number % services),
+                format!("127.0.1.1:{}", number + 1),
+            )
+        })
+    }
+
     fn kv_put(&mut self, key: String, value: Vec<u8>) -> bool {
         let key = self.numbered(&key);
         self.wait(self.consul_client().kv_put(&key, &value)).is_ok()
@@ -164,22 +263,97 @@ impl Discovery for Driver {
         self.wait(self.consul_client().kv_get(&self.numbered(&key))).ok()?
     }
 
+    fn kv_put_result(&mut self, key: String, value: Vec<u8>) -> Option<bool> {
+        self.wait(self.consul_client().kv_put(&self.numbered(&key), &value))
+            .ok()
+    }
+
+    fn kv_get_is_ok(&mut self, key: String) -> bool {
+        self.wait(self.consul_client().kv_get(&self.numbered(&key))).is_ok()
+    }
+
+    fn kv_put_many(&mut self, count: u16) -> bool {
+        (0..count).all(|number| self.kv_put(format!("web/{number}"), number.to_be_bytes().into()))
+    }
+
+    fn kv_get_many(&mut self, count: u16) -> Vec<Option<Vec<u8>>> {
+        (0..count).map(|number| self.kv_get(format!("web/{number}"))).collect()
+    }
+
+    fn connect_to_consul(&mut self) {
+        self.wait(async {
+            ConsulClient::new(CONSUL_ADDRESS);
+        });
+    }
+
+    fn register_with_tags(&mut self, instance: Instance, tags: Vec<String>) -> bool {
+        self.add_instance(instance, &tags, None)
+    }
+
+    fn register_many_instances(&mut self, count: u16, services: u16) -> bool {
+        (0..count).all(|number| {
+            self.register_service(Instance {
+                id: format!("web-{number}"),
+                name: format!("web-{}", number % services),
+                address: "127.0.0.1".to_owned(),
+                port: number + 1,
+            })
+        })
+    }
+
     fn register_service(&mut self, instance: Instance) -> bool {
-        self.add_instance(instance, None)
+        self.add_instance(instance, &["v1".to_owned()], None)
     }
 
     fn healthy(&mut self, service: String) -> Vec<Instance> {
-        let found = self.wait(self.consul_client().healthy_services(&self.numbered(&service)));
-        let mut instances = Vec::new();
-        for instance in found.unwrap_or_default() {
-            instances.push(Instance {
-                id: self.unnumbered(&instance.id),
-                name: self.unnumbered(&instance.name),
-                address: instance.address,
-                port: instance.port,
-            });
-        }
-        sorted(instances)
+        self.healthy_instances(self.consul_client(), &service)
+    }
+
+    fn healthy_for_a_new_client(&mut self, service: String) -> Vec<Instance> {
+        let client = self.wait(async { ConsulClient::new(CONSUL_ADDRESS) });
+        self.healthy_instances(&client, &service)
+    }
+
+    fn new_dns(&mut self, domain: String) {
+        let client: Box<dyn Any> = Box::new(self.wait(async { DnsServiceDiscovery::new(&domain) }));
+        self.dns = client.into();
+    }
+
+    fn simulated_srv(&mut self, service: String) -> Vec<Srv> {
+        let found = self.wait(self.dns_client().discover_srv(&self.numbered(&service)));
+        found.unwrap_or_default().iter().map(to_srv).collect()
+    }
+
+    fn simulated_a(&mut self, service: String) -> Vec<String> {
+        let found = self.wait(self.dns_client().discover_a(&self.numbered(&service)));
+        found.unwrap_or_default().iter().map(IpAddr::to_string).collect()
+    }
+
+    fn kubernetes_dns(&mut self, service: String, namespace: String) -> String {
+        DnsServiceDiscovery::kubernetes_dns(&service, &namespace)
+    }
+
+    fn new_unified(&mut self, backends: Vec<Backend>) {
+        let create = async {
+            let mut unified = ex29::UnifiedDiscovery::new();
+            for backend in backends {
+                unified = match backend {
+                    Backend::Etcd => unified.with_etcd(vec![ETCD_ENDPOINT.to_owned()]),
+                    Backend::Consul => unified.with_consul(CONSUL_ADDRESS),
+                    Backend::Dns(domain) => unified.with_dns(&domain),
+                };
+            }
+            unified
+        };
+        let unified: Box<dyn Any> = Box::new(self.wait(create));
+        self.unified = unified.into();
+    }
+
+    fn discover_unified(&mut self, service: String) -> Vec<String> {
+        let create = async { ex29::UnifiedDiscovery::new() };
+        let unified = self.unified.get_or_init(|| Box::new(self.wait(create)));
+        let unified: &ex29::UnifiedDiscovery = unified.downcast_ref().expect("only this type is stored");
+        sorted(self.wait(unified.discover(&self.numbered(&service))))
     }
 
     fn register_with_check(&mut self, instance: Instance) -> bool {
@@ -189,7 +363,7 @@ impl Discovery for Driver {
             interval: Duration::from_secs(3600),
             timeout: Duration::from_secs(1),
         };
-        self.add_instance(instance, Some(check))
+        self.add_instance(instance, &["v1".to_owned()], Some(check))
     }
 
     fn register_checked(&mut self, instance: Instance, health: Health) -> bool {
@@ -219,15 +393,8 @@ impl Discovery for Driver {
     }
 
     fn discover_srv(&mut self, service: String) -> Option<Vec<Srv>> {
-        let mut endpoints = Vec::new();
-        for found in self.wait(self.zone_client().discover_srv(&service)).ok()? {
-            endpoints.push(Srv {
-                priority: found.priority,
-                weight: found.weight,
-                port: found.port,
-                host: found.address.to_string(),
-            });
-        }
+        let found = self.wait(self.zone_client().discover_srv(&service)).ok()?;
+        let mut endpoints = Vec::from_iter(found.iter().map(to_srv));
 
         // Only the order among equal priorities is free.
         for equals in endpoints.chunk_by_mut(|first, second| first.priority == second.priority) {

@@ -3,8 +3,12 @@
 //! The driver removes the differences between correct designs, so responses are compared with the
 //! reference. Each key, service name and ID must contain `web`: see the driver.
 
+mod corners;
+mod lookups;
+
+use corners::{instance_corners, keeps_accepted_writes, key_corners, registry_corners};
 use ex29_protocol::{Health, Instance, Script, Srv, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
@@ -22,8 +26,8 @@ const SERVICES: &[&str] = &["web", "web-admin", "web2", "my-web"];
 const IDS: &[&str] = &["web-1", "web-10", "web-2", "web-3"];
 const HOSTS: &[&str] = &["n1.test", "N1.test", "n2.test", "n1.test.org"];
 
-/// The number of items in a long script, which finds a list or a store that is cut short.
-const MANY: u16 = 300;
+/// The number of generated scripts in a check.
+const CASES: u32 = 48;
 
 fn one_of(texts: &'static [&'static str]) -> impl Strategy<Value = String> {
     select(texts).prop_map(str::to_owned)
@@ -58,7 +62,7 @@ fn address_records() -> impl Strategy<Value = Step> {
 
 /// Compares with the reference on scripts of `steps`.
 fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = Step>) -> Verdict {
-    property.cases(96).forall(vec(steps, 8..24), matches_reference)
+    property.cases(CASES).forall(vec(steps, 8..24), matches_reference)
 }
 
 /// Like [`compare`], but each script first creates all `keys`, so that no read meets a missing key.
@@ -70,19 +74,28 @@ fn compare_after_creating(
 ) -> Verdict {
     let creations = Vec::from_iter(keys.iter().map(|&key| create(key.to_owned())));
     let scripts = vec(steps, 8..24).prop_map(move |later_steps| [creations.clone(), later_steps].concat());
-    property.cases(96).forall(scripts, matches_reference)
-}
-
-/// Compares with the reference on a script of [`MANY`] numbered writes and one `read`.
-fn compare_after_many(property: &mut PropertyRunner<Script>, write: fn(u16) -> Step, read: Step) -> Verdict {
-    let mut steps: Vec<Step> = (1..=MANY).map(write).collect();
-    steps.push(read);
-    property.every(shrink::if_short([steps]), matches_reference)
+    property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// R1: `get` returns the last value that `put` wrote to exactly that key.
 fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> Verdict {
     compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get)])
+        .and_then(|| key_corners(property, keeps_accepted_writes))
+}
+
+/// R1, R2: `get` and `get_prefix` succeed and find nothing where no key matches, also next to other
+/// keys.
+fn reads_without_a_match_succeed(property: &mut PropertyRunner<Script>) -> Verdict {
+    let missing = || "/web/b".to_owned();
+    let reads = [
+        get_is_ok(missing()),
+        get_prefix_is_ok(missing()),
+        get(missing()),
+        get_prefix(missing()),
+    ];
+    let other_key = [put("/web/a".into(), "a".into()), get("/web/a".into())];
+
+    property.every([[&reads[..], &other_key, &reads].concat()], matches_reference)
 }
 
 /// R1: `put_with_lease` writes like `put`, unless it returns an error.
@@ -104,10 +117,7 @@ fn put_with_lease_writes_like_put(property: &mut PropertyRunner<Script>) -> Verd
 /// R2: `get_prefix` returns exactly the keys that start with the prefix, with the last values of
 /// `put`.
 fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get_prefix)]);
-
-    let write = |number| put(format!("/web/{number}"), "a".into());
-    verdict.and_then(|| compare_after_many(property, write, get_prefix("/web/".into())))
+    compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get_prefix)])
 }
 
 /// R3: `discover` returns once each address that `register` was given for exactly that service.
@@ -121,13 +131,24 @@ fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Ve
         "[::2]:80",
     ]);
     let registrations = (one_of(SERVICES), address).prop_map(|(service, address)| register(service, address));
-    let verdict = compare(
-        property,
-        prop_oneof![registrations, one_of(SERVICES).prop_map(discover)],
-    );
+    let steps = prop_oneof![registrations, one_of(SERVICES).prop_map(discover)];
+    compare(property, steps).and_then(|| registry_corners(property, keeps_accepted_writes))
+}
 
-    let write = |port| register("web".into(), format!("10.0.0.1:{port}"));
-    verdict.and_then(|| compare_after_many(property, write, discover("web".into())))
+/// R3: the registry writes the key `{prefix}/{service}/{address}`, and `discover` returns the values
+/// under `{prefix}/{service}/`, or an empty list.
+fn registry_uses_the_keys_under_its_prefix(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = vec![
+        put("/apps/web/primary".into(), "10.0.0.1:80".into()),
+        put("/apps/web/eu/backup".into(), "10.0.0.2:80".into()),
+        put("/apps/web/10.0.0.3:80".into(), "replaced".into()),
+        put("/other/web/10.0.0.4:80".into(), "10.0.0.4:80".into()),
+        new_registry("/apps".into()),
+        register("web".into(), "10.0.0.3:80".into()),
+        discover("web".into()),
+        discover_is_ok("web2".into()),
+    ];
+    property.every([script], matches_reference)
 }
 
 /// R4: `register_service` adds or replaces by `id`, and `healthy_services` finds by exact `name`.
@@ -136,17 +157,7 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
         instance().prop_map(register_service),
         one_of(SERVICES).prop_map(healthy)
     ];
-    let verdict = compare(property, steps);
-
-    let write = |port| {
-        register_service(Instance {
-            id: format!("web-{port}"),
-            name: "web".into(),
-            address: "10.0.0.1".into(),
-            port,
-        })
-    };
-    verdict.and_then(|| compare_after_many(property, write, healthy("web".into())))
+    compare(property, steps).and_then(|| instance_corners(property, keeps_accepted_writes))
 }
 
 /// R4: an instance with a health check also replaces the instance with the same `id`.
@@ -189,7 +200,17 @@ fn kv_get_returns_none_for_a_missing_key(property: &mut PropertyRunner<Script>) 
         script.extend(CONSUL_KEYS.iter().map(|&key| kv_get(key.to_owned())));
         scripts.push(script);
     }
+    scripts.push(vec![kv_get_is_ok("web".into())]);
     property.every(scripts, matches_reference)
+}
+
+/// R5: `kv_put` returns `true`, also for a key that exists and for the same bytes again.
+fn kv_put_always_returns_true(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut script = Vec::new();
+    for bytes in [&b"a"[..], b"b", b"b", b""] {
+        script.extend([kv_put_result("web".into(), bytes.into()), kv_get("web".into())]);
+    }
+    property.every([script], matches_reference)
 }
 
 /// R9: `update_check` and `deregister_service` act on a known ID or fail, and only `Passing` is

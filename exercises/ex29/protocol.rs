@@ -79,8 +79,31 @@ impl fmt::Debug for Srv {
     }
 }
 
+/// A backend of unified discovery.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Backend {
+    /// The etcd server of the script's other clients.
+    Etcd,
+    /// The Consul agent of the script's other clients.
+    Consul,
+    /// The simulated DNS of a domain.
+    Dns(String),
+}
+
+impl Backend {
+    /// Shows the call that adds this backend.
+    fn code(&self) -> String {
+        match self {
+            Self::Etcd => ".with_etcd(..)".to_owned(),
+            Self::Consul => ".with_consul(..)".to_owned(),
+            Self::Dns(domain) => format!(".with_dns({domain:?})"),
+        }
+    }
+}
+
 runner::protocol! {
-    /// An etcd client, a registry on another etcd client, a Consul client and a DNS zone.
+    /// An etcd client, a registry on another etcd client, a Consul client, DNS clients and unified
+    /// discovery.
     pub trait Discovery {
         /// Writes a key. Returns whether the call succeeded, as the other writes do.
         fn put(key: String, value: String) -> bool => "etcd.put({key:?}, {value:?}).await.is_ok()";
@@ -93,17 +116,57 @@ runner::protocol! {
         /// Reads the keys with a prefix.
         fn get_prefix(prefix: String) -> Vec<(String, String)>
             => "etcd.get_prefix({prefix:?}).await.unwrap_or_default() // sorted";
+        /// Returns whether a read succeeds, as the other steps that end in `is_ok` do.
+        fn get_is_ok(key: String) -> bool => "etcd.get({key:?}).await.is_ok()";
+        /// Reads the keys with a prefix.
+        fn get_prefix_is_ok(prefix: String) -> bool => "etcd.get_prefix({prefix:?}).await.is_ok()";
+        /// Writes numbered keys.
+        fn put_many(count: u16) -> bool => "(0..{count}).all(|n| etcd.put(\"/web/{{n}}\", \"{{n}}\").await.is_ok())";
+        /// Reads numbered keys.
+        fn get_many(count: u16) -> Vec<Option<String>>
+            => "(0..{count}).map(|n| etcd.get(\"/web/{{n}}\").await.unwrap_or(None))";
+        /// Starts a watch, whose stream stays open and unread.
+        fn watch(key: String) -> bool => "etcd.watch({key:?}).await.map(|it| watches.push(it)).is_ok()";
+        /// Drops the streams of all watches.
+        fn drop_watches() => "watches.clear();";
+        /// Creates another etcd client, and drops it.
+        fn connect_to_etcd() => "drop(EtcdClient::new(..));";
 
+        /// Replaces the registry by one that takes over the etcd client.
+        fn new_registry(prefix: String) => "let registry = EtcdServiceRegistry::new(etcd, {prefix:?});";
         /// Registers an address.
         fn register(service: String, address: String) -> bool => "registry.register({service:?}, {address:?}).await.is_ok()";
         /// Lists the addresses of a service.
         fn discover(service: String) -> Vec<String>
             => "registry.discover({service:?}).await.unwrap_or_default() // sorted";
+        /// Lists the addresses of a service.
+        fn discover_is_ok(service: String) -> bool => "registry.discover({service:?}).await.is_ok()";
+        /// Registers numbered addresses, for each of the numbered services in turn.
+        fn register_many(count: u16, services: u16) -> bool
+            => "(0..{count}).all(|n| registry.register(\"web-{{n % {services}}}\", \"127.0.1.1:{{n + 1}}\").await.is_ok())";
 
         /// Writes a key of Consul.
         fn kv_put(key: String, value: Vec<u8>) -> bool => "consul.kv_put({key:?}, &{value:?}).await.is_ok()";
         /// Reads a key of Consul.
         fn kv_get(key: String) -> Option<Vec<u8>> => "consul.kv_get({key:?}).await.unwrap_or(None)";
+        /// Writes a key of Consul, and returns the call's result, or `None` on an error.
+        fn kv_put_result(key: String, value: Vec<u8>) -> Option<bool> => "consul.kv_put({key:?}, &{value:?}).await.ok()";
+        /// Reads a key of Consul.
+        fn kv_get_is_ok(key: String) -> bool => "consul.kv_get({key:?}).await.is_ok()";
+        /// Writes numbered keys of Consul.
+        fn kv_put_many(count: u16) -> bool
+            => "(0..{count}).all(|n| consul.kv_put(\"web/{{n}}\", &n.to_be_bytes()).await.is_ok())";
+        /// Reads numbered keys of Consul.
+        fn kv_get_many(count: u16) -> Vec<Option<Vec<u8>>>
+            => "(0..{count}).map(|n| consul.kv_get(\"web/{{n}}\").await.unwrap_or(None))";
+        /// Creates another Consul client, and drops it.
+        fn connect_to_consul() => "drop(ConsulClient::new(..));";
+        /// Registers an instance with these tags, and without a check.
+        fn register_with_tags(instance: Instance, tags: Vec<String>) -> bool
+            => { instance.registration(&format!("None, tags: {tags:?}")) + ".is_ok()" };
+        /// Registers numbered instances without a check, for each of the numbered services in turn.
+        fn register_many_instances(count: u16, services: u16) -> bool
+            => "(0..{count}).all(|n| consul.register_service(ConsulServiceConfig {{ id: \"web-{{n}}\", name: \"web-{{n % {services}}}\", port: n + 1, .. }}).await.is_ok())";
         /// Registers an instance without a check.
         fn register_service(instance: Instance) -> bool => { instance.registration("None") + ".is_ok()" };
         /// Registers an instance with a check.
@@ -111,6 +174,27 @@ runner::protocol! {
         /// Lists the healthy instances of a service.
         fn healthy(service: String) -> Vec<Instance>
             => "consul.healthy_services({service:?}).await.unwrap_or_default() // sorted";
+        /// Lists the healthy instances of a service through another client of the same agent.
+        fn healthy_for_a_new_client(service: String) -> Vec<Instance>
+            => "ConsulClient::new(..).healthy_services({service:?}).await.unwrap_or_default() // sorted";
+
+        /// Replaces the client of the simulated DNS.
+        fn new_dns(domain: String) => "let dns = DnsServiceDiscovery::new({domain:?});";
+        /// Returns the simulated endpoints of a service.
+        fn simulated_srv(service: String) -> Vec<Srv> => "dns.discover_srv({service:?}).await.unwrap_or_default()";
+        /// Returns the simulated addresses of a service.
+        fn simulated_a(service: String) -> Vec<String> => "dns.discover_a({service:?}).await.unwrap_or_default()";
+        /// Returns the name of a service in Kubernetes.
+        fn kubernetes_dns(service: String, namespace: String) -> String
+            => "DnsServiceDiscovery::kubernetes_dns({service:?}, {namespace:?})";
+
+        /// Replaces unified discovery. The backends are added in this order.
+        fn new_unified(backends: Vec<Backend>) => {
+            let calls = String::from_iter(backends.iter().map(Backend::code));
+            format!("let unified = UnifiedDiscovery::new(){calls};")
+        };
+        /// Lists the addresses of a service from all backends.
+        fn discover_unified(service: String) -> Vec<String> => "unified.discover({service:?}).await // sorted";
 
         /// Registers an instance with a check, and reports a first result of the check.
         fn register_checked(instance: Instance, health: Health) -> bool => {
@@ -139,6 +223,8 @@ runner::protocol! {
         r#"let etcd = EtcdClient::new(vec!["localhost:2379".into()]);"#,
         r#"let registry = EtcdServiceRegistry::new(EtcdClient::new(..), "/services");"#,
         r#"let consul = ConsulClient::new("localhost:8500");"#,
+        r#"let dns = DnsServiceDiscovery::new("cluster.local");"#,
+        "let mut watches = Vec::new();",
         "let mut zone = Vec::new();",
     ]);
 }

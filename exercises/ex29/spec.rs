@@ -176,7 +176,10 @@ async fn test_unified_discovery_reports_dns_endpoints() {
     let dns = DnsServiceDiscovery::new("cluster.local");
     for endpoint in dns.discover_srv("my-service").await.unwrap_or_default() {
         let address = format!("{}:{}", endpoint.address, endpoint.port);
-        assert!(found.contains(&address), "{address} is not in {found:?}");
+        // An IPv6 address may be in brackets.
+        let bracketed = std::net::SocketAddr::new(endpoint.address, endpoint.port).to_string();
+        let is_found = found.contains(&address) || found.contains(&bracketed);
+        assert!(is_found, "{address} is not in {found:?}");
     }
 }
 

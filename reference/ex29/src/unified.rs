@@ -25,14 +25,16 @@ impl UnifiedDiscovery {
 
     /// Uses a new in-memory etcd client, with services under `/services`.
     #[must_use]
-    pub fn with_etcd(self, endpoints: Vec<String>) -> Self {
-        self.with_etcd_client(EtcdClient::new(endpoints), PREFIX)
+    pub fn with_etcd(mut self, endpoints: Vec<String>) -> Self {
+        self.etcd = Some(EtcdServiceRegistry::new(EtcdClient::new(endpoints), PREFIX));
+        self
     }
 
     /// Uses a new in-memory Consul client.
     #[must_use]
-    pub fn with_consul(self, address: &str) -> Self {
-        self.with_consul_client(ConsulClient::new(address))
+    pub fn with_consul(mut self, address: &str) -> Self {
+        self.consul = Some(ConsulClient::new(address));
+        self
     }
 
     /// Uses simulated DNS for `domain`.
