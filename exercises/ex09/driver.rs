@@ -342,7 +342,8 @@ impl Registry for Driver {
 
     fn put_leased(&mut self, key: String, value: u8, slot: Slot) -> Result<(), ErrorKind> {
         let answer = leases::put_leased(self, &key, value, slot);
-        self.handles.was_attachment_refused = answer.is_err();
+        let is_late = self.handles.short_lease(slot).is_some_and(|lease| lease.has_stalled());
+        self.handles.was_attachment_late = answer.is_err() && is_late;
         answer
     }
 

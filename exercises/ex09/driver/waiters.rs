@@ -43,7 +43,7 @@ pub(super) fn await_event(driver: &mut Driver, slots: &[Slot], event: &Event, ca
     };
 
     // If the host stalled, the lease expired before it had a key, and no event will come.
-    if call.is_none() && driver.handles.was_attachment_refused {
+    if call.is_none() && driver.handles.was_attachment_late {
         real_time::report_stall();
         return waited;
     }

@@ -194,13 +194,37 @@ pub fn lease_expiry_happens_without_further_calls(property: &mut PropertyRunner<
     let scripts =
         |pauses| (key(), 0..150_u16, pauses).prop_map(|(key, idle, pause)| two_idle_expiries(key, idle, pause));
 
+    let holds = |case: &Case<'_, Script>| {
+        attaches_before_the_deadline(case)?;
+        safe(rule)(case)
+    };
+
     // A task that looks for new leases each second sees the later deadline only in a long pause.
-    let verdict = property.cases(1).forall(scripts(5..150_u16).no_shrink(), safe(rule));
-    verdict.and_then(|| {
-        property
-            .cases(1)
-            .forall(scripts(1050..1300_u16).no_shrink(), safe(rule))
-    })
+    let verdict = property.cases(1).forall(scripts(5..150_u16).no_shrink(), holds);
+    verdict.and_then(|| property.cases(1).forall(scripts(1050..1300_u16).no_shrink(), holds))
+}
+
+/// The property that a lease accepts its key, without which no expiry can be seen. If the refusal
+/// came after the deadline, the driver lets no watch wait.
+fn attaches_before_the_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut refusal = None;
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::put_leased(Err(_)) => {
+                let expected = "success, because the deadline of the lease has not passed";
+                refusal = Some(Violation::new(at, expected, Script::show(response)));
+            }
+            Response::await_event(waited) => {
+                if let Some(violation) = refusal.take()
+                    && !waited.ends.is_empty()
+                {
+                    return Err(violation.rule("R10: a lease can be used until its deadline."));
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Returns a script in which two watches wait for the expiry of `key`, twice. The second lease

@@ -85,8 +85,8 @@ pub struct Handles {
     pub short_leases: Vec<ShortLease>,
     /// Whether `min_lease_ttl_secs` is 0.
     pub allows_short_leases: bool,
-    /// Whether the last step `put_leased` failed.
-    pub was_attachment_refused: bool,
+    /// Whether the last step `put_leased` failed after the deadline of its short lease.
+    pub was_attachment_late: bool,
     /// The index in `revisions` of the last argument of the step `compact`.
     compacted: Option<usize>,
     /// The greatest revision that the step `compact_to` has compacted to.
