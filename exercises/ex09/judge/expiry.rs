@@ -10,7 +10,7 @@ use runner::Protocol;
 
 use crate::judge::generators::key;
 use crate::judge::safety::{is_refusal, read_all, read_all_at, require_progress, safe};
-use crate::judge::{L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
+use crate::judge::{FEW, L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
 
 /// A short lease that is neither renewed nor revoked.
 const EARLY: Slot = L0;
@@ -153,8 +153,18 @@ pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> V
     let rule = "R10: a key lives as long as its current lease, and an ended lease cannot be used again.";
     let verdict = require_progress(property, &grants_a_short_lease(), rule);
 
+    let large_lease_leaves_keys = [
+        limit_leases(0),
+        grant_short(L0, 4 * SHORT_MS),
+        fill_leased(FEW, L0),
+        await_expiry(),
+        read_all(),
+    ];
+
     property.cases(3).epilogue(READ_AFTER_EXPIRY);
-    verdict.and_then(|| property.forall(histories(Vec::new()), safe(rule)))
+    verdict
+        .and_then(|| property.forall(histories(Vec::new()), safe(rule)))
+        .and_then(|| property.corners(|property| property.every(shrink::never([large_lease_leaves_keys]), safe(rule))))
 }
 
 /// R10: a watch delivers every event, including a `Delete` for each key of an expired lease.
@@ -184,13 +194,37 @@ pub fn lease_expiry_happens_without_further_calls(property: &mut PropertyRunner<
     let scripts =
         |pauses| (key(), 0..150_u16, pauses).prop_map(|(key, idle, pause)| two_idle_expiries(key, idle, pause));
 
+    let holds = |case: &Case<'_, Script>| {
+        attaches_before_the_deadline(case)?;
+        safe(rule)(case)
+    };
+
     // A task that looks for new leases each second sees the later deadline only in a long pause.
-    let verdict = property.cases(1).forall(scripts(5..150_u16).no_shrink(), safe(rule));
-    verdict.and_then(|| {
-        property
-            .cases(1)
-            .forall(scripts(1050..1300_u16).no_shrink(), safe(rule))
-    })
+    let verdict = property.cases(1).forall(scripts(5..150_u16).no_shrink(), holds);
+    verdict.and_then(|| property.cases(1).forall(scripts(1050..1300_u16).no_shrink(), holds))
+}
+
+/// The property that a lease accepts its key, without which no expiry can be seen. If the refusal
+/// came after the deadline, the driver lets no watch wait.
+fn attaches_before_the_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut refusal = None;
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::put_leased(Err(_)) => {
+                let expected = "success, because the deadline of the lease has not passed";
+                refusal = Some(Violation::new(at, expected, Script::show(response)));
+            }
+            Response::await_event(waited) => {
+                if let Some(violation) = refusal.take()
+                    && !waited.ends.is_empty()
+                {
+                    return Err(violation.rule("R10: a lease can be used until its deadline."));
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Returns a script in which two watches wait for the expiry of `key`, twice. The second lease
@@ -243,7 +277,7 @@ pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) ->
 
 /// The property that a lease is usable, and keeps its key, until its deadline. Judging stops once
 /// the host has stalled past that deadline.
-fn lease_lasts_until_its_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn lease_lasts_until_its_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
     // A refusal is wrong only if the next read shows that the deadline had not passed.
     let mut refusal = None;
 
