@@ -6,6 +6,7 @@
 mod acks;
 mod bursts;
 mod groups;
+mod names;
 mod polling;
 mod publishing;
 mod seeking;
@@ -13,8 +14,8 @@ mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
 use ex06_protocol::{
-    Backlog, Broker, Client, Commit, Contents, Drained, GiveBack, Place, Record, Refusal, Semantics, Share, Slot,
-    TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
+    Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, Place, Reader, Record, Refusal, Semantics,
+    Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
 use runner::collections::{VecMap, VecSet};
 use runner::errors::*;
@@ -51,6 +52,8 @@ pub struct Driver {
     held: VecMap<Client, VecSet<Position>>,
     /// The topics that have a dead letter topic to which the driver has not subscribed yet.
     unread_dead_letters: VecSet<Slot>,
+    /// The members whose names the script has chosen.
+    readers: VecMap<Reader, names::Membership>,
     stopwatch: Option<Instant>,
 }
 
@@ -64,6 +67,7 @@ impl Default for Driver {
             members: VecMap::new(),
             held: VecMap::new(),
             unread_dead_letters: VecSet::new(),
+            readers: VecMap::new(),
             stopwatch: None,
         }
     }
@@ -130,8 +134,8 @@ impl Broker for Driver {
         self.restart(|config| config.max_message_size = bytes);
     }
 
-    fn limit_unacked(&mut self, messages: u8) {
-        self.restart(|config| config.max_unacked_messages = usize::from(messages.max(1)));
+    fn limit_unacked(&mut self, messages: usize) {
+        self.restart(|config| config.max_unacked_messages = messages);
     }
 
     fn retention(&mut self, millis: u64) {
@@ -222,7 +226,7 @@ impl Broker for Driver {
     }
 
     fn publish_batch_sized(&mut self, topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> {
-        publishing::publish_batch_sized(self, topic, sizes)
+        publishing::publish_batch_sized(self, topic, &sizes)
     }
 
     fn publish_contents(&mut self, topic: Slot, contents: Contents) -> bool {
@@ -235,6 +239,10 @@ impl Broker for Driver {
 
     fn join(&mut self, client: Client, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> {
         groups::join(self, client, Subscription { topics, semantics })
+    }
+
+    fn join_again(&mut self, client: Client) {
+        groups::join_again(self, client);
     }
 
     fn leave(&mut self, client: Client) -> Result<(), Refusal> {
@@ -253,10 +261,10 @@ impl Broker for Driver {
         polling::poll(self, client, max)
     }
 
-    fn consume(&mut self, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
+    fn consume(&mut self, client: Client, max: usize) -> Result<Consumed, Refusal> {
         let records = polling::poll(self, client, max)?;
-        acks::acknowledge_all(self, client)?;
-        Ok(records)
+        let refusal = acks::acknowledge_all(self, client).err();
+        Ok(Consumed { records, refusal })
     }
 
     fn poll_contents(&mut self, client: Client, max: usize) -> Vec<Contents> {
@@ -319,24 +327,52 @@ impl Broker for Driver {
         acks::committed(self, group)
     }
 
-    fn seek_back(&mut self, client: Client, topic: Slot, partition: u8, back: u8) -> Result<(), Refusal> {
+    fn seek_back(&mut self, client: Client, topic: Slot, partition: u32, back: u8) -> Result<(), Refusal> {
         let place = seeking::place(topic, partition);
         let last_offset = seeking::end_offset(self, &place).saturating_sub(1);
         seeking::seek(self, client, &place, last_offset.saturating_sub(u64::from(back)))
     }
 
-    fn seek_beyond(&mut self, client: Client, topic: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> {
+    fn seek_beyond(&mut self, client: Client, topic: Slot, partition: u32, beyond: u32) -> Result<(), Refusal> {
         let place = seeking::place(topic, partition);
         let first_invalid_offset = seeking::end_offset(self, &place) + 1;
         seeking::seek(self, client, &place, first_invalid_offset + u64::from(beyond))
     }
 
-    fn seek_to_beginning(&mut self, client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> {
+    fn seek_to_beginning(&mut self, client: Client, topic: Slot, partition: u32) -> Result<(), Refusal> {
         seeking::seek_to_beginning(self, client, &seeking::place(topic, partition))
     }
 
-    fn seek_to_end(&mut self, client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> {
+    fn seek_to_end(&mut self, client: Client, topic: Slot, partition: u32) -> Result<(), Refusal> {
         seeking::seek_to_end(self, client, &seeking::place(topic, partition))
+    }
+
+    fn subscribe_named(&mut self, reader: Reader, semantics: Semantics) -> Result<(), Refusal> {
+        names::subscribe(self, reader, semantics)
+    }
+
+    fn publish_named(&mut self, topic: String, id: String) -> Result<Record, Refusal> {
+        publishing::publish_named(self, &topic, id)
+    }
+
+    fn poll_named(&mut self, reader: Reader) -> Result<Vec<Record>, Refusal> {
+        names::poll(self, &reader)
+    }
+
+    fn acknowledge_named(&mut self, reader: Reader) -> Result<(), Refusal> {
+        names::acknowledge(self, &reader)
+    }
+
+    fn rejoin_named(&mut self, reader: Reader) -> Result<(), Refusal> {
+        names::rejoin(self, reader)
+    }
+
+    fn commit_named(&mut self, reader: Reader) -> Option<bool> {
+        names::commit(self, &reader)
+    }
+
+    fn delete_named(&mut self, topic: String) -> Result<(), Refusal> {
+        self.broker.delete_topic(&topic).map_err(topic_refusal)
     }
 
     fn wait(&mut self) {

@@ -10,6 +10,7 @@ mod acks;
 mod bursts;
 mod commits;
 mod contents;
+mod corners;
 mod dead_letters;
 mod flow_control;
 mod generators;
@@ -18,6 +19,7 @@ mod guarantees;
 mod histories;
 mod model;
 mod moves;
+mod names;
 mod polling;
 mod progress;
 mod publishing;
@@ -71,7 +73,7 @@ const ALICE_IN_C: Client = Client {
 };
 
 /// The only partition of most topics.
-const PARTITION: u8 = 0;
+const PARTITION: u32 = 0;
 
 // The defaults of `BrokerConfig`. No script outlasts the two durations.
 const DEFAULT_RETENTION_MS: u64 = 86_400_000;
@@ -86,8 +88,10 @@ const BRIEF_MS: u64 = 1;
 
 /// A `max_messages` above the number of messages in a generated script.
 const ALL: usize = 255;
-/// More messages than a batch or a segment of 1000 or 1024 holds.
-const PAST_A_BATCH: usize = 1025;
+/// The largest count of messages in a script that takes linear time in the model.
+const MANY: usize = 1025;
+/// The largest count of messages in a script that takes quadratic time in the model.
+const SEVERAL: usize = 257;
 
 /// The usual number of generated scripts in a check.
 const CASES: u32 = 128;

@@ -16,13 +16,13 @@ mod protocol {
 use protocol::text::*;
 
 /// The number of a topic, a group or a consumer.
-pub type Slot = u8;
+pub type Slot = u16;
 
 /// A partition: the name of its topic, and its number.
 pub type Place = (String, u32);
 
 /// The dead letter topic of topic 0.
-pub const DEAD_LETTERS: Slot = 255;
+pub const DEAD_LETTERS: Slot = Slot::MAX;
 
 /// The time that `wait` and `cleanup` let pass, in milliseconds.
 pub const WAIT_MS: u64 = 3;
@@ -80,7 +80,12 @@ pub enum Refusal {
     /// The group has no member with this ID.
     ConsumerNotRegistered(String),
     /// A payload exceeds the limit.
-    MessageTooLarge,
+    MessageTooLarge {
+        /// The size of the payload, in bytes.
+        size: usize,
+        /// The limit, in bytes.
+        max: usize,
+    },
     /// The partition has no such offset.
     InvalidOffset {
         /// The requested offset.
@@ -139,6 +144,26 @@ pub struct Contents {
     pub headers: BTreeMap<String, String>,
 }
 
+/// The results of a poll, and of the acknowledgement that follows it.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Consumed {
+    /// The delivered messages.
+    pub records: Vec<Record>,
+    /// The error of `acknowledge`, if any.
+    pub refusal: Option<Refusal>,
+}
+
+/// A consumer that reads one topic, with names that the script chooses.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Reader {
+    /// The group's ID.
+    pub group: String,
+    /// The consumer's ID.
+    pub consumer: String,
+    /// The topic's name.
+    pub topic: String,
+}
+
 /// The deliveries to a group that polls until nothing more comes.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
@@ -155,7 +180,7 @@ pub struct Batch {
     pub consumer: Slot,
     /// The delivered messages.
     pub records: Vec<Record>,
-    /// Whether `acknowledge` succeeded.
+    /// Whether `acknowledge` succeeded in the partitions of these messages.
     pub is_acknowledged: bool,
 }
 
@@ -272,8 +297,8 @@ runner::protocol! {
     pub trait Broker {
         /// Replaces the broker, setting `max_message_size`.
         fn limit_size(bytes: usize) => { new_broker_text(&format!("max_message_size: {bytes}")) };
-        /// Replaces the broker, setting `max_unacked_messages` to at least 1.
-        fn limit_unacked(messages: u8) => { new_broker_text(&format!("max_unacked_messages: {}", messages.max(&1))) };
+        /// Replaces the broker, setting `max_unacked_messages`.
+        fn limit_unacked(messages: usize) => { new_broker_text(&format!("max_unacked_messages: {messages}")) };
         /// Replaces the broker, setting `retention_ms`.
         fn retention(millis: u64) => { new_broker_text(&format!("retention_ms: {millis}")) };
         /// Replaces the broker, setting `ack_timeout_ms`.
@@ -355,6 +380,8 @@ runner::protocol! {
             let names: Vec<String> = topics.iter().copied().map(topic_name).collect();
             join_text(*client, &format!("{names:?}, {semantics:?}"))
         };
+        /// If the consumer is a member, repeats its call of `join_group`, which may fail.
+        fn join_again(client: Client) => { format!("let _ = {};", join_text(*client, "/* as before */")) };
         /// Leaves a group.
         fn leave(client: Client) -> Result<(), Refusal> => { leave_text(*client) };
         /// If the consumer is a member, leaves the group and joins it again.
@@ -369,7 +396,7 @@ runner::protocol! {
         /// Polls, and sorts the result stably by partition. `TooManyUnacked` gives an empty list.
         fn poll(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => { poll_text(*client, *max) };
         /// Polls, then acknowledges all held messages.
-        fn consume(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => {
+        fn consume(client: Client, max: usize) -> Result<Consumed, Refusal> => {
             format!("{} // then `acknowledge`", poll_text(*client, *max))
         };
         /// Polls and returns the contents of the messages, which do not count as held.
@@ -438,7 +465,7 @@ runner::protocol! {
         };
 
         /// Seeks to `back` messages before the last one, or to offset 0.
-        fn seek_back(client: Client, topic: Slot, partition: u8, back: u8) -> Result<(), Refusal> => {
+        fn seek_back(client: Client, topic: Slot, partition: u32, back: u8) -> Result<(), Refusal> => {
             let offset = match *back {
                 0 => "last_offset".to_owned(),
                 _ => format!("max(last_offset - {back}, 0)"),
@@ -446,17 +473,49 @@ runner::protocol! {
             format!("broker.seek({}, {offset})", seek_text(*client, *topic, *partition))
         };
         /// Seeks past the end of the partition.
-        fn seek_beyond(client: Client, topic: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> => {
+        fn seek_beyond(client: Client, topic: Slot, partition: u32, beyond: u32) -> Result<(), Refusal> => {
             format!("broker.seek({}, next_offset + {})", seek_text(*client, *topic, *partition), u64::from(*beyond) + 1)
         };
         /// Seeks to the first retained message.
-        fn seek_to_beginning(client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> => {
+        fn seek_to_beginning(client: Client, topic: Slot, partition: u32) -> Result<(), Refusal> => {
             format!("broker.seek_to_beginning({})", seek_text(*client, *topic, *partition))
         };
         /// Seeks to the next message to be published.
-        fn seek_to_end(client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> => {
+        fn seek_to_end(client: Client, topic: Slot, partition: u32) -> Result<(), Refusal> => {
             format!("broker.seek_to_end({})", seek_text(*client, *topic, *partition))
         };
+
+        /// Creates the reader's topic with one partition unless it exists, and joins the group.
+        fn subscribe_named(reader: Reader, semantics: Semantics) -> Result<(), Refusal> => {
+            let topic = &reader.topic;
+            let config = format!("TopicConfig {{ name: {topic:?}, partitions: 1, .. }}");
+            let creation = format!("let _ = broker.create_topic({config});");
+            format!("{creation} broker.join_group({}, [{topic:?}], {semantics:?})", reader_text(reader))
+        };
+        /// Publishes a message with this ID.
+        fn publish_named(topic: String, id: String) -> Result<Record, Refusal> =>
+            "broker.publish({topic:?}, Message {{ id: {id:?}, .. }})";
+        /// Polls one message.
+        fn poll_named(reader: Reader) -> Result<Vec<Record>, Refusal> => {
+            format!("broker.poll({}, 1, ..)", reader_text(reader))
+        };
+        /// Acknowledges the last message that the reader has received.
+        fn acknowledge_named(reader: Reader) -> Result<(), Refusal> => {
+            format!("broker.acknowledge({}, /* last held offset of each partition */)", reader_text(reader))
+        };
+        /// If the reader is a member, leaves the group and joins it again.
+        fn rejoin_named(reader: Reader) -> Result<(), Refusal> => {
+            let names = reader_text(reader);
+            format!("broker.leave_group({names}); broker.join_group({names}, /* as before */)")
+        };
+        /// Commits the last message that the reader has received, unless its offset is 0. Returns
+        /// whether `get_committed_offsets` then lists the partition.
+        fn commit_named(reader: Reader) -> Option<bool> => {
+            let commit = format!("broker.commit_offsets({}, /* the only held offset */);", reader_text(reader));
+            format!("{commit} broker.get_committed_offsets({:?}).contains_key(&({:?}, 0))", reader.group, reader.topic)
+        };
+        /// Deletes a topic.
+        fn delete_named(topic: String) -> Result<(), Refusal> => "broker.delete_topic({topic:?})";
 
         /// Lets [`WAIT_MS`] pass.
         fn wait() => "sleep(Duration::from_millis(3));";
@@ -478,7 +537,7 @@ runner::protocol! {
             format!("broker.join_group(.., AtLeastOnce); {publishing} {reading} // one partition")
         };
         /// Lets a consumer of a new broker hold all messages, and then give them back. Returns how
-        /// many of them are not delivered again.
+        /// many of them are not delivered again, or `messages` if the consumer has received none.
         fn return_backlog(messages: u16, way: GiveBack) -> usize => {
             let broker = new_broker_text(&format!("max_unacked_messages: {messages}"));
             let publishing = format!("for _ in 0..{messages} {{ broker.publish(..); }};");

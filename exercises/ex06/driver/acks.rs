@@ -1,7 +1,7 @@
 //! Acknowledging, rejecting and committing.
 
 use super::{Driver, Position, group_refusal, trace_request};
-use ex06_protocol::{Client, Commit, Place, Refusal, Slot, group_name};
+use ex06_protocol::{Client, Commit, Place, Record, Refusal, Slot, group_name};
 use runner::collections::VecMap;
 
 /// An offset for each of some partitions.
@@ -49,19 +49,43 @@ fn release_up_to(driver: &mut Driver, client: Client, last: &Position) {
     held.retain(|position| position.place != last.place || position.offset > last.offset);
 }
 
-/// Acknowledges the last message that `client` holds in each partition, in one call.
-pub(super) fn acknowledge_all(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
-    let held = driver.held.remove(&client).unwrap_or_default();
-    if held.is_empty() {
-        return Ok(());
-    }
-
+/// Returns the last offset that `client` holds in each partition, and records that it holds none.
+fn release_all(driver: &mut Driver, client: Client) -> Offsets {
     // Held messages are sorted, so the last offset of a partition replaces the others.
     let mut last_offsets = VecMap::new();
-    for position in held {
+    for position in driver.held.remove(&client).unwrap_or_default() {
         last_offsets.insert(position.place, position.offset);
     }
-    call_acknowledge(driver, client, last_offsets.into_iter().collect())
+    last_offsets.into_iter().collect()
+}
+
+/// Acknowledges the last message that `client` holds in each partition, in one call.
+pub(super) fn acknowledge_all(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    let offsets = release_all(driver, client);
+    if offsets.is_empty() {
+        return Ok(());
+    }
+    call_acknowledge(driver, client, offsets)
+}
+
+/// Acknowledges all messages that `client` holds. Returns whether that succeeded in the partitions
+/// of `batch`, which has just been delivered.
+pub(super) fn acknowledge_batch(driver: &mut Driver, client: Client, batch: &[Record]) -> bool {
+    let offsets = release_all(driver, client);
+    if call_acknowledge(driver, client, offsets.clone()).is_ok() {
+        return true;
+    }
+
+    // A broker may refuse the whole call because of one partition that the consumer has lost.
+    let mut is_acknowledged = true;
+    for (place, offset) in offsets {
+        let is_in_batch = batch.iter().any(|record| record.place() == place);
+        let is_refused = call_acknowledge(driver, client, vec![(place, offset)]).is_err();
+        if is_in_batch && is_refused {
+            is_acknowledged = false;
+        }
+    }
+    is_acknowledged
 }
 
 /// Acknowledges the `nth` message that `client` holds, and with it the earlier messages of its

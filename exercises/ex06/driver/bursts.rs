@@ -81,7 +81,7 @@ fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> us
 }
 
 /// Lets the reader of a new broker hold `messages` messages, and give them all back. Returns how
-/// many of them are not delivered again.
+/// many of them are not delivered again, or `messages` if the reader has received none.
 pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) -> usize {
     let limit = usize::from(messages);
     driver.restart(|config| {
@@ -92,29 +92,30 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
     publish_many(driver, u32::from(messages));
 
     let held = poll_up_to(driver, limit);
-    let mut missing = give_back(driver, held, way);
+    if held.is_empty() {
+        return limit;
+    }
+
+    let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
+    give_back(driver, held, way);
     for delivery in poll_up_to(driver, limit) {
         missing.remove(&delivery.message.id);
     }
     missing.len()
 }
 
-/// Gives back the `held` messages. Returns the IDs of the messages that must be delivered again:
-/// all but those whose `nack` fails.
-fn give_back(driver: &mut Driver, held: Vec<ConsumedMessage>, way: GiveBack) -> HashSet<String> {
+/// Gives back the `held` messages.
+fn give_back(driver: &mut Driver, held: Vec<ConsumedMessage>, way: GiveBack) {
     if way == GiveBack::Leave {
         let _ = groups::rejoin(driver, READER);
-        return held.into_iter().map(|delivery| delivery.message.id).collect();
+        return;
     }
 
-    let mut rejected = HashSet::new();
     for delivery in held.into_iter().rev() {
+        // An earlier `nack` may have given back this message too, and then this call may fail.
         let place = (delivery.topic, delivery.partition);
-        if acks::call_nack(driver, READER, vec![(place, delivery.offset)]).is_ok() {
-            rejected.insert(delivery.message.id);
-        }
+        let _ = acks::call_nack(driver, READER, vec![(place, delivery.offset)]);
     }
-    rejected
 }
 
 /// Polls without acknowledging, until `limit` messages have come or a poll returns none.

@@ -5,14 +5,12 @@ use ex06::DeliverySemantics;
 use ex06_protocol::{Client, Refusal, Semantics, Share, Slot, topic_name};
 use runner::collections::VecSet;
 
-/// The most keys that are tried to reach every partition of a topic.
-const MAX_KEYS: u32 = 512;
+/// The most keys that are tried for each partition of a topic.
+const KEYS_PER_PARTITION: u32 = 64;
 /// The number of different paddings of these keys.
-const KEY_LENGTHS: usize = 13;
-/// The most polls with which one member reads all its messages.
-const MAX_POLLS: usize = 8;
+const KEY_LENGTHS: u32 = 13;
 
-fn delivery_semantics(semantics: Semantics) -> DeliverySemantics {
+pub(super) fn delivery_semantics(semantics: Semantics) -> DeliverySemantics {
     match semantics {
         Semantics::AtMostOnce => DeliverySemantics::AtMostOnce,
         Semantics::AtLeastOnce => DeliverySemantics::AtLeastOnce,
@@ -28,6 +26,21 @@ pub(super) fn join(driver: &mut Driver, client: Client, mut subscription: Subscr
         return Ok(());
     }
 
+    call_join(driver, client, &subscription)?;
+    driver.members.insert(client, subscription);
+    Ok(())
+}
+
+/// Repeats the call with which `client` has joined. Does nothing for a non-member.
+pub(super) fn join_again(driver: &mut Driver, client: Client) {
+    if let Some(subscription) = driver.members.get(&client).cloned() {
+        // The consumer remains a member, whether the broker accepts the call or not.
+        let _ = call_join(driver, client, &subscription);
+    }
+}
+
+/// Calls `join_group`, without changing the record of members.
+fn call_join(driver: &mut Driver, client: Client, subscription: &Subscription) -> Result<(), Refusal> {
     let names = subscription.topics.iter().copied().map(topic_name).collect();
     let semantics = delivery_semantics(subscription.semantics);
     let result = driver
@@ -35,7 +48,6 @@ pub(super) fn join(driver: &mut Driver, client: Client, mut subscription: Subscr
         .join_group(client.group_id(), client.consumer_id(), names, semantics);
     result.map_err(group_refusal)?;
 
-    driver.members.insert(client, subscription);
     trace_request(client, format_args!("join_group"));
     Ok(())
 }
@@ -92,7 +104,7 @@ pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> 
 /// which it has received messages, sorted.
 fn poll_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32> {
     let mut partitions = VecSet::new();
-    for _ in 0..MAX_POLLS {
+    for _ in 0..driver.message_count {
         let records = polling::poll(driver, client, polling::LARGE_POLL).unwrap_or_default();
         if records.is_empty() {
             break;
@@ -108,21 +120,32 @@ fn poll_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32>
 }
 
 /// Publishes messages with different keys until each partition of `topic` has received one, or
-/// until [`MAX_KEYS`] keys were tried.
+/// until [`KEYS_PER_PARTITION`] keys were tried for each.
 fn publish_to_every_partition(driver: &mut Driver, topic: Slot) {
     let partitions = driver.topics.get(&topic).copied().unwrap_or(0);
     let mut unreached: VecSet<u32> = (0..partitions).collect();
 
-    for number in 0..MAX_KEYS {
+    for number in 0..partitions * KEYS_PER_PARTITION {
         if unreached.is_empty() {
             break;
         }
 
-        // The keys differ in their first byte and their length, so that a weak hash hides no owner.
-        let padding = "-".repeat(number as usize % KEY_LENGTHS);
-        let message = driver.next_message(Some(format!("{number}{padding}").into_bytes()));
+        let message = driver.next_message(Some(varied_key(number)));
         if let Ok(receipt) = driver.broker.publish(&topic_name(topic), message) {
             unreached.remove(&receipt.partition);
         }
     }
+}
+
+/// Returns the key with this number. The keys differ in their length and in every byte, so that a
+/// weak hash hides no owner.
+fn varied_key(number: u32) -> Vec<u8> {
+    let mut key = Vec::new();
+    let mut state = number;
+    for _ in 0..=number % KEY_LENGTHS {
+        // A linear congruential generator, whose high byte is the most random.
+        state = state.wrapping_mul(747_796_405).wrapping_add(2_891_336_453);
+        key.push(state.to_be_bytes()[0]);
+    }
+    key
 }

@@ -12,7 +12,7 @@ use std::time::Duration;
 pub(super) const LARGE_POLL: usize = 255;
 /// The `max_messages` of each poll in a drain.
 const DRAINING_POLL: usize = 2;
-/// The number of empty rounds that ends a drain. A poll may look at only one partition.
+/// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
 
 /// Calls `poll` without a timeout, and without changing the record of held messages.
@@ -20,6 +20,16 @@ pub(super) fn call_poll(driver: &mut Driver, client: Client, max: usize) -> Resu
     driver
         .broker
         .poll(&client.group_id(), &client.consumer_id(), max, Duration::ZERO)
+}
+
+/// Returns the ID and the location of a delivered message.
+pub(super) fn to_record(delivery: ConsumedMessage) -> Record {
+    Record {
+        topic: delivery.topic,
+        partition: delivery.partition,
+        offset: delivery.offset,
+        id: delivery.message.id,
+    }
 }
 
 /// Polls, and records that `client` holds the messages. Returns them sorted by partition.
@@ -36,12 +46,7 @@ pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Ve
     let held = driver.held.entry(client).or_default();
     let mut records = Vec::new();
     for delivery in deliveries {
-        let record = Record {
-            topic: delivery.topic,
-            partition: delivery.partition,
-            offset: delivery.offset,
-            id: delivery.message.id,
-        };
+        let record = to_record(delivery);
         held.insert(Position {
             place: record.place(),
             offset: record.offset,
@@ -88,16 +93,32 @@ pub(super) fn poll_and_nack(driver: &mut Driver, client: Client, times: u8) -> V
     ids
 }
 
-/// Lets the members of `group` poll and acknowledge in turn, until [`IDLE_ROUNDS`] rounds in a row
+/// Returns the most partitions that one of the `members` owns if all share them evenly. A poll may
+/// look at only one partition, so a member may need that many polls to find a message.
+fn partitions_per_member(driver: &Driver, members: &[Client]) -> usize {
+    let mut most = 0;
+    for subscription in members.iter().filter_map(|client| driver.members.get(client)) {
+        let partitions: u32 = subscription
+            .topics
+            .iter()
+            .filter_map(|topic| driver.topics.get(topic))
+            .sum();
+        most = most.max(partitions as usize);
+    }
+    most.div_ceil(members.len().max(1))
+}
+
+/// Lets the members of `group` poll and acknowledge in turn, until several rounds in a row
 /// deliver nothing. Gives up if the broker delivers far more messages than there are.
 pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let mut members: Vec<Client> = driver.members.keys().copied().collect();
     members.retain(|client| client.group == group);
     let max_batches = 2 * driver.message_count;
+    let final_rounds = partitions_per_member(driver, &members).max(IDLE_ROUNDS);
 
     let mut batches = Vec::new();
     let mut idle_rounds = 0;
-    while idle_rounds < IDLE_ROUNDS && batches.len() <= max_batches {
+    while idle_rounds < final_rounds && batches.len() <= max_batches {
         idle_rounds += 1;
         for client in &members {
             let records = poll(driver, *client, DRAINING_POLL).unwrap_or_default();
@@ -106,7 +127,7 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
             }
 
             idle_rounds = 0;
-            let is_acknowledged = acks::acknowledge_all(driver, *client).is_ok();
+            let is_acknowledged = acks::acknowledge_batch(driver, *client, &records);
             batches.push(Batch {
                 consumer: client.consumer,
                 records,
@@ -115,7 +136,7 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
         }
     }
 
-    let is_complete = idle_rounds == IDLE_ROUNDS;
+    let is_complete = idle_rounds == final_rounds;
     Drained { batches, is_complete }
 }
 

@@ -11,12 +11,17 @@ use std::time::Duration;
 /// Twice the default retention.
 const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 3600);
 
-/// Converts the error of publishing a payload that may be too large.
-fn size_refusal(error: BrokerError) -> Refusal {
-    match error {
-        BrokerError::MessageTooLarge { .. } => Refusal::MessageTooLarge,
-        _ => Refusal::Other(AnyError(&error).variant()),
-    }
+/// Converts the error of publishing payloads of these `sizes`, which may be too large.
+///
+/// The error of a batch may name any payload that is too large. Each of them becomes the first.
+fn size_refusal(error: BrokerError, sizes: &[usize]) -> Refusal {
+    let BrokerError::MessageTooLarge { size, max } = error else {
+        return Refusal::Other(AnyError(&error).variant());
+    };
+
+    let too_large: Vec<usize> = sizes.iter().copied().filter(|size| *size > max).collect();
+    let size = if too_large.contains(&size) { too_large[0] } else { size };
+    Refusal::MessageTooLarge { size, max }
 }
 
 /// Counts a published message, and returns its ID and location.
@@ -58,6 +63,17 @@ pub(super) fn publish_old(driver: &mut Driver, topic: Slot, key: Option<u8>) -> 
     publish_message(driver, topic, message)
 }
 
+/// Publishes the next message under this `id`.
+pub(super) fn publish_named(driver: &mut Driver, topic: &str, id: String) -> Result<Record, Refusal> {
+    let message = Message {
+        id,
+        ..driver.next_message(None)
+    };
+    let receipt = driver.broker.publish(&topic.to_owned(), message);
+    let receipt = receipt.map_err(topic_refusal)?;
+    Ok(record_receipt(driver, receipt))
+}
+
 /// Publishes a batch with one message for each of the `keys`.
 pub(super) fn publish_batch(driver: &mut Driver, topic: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
     let mut messages = Vec::new();
@@ -87,19 +103,19 @@ fn sized_message(driver: &mut Driver, bytes: usize) -> Message {
 pub(super) fn publish_sized(driver: &mut Driver, topic: Slot, bytes: usize) -> Result<(), Refusal> {
     let message = sized_message(driver, bytes);
     let receipt = driver.broker.publish(&topic_name(topic), message);
-    receipt.map_err(size_refusal)?;
+    receipt.map_err(|error| size_refusal(error, &[bytes]))?;
     Ok(())
 }
 
 /// Publishes a batch with one payload of each of the `sizes`, in bytes.
-pub(super) fn publish_batch_sized(driver: &mut Driver, topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> {
+pub(super) fn publish_batch_sized(driver: &mut Driver, topic: Slot, sizes: &[usize]) -> Result<(), Refusal> {
     let mut messages = Vec::new();
-    for bytes in sizes {
+    for &bytes in sizes {
         messages.push(sized_message(driver, bytes));
     }
 
     let receipts = driver.broker.publish_batch(&topic_name(topic), messages);
-    receipts.map_err(size_refusal)?;
+    receipts.map_err(|error| size_refusal(error, sizes))?;
     Ok(())
 }
 

@@ -5,8 +5,8 @@ use ex06::BrokerError;
 use ex06_protocol::{Client, Place, Refusal, Slot, topic_name};
 
 /// Returns the partition that a step names.
-pub(super) fn place(topic: Slot, partition: u8) -> Place {
-    (topic_name(topic), u32::from(partition))
+pub(super) fn place(topic: Slot, partition: u32) -> Place {
+    (topic_name(topic), partition)
 }
 
 /// Returns the offset that the next message of a partition must get.

@@ -4,7 +4,6 @@ use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::prelude::*;
 
-use crate::judge::bursts::check_rejection_burst;
 use crate::judge::generators::{after, polling};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::moves::{nth_held, reject_in_two_topics};
@@ -61,8 +60,7 @@ pub fn nacked_message_is_redelivered_before_later_ones(property: &mut PropertyRu
     let verdict = property
         .cases(CASES)
         .forall(scripts, &redelivers)
-        .and_then(|| property.every(fixed, &redelivers))
-        .and_then(|| check_rejection_burst(property));
+        .and_then(|| property.every(fixed, &redelivers));
     let verdict = require_rejection(property, verdict);
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -1,35 +1,66 @@
 //! The critical check of the contents of messages.
 
 use ex06_protocol::{Contents, Response, Script, Semantics, Step, steps::*};
+use judge::generators::{Alphabet, texts};
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::{after, any_contents};
 use crate::judge::progress::require_delivery;
-use crate::judge::scenarios::{configured, empty_topic, large_contents, subscribe, unusual_contents};
-use crate::judge::{ALICE, ALICE_IN_B, BRIEF_MS, Case, PAST_A_BATCH, SLEEPING_CASES, TOPIC};
+use crate::judge::scenarios::{configured, empty_topic, large_contents, plain_contents, subscribe, unusual_contents};
+use crate::judge::{ALICE, ALICE_IN_B, BRIEF_MS, Case, MANY, SLEEPING_CASES, TOPIC};
 
 /// A payload size that becomes 1 in 16 bits.
 const PAST_U16_BYTES: usize = (1 << 16) + 1;
 
 /// R4: `poll` delivers a message with the key, payload and headers that were published.
 pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let plain = Contents {
-        key: Some(b"key".to_vec()),
-        payload: b"payload".to_vec(),
-        headers: [("name".to_owned(), "value".to_owned())].into(),
-    };
-    let large = large_contents(PAST_A_BATCH, PAST_U16_BYTES, PAST_A_BATCH);
-    let contents_are_changed = [plain, unusual_contents(), large].map(read_two_copies);
-
     let verdict = property
-        .every(shrink::never(contents_are_changed), each_poll_delivers_the_contents)
+        .every(
+            shrink::never([read_two_copies(plain_contents())]),
+            each_poll_delivers_the_contents,
+        )
+        .and_then(|| check_unusual_contents(property, each_poll_delivers_the_contents))
         .and_then(|| {
             property
                 .cases(SLEEPING_CASES)
                 .forall(histories_with_contents(), delivers_only_published_contents)
         });
     require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// Helper: checks `holds` on messages with unusual bytes and texts, and on a large message.
+pub fn check_unusual_contents(
+    property: &mut PropertyRunner<Script>,
+    holds: fn(&Case<'_>) -> Result<(), Violation>,
+) -> Verdict {
+    let empty = Contents {
+        key: Some(Vec::new()),
+        payload: Vec::new(),
+        headers: [(String::new(), String::new())].into(),
+    };
+    let with_texts = Contents {
+        headers: texts(Alphabet::Any, MANY)
+            .into_iter()
+            .map(|text| (text.clone(), text))
+            .collect(),
+        ..plain_contents()
+    };
+    let large = large_contents(MANY, PAST_U16_BYTES, MANY);
+
+    let contents_are_changed = [unusual_contents(), empty, with_texts, large].map(read_two_copies);
+    property.corners(|property| property.every(shrink::never(contents_are_changed), holds))
+}
+
+/// Requires that each message is accepted, and delivered with its contents.
+pub fn accepts_and_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        ensure!(
+            *response != Response::publish_contents(false),
+            Violation::wrong_value(at, true, false)
+        );
+    }
+    each_poll_delivers_the_contents(case)
 }
 
 /// Returns a script that publishes `contents` twice. Each of its polls must deliver a message.

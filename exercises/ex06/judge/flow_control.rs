@@ -12,12 +12,13 @@ use crate::judge::{ALICE, ALICE_IN_B, BOB, CASES, FEW_CASES, TOPIC, TOPIC_B};
 
 /// The `max_unacked_messages` of most fixed scripts. Each of their polls either fits in the limit
 /// or finds no room at all, so its result is determined.
-const LIMIT: u8 = 2;
+const LIMIT: usize = 2;
 
 /// R10: `poll` lets each consumer hold up to `max_unacked_messages` unacknowledged messages, and no
 /// more.
 pub fn unacknowledged_messages_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
-    let setups = (1..7_u8).prop_map(|limit| vec![limit_unacked(limit), create(TOPIC, 2), subscribe(ALICE, &[TOPIC])]);
+    let setups =
+        (1..7_usize).prop_map(|limit| vec![limit_unacked(limit), create(TOPIC, 2), subscribe(ALICE, &[TOPIC])]);
     let steps = prop_oneof![
         3 => publishing(),
         3 => (1..5_usize).prop_map(|max| poll(ALICE, max)),
@@ -44,7 +45,7 @@ fn consumers_share_the_limit(full: Client, other: Client) -> Vec<Step> {
         subscribe(other, &[TOPIC_B]),
     ];
     script.extend(repeated(&[publish(TOPIC, None), publish(TOPIC_B, None)], 4));
-    script.extend([poll(full, LIMIT.into()), consume(other, LIMIT.into()), poll(full, 1)]);
+    script.extend([poll(full, LIMIT), consume(other, LIMIT), poll(full, 1)]);
     script
 }
 

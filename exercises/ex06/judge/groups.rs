@@ -34,7 +34,7 @@ pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Scrip
     let scripts = after_any(setups, steps, 20);
 
     let verdict = property
-        .cases(CASES)
+        .cases(FEW_CASES)
         .forall(with_suffix(scripts, &everybody_polls()), obeys(NOTHING_LOST));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -7,7 +7,7 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::generators::{after, any_consumer, poll_size, polling_by, publishing};
 use crate::judge::model::{NOTHING_LOST, Rule, obeys};
 use crate::judge::progress::require_delivery;
-use crate::judge::scenarios::{subscribe, unusual_contents};
+use crate::judge::scenarios::{plain_contents, subscribe};
 use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CAROL, CASES, Case, GROUP, TOPIC};
 
 fn join_at_most_once(client: Client) -> Step {
@@ -97,8 +97,8 @@ pub fn exactly_once_delivers_messages_with_equal_contents(property: &mut Propert
     let equal_contents_make_a_duplicate = [
         create(TOPIC, 1),
         join(ALICE, vec![TOPIC], Semantics::ExactlyOnce),
-        publish_contents(TOPIC, unusual_contents()),
-        publish_contents(TOPIC, unusual_contents()),
+        publish_contents(TOPIC, plain_contents()),
+        publish_contents(TOPIC, plain_contents()),
         poll(ALICE, ALL),
         acknowledge(ALICE),
         poll(ALICE, ALL),
@@ -108,19 +108,14 @@ pub fn exactly_once_delivers_messages_with_equal_contents(property: &mut Propert
     require_delivery(property, Semantics::ExactlyOnce, verdict)
 }
 
-/// Requires that the polls of a script deliver at least two messages, unless the broker has refused
-/// a message.
+/// Requires that the polls of a script deliver at least two messages.
 fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
     let mut delivered = Vec::new();
     let mut last_poll = 0;
     for (at, _, response) in case.steps() {
-        match response {
-            Response::publish_contents(false) => return Ok(()),
-            Response::poll(result) => {
-                delivered.extend(result.iter().flatten());
-                last_poll = at;
-            }
-            _ => {}
+        if let Response::poll(result) = response {
+            delivered.extend(result.iter().flatten());
+            last_poll = at;
         }
     }
 

@@ -124,7 +124,7 @@ pub fn histories_with_two_groups() -> Part {
 /// A member at its limit receives nothing, so the group is drained only after the handover.
 pub fn histories_with_limit() -> Part {
     concatenate(vec![
-        always(&[limit_unacked(LOW_LIMIT)]),
+        always(&[limit_unacked(LOW_LIMIT.into())]),
         opening(1),
         moves_with_departures(1).sequence(),
         handover(1),

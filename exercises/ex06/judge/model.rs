@@ -114,7 +114,7 @@ impl Model {
         match *step {
             Step::retention { millis } => config.retention_ms = millis,
             Step::ack_timeout { millis } => config.ack_timeout_ms = millis,
-            Step::limit_unacked { messages } => config.max_unacked = usize::from(messages.max(1)),
+            Step::limit_unacked { messages } => config.max_unacked = messages,
             Step::ack_timeout_and_limit { millis, messages } => {
                 config.ack_timeout_ms = millis;
                 config.max_unacked = usize::from(messages.max(1));
@@ -145,9 +145,13 @@ impl Model {
             }
             (Step::leave { client }, Response::leave(result)) if self.is_member(*client) => match result {
                 Ok(()) => self.group(client.group).leave(client.consumer),
-                Err(_) => self.report.give_up(),
+                Err(refusal) => {
+                    self.report.fail_acceptance(refusal);
+                    self.report.give_up();
+                }
             },
             (Step::rejoin { client }, Response::rejoin(result)) => self.rejoin(*client, result),
+            (Step::join_again { client }, _) => self.group(client.group).doubt_holders(),
             (Step::rebalance { group }, _) => self.group(*group).doubt_holders(),
             _ => {}
         }

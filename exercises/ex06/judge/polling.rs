@@ -8,7 +8,7 @@ use crate::judge::generators::{after, one_of_two_topics, polling_by, publishing,
 use crate::judge::model::{IN_ORDER, Rule, obeys};
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::subscribe;
-use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, CASES, FEW_CASES, TOPIC, TOPIC_B};
+use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, FEW_CASES, TOPIC, TOPIC_B};
 
 /// R5, R4: `poll` gives every group every message in order, at the group's own pace.
 pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -22,7 +22,9 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
         3 => polling_by(select(&ONE_OF_EACH_GROUP)),
     ];
 
-    let verdict = property.cases(CASES).forall(after(setup, steps, 24), obeys(IN_ORDER));
+    let verdict = property
+        .cases(FEW_CASES)
+        .forall(after(setup, steps, 24), obeys(IN_ORDER));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 

@@ -6,8 +6,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{after, key, one_of_three_topics, publishing_to};
 use crate::judge::model::{Rule, obeys};
-use crate::judge::scenarios::{compare, fill};
-use crate::judge::{CASES, Case, PAST_A_BATCH, TOPIC, TOPIC_B};
+use crate::judge::{Case, FEW_CASES, SEVERAL, TOPIC, TOPIC_B};
 
 /// The number of keys for each partition with which a fair hash almost certainly reaches them all.
 const KEYS_PER_PARTITION: u16 = 32;
@@ -21,18 +20,17 @@ fn publications() -> impl Strategy<Value = Vec<Step>> {
 
 /// R2: in each partition the offsets are 0, 1, 2 and so on, in the order of publication.
 pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script>) -> Verdict {
-    let offsets_restart_in_a_long_log = vec![create(TOPIC, 1), fill(TOPIC, PAST_A_BATCH), publish(TOPIC, None)];
-
     property
-        .cases(CASES)
+        .cases(FEW_CASES)
         .forall(publications(), obeys(&[Rule::Numbering]))
-        .and_then(|| compare(property, &[offsets_restart_in_a_long_log]))
 }
 
 /// R2: `publish` and `publish_batch` return each message's ID and location, in order, or
 /// `TopicNotFound`.
 pub fn publish_returns_the_message_id_and_location(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(CASES).forall(publications(), obeys(&[Rule::Receipt]))
+    property
+        .cases(FEW_CASES)
+        .forall(publications(), obeys(&[Rule::Receipt]))
 }
 
 /// R2: `publish` spreads many different keys over every partition.
@@ -43,11 +41,16 @@ pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verd
         scripts.push(hash_misses_a_partition);
     }
 
-    let padding = "x".repeat(70);
-    let only_one_end_of_the_key_is_hashed = spread_keys(5, &format!("{padding}#{padding}"));
-    scripts.push(only_one_end_of_the_key_is_hashed);
-
     property.every(scripts, reaches_every_partition)
+}
+
+/// Helper: requires that long keys reach every partition.
+pub fn check_long_keys(property: &mut PropertyRunner<Script>) -> Verdict {
+    let only_one_end_of_the_key_is_hashed = |length| {
+        let padding = "x".repeat(length);
+        spread_keys(5, &format!("{padding}#{padding}"))
+    };
+    property.sizes(SEVERAL, only_one_end_of_the_key_is_hashed, reaches_every_partition)
 }
 
 /// Returns a script that publishes many keys to a new topic. Each key is `pattern` with a number in

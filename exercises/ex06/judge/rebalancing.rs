@@ -19,7 +19,7 @@ const MAX_MEMBERS: Slot = 5;
 const OWNER_CASES: u32 = 48;
 
 /// Returns the consumer with this number in the first group.
-fn member(consumer: Slot) -> Client {
+pub fn member(consumer: Slot) -> Client {
     Client { group: GROUP, consumer }
 }
 
@@ -39,7 +39,7 @@ pub fn partitions_are_split_among_members(property: &mut PropertyRunner<Script>)
 }
 
 /// Requires that each step `owners` shows a split of its topic, if the topic has subscribers.
-fn is_balanced(case: &Case<'_>) -> Result<(), Violation> {
+pub fn is_balanced(case: &Case<'_>) -> Result<(), Violation> {
     let mut partition_counts = BTreeMap::new();
     for (at, step, response) in case.steps() {
         match (step, response) {
@@ -83,7 +83,7 @@ pub fn partitions_are_assigned_to_every_member(property: &mut PropertyRunner<Scr
     let mut scripts = Vec::new();
     for member_count in 2..=MAX_MEMBERS {
         // If the division leaves a remainder, ranges of the rounded-up size may leave a member idle.
-        let mut script = vec![create(TOPIC, 2 * u16::from(member_count))];
+        let mut script = vec![create(TOPIC, 2 * member_count)];
         script.extend((0..member_count).map(|consumer| subscribe(member(consumer), &[TOPIC])));
         script.push(owners(GROUP, TOPIC));
         scripts.push(script);
@@ -94,7 +94,7 @@ pub fn partitions_are_assigned_to_every_member(property: &mut PropertyRunner<Scr
 }
 
 /// Requires that each step `owners` shows a partition for each subscriber.
-fn has_no_idle_member(case: &Case<'_>) -> Result<(), Violation> {
+pub fn has_no_idle_member(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::owners(shares) = response {
             let has_idle_member = shares.iter().any(|share| share.partitions.is_empty());

@@ -1,13 +1,15 @@
 //! The critical checks of redelivery: after departures and timeouts.
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{BURST, PropertyRunner, Verdict};
 
 use crate::judge::bursts::check_departure_burst;
+use crate::judge::corners::{membership_corners, timeout_corners};
 use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts, histories_with_two_groups,
 };
+use crate::judge::names::{check_names, delivers_what_it_accepts};
 use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
@@ -33,7 +35,7 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
         },
     ];
     let messages_of_a_former_member_still_count = configured(
-        limit_unacked(LOW_LIMIT),
+        limit_unacked(LOW_LIMIT.into()),
         published(3, &[poll(ALICE, LOW_LIMIT.into()), rejoin(ALICE), drain(GROUP)]),
     );
     let mut fixed = handover_mistakes();
@@ -44,7 +46,9 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     let verdict = property
         .every(fixed, membership_is_safe)
         .and_then(|| check_histories(property, samples, membership_is_safe))
-        .and_then(|| check_departure_burst(property));
+        .and_then(|| membership_corners(property, &membership_is_safe))
+        .and_then(|| check_names(property, delivers_what_it_accepts))
+        .and_then(|| check_departure_burst(property, BURST));
 
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
     require_acknowledge_and_leave(property, verdict)
@@ -137,6 +141,7 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
 
     let mut verdict = property
         .every(fixed, timeouts_are_safe)
+        .and_then(|| timeout_corners(property, &timeouts_are_safe))
         .and_then(|| check_histories(property, samples, timeouts_are_safe));
     for make_script in timed_scripts {
         verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &timeouts_are_safe));

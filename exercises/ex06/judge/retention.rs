@@ -1,7 +1,7 @@
 //! Checks of retention.
 
-use ex06_protocol::{Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, with_suffix};
+use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{after, after_any, one_of_three_topics};
@@ -9,7 +9,9 @@ use crate::judge::model::{IN_ORDER, Rule, obeys};
 use crate::judge::progress::{require_delivery, require_expiry};
 use crate::judge::scenarios::{configured, create_with_retention, published, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
-use crate::judge::{ALICE, ALL, BRIEF_MS, DEFAULT_RETENTION_MS, PARTITION, SLEEPING_CASES, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::{
+    ALICE, ALL, BRIEF_MS, Case, DEFAULT_RETENTION_MS, PARTITION, SLEEPING_CASES, TOPIC, TOPIC_B, TOPIC_C,
+};
 
 /// The rules for the number of removed messages, and for offsets after a cleanup.
 const COUNTS: &[Rule] = &[Rule::Storage, Rule::Retention, Rule::Numbering];
@@ -46,8 +48,45 @@ fn histories_with_cleanups() -> impl Strategy<Value = Vec<Step>> {
 pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(SLEEPING_CASES)
-        .forall(histories_with_cleanups(), obeys(COUNTS));
+        .forall(histories_with_cleanups(), obeys(COUNTS))
+        .and_then(|| {
+            check_in_time(
+                property,
+                FIRST_RETENTION_MS,
+                &|millis| count_misses_messages(millis, 12),
+                &counts_all,
+            )
+        });
     require_expiry(property, verdict)
+}
+
+/// Returns a script in which `count` messages expire in each of two topics. No call that could
+/// delete them comes between their expiry and the cleanup, so the cleanup must count them all.
+pub fn count_misses_messages(retention_ms: u64, count: usize) -> Vec<Step> {
+    let mut publications = Vec::new();
+    for key in (0..=u8::MAX).cycle().take(count) {
+        publications.extend([publish(TOPIC, Some(key)), publish(TOPIC_B, None)]);
+    }
+
+    let mut script = vec![retention(retention_ms), create(TOPIC, 3), create(TOPIC_B, 1)];
+    script.extend(timed(retention_ms, &publications));
+    script.extend([outlast(retention_ms), cleanup_at_once()]);
+    script
+}
+
+/// Requires that a cleanup counts every message that was published before it.
+pub fn counts_all(case: &Case<'_>) -> Result<(), Violation> {
+    let mut published = 0;
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::publish(Ok(_)) => published += 1,
+            Response::cleanup_at_once(count) => {
+                ensure!(*count == published, Violation::wrong_value(at, published, count))
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// R12: after `cleanup_expired`, `poll` delivers exactly the unexpired messages, with their

@@ -5,6 +5,7 @@ use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::bursts::check_publishing_bursts;
+use crate::judge::corners::{reading_corners, retention_corners};
 use crate::judge::histories::{
     LOW_LIMIT, TIME_GOES_ON, histories_with_batches, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
@@ -16,7 +17,7 @@ use crate::judge::scenarios::{configured, create_with_retention, published, repe
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, DEFAULT_RETENTION_MS, FEW_CASES, GROUP, GROUP_B, GROUP_C,
-    PAST_A_BATCH, SLEEPING_CASES, TIMED_CASES, TOPIC, TOPIC_B,
+    SLEEPING_CASES, TIMED_CASES, TOPIC, TOPIC_B,
 };
 
 /// The number of histories for each pair of features, such as rejections and a limit.
@@ -65,7 +66,9 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     ];
     let fixed = [reading_mistakes(), retention_mistakes()].concat();
 
-    let verdict = check_histories(property, samples, delivery_is_safe)
+    let verdict = reading_corners(property, &delivery_is_safe)
+        .and_then(|| retention_corners(property, &delivery_is_safe))
+        .and_then(|| check_histories(property, samples, delivery_is_safe))
         .and_then(|| property.every(fixed, delivery_is_safe))
         .and_then(|| {
             check_in_time(
@@ -80,19 +83,10 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// Returns scripts for mistakes that need many messages or keys, or a low limit.
+/// Returns scripts for mistakes that need many keys, or a low limit.
 fn reading_mistakes() -> Vec<Vec<Step>> {
     const KEY_COUNT: u8 = 32;
 
-    let long_log_loses_messages = published(
-        PAST_A_BATCH,
-        &[
-            poll(ALICE, 600),
-            drain(GROUP),
-            subscribe(ALICE_IN_B, &[TOPIC]),
-            drain(GROUP_B),
-        ],
-    );
     let second_creation_empties_the_topic = published(2, &[create(TOPIC, 1), drain(GROUP)]);
     let acknowledgement_frees_no_room = published(7, &[drain(GROUP)]);
     let poll_over_the_limit_skips_messages =
@@ -108,10 +102,9 @@ fn reading_mistakes() -> Vec<Vec<Step>> {
     ];
 
     vec![
-        long_log_loses_messages,
         second_creation_empties_the_topic,
-        configured(limit_unacked(LOW_LIMIT), acknowledgement_frees_no_room),
-        configured(limit_unacked(LOW_LIMIT), poll_over_the_limit_skips_messages),
+        configured(limit_unacked(LOW_LIMIT.into()), acknowledgement_frees_no_room),
+        configured(limit_unacked(LOW_LIMIT.into()), poll_over_the_limit_skips_messages),
         new_topic_or_member_moves_keys.concat(),
     ]
 }

@@ -68,6 +68,15 @@ pub fn repeated(steps: &[Step], times: usize) -> Vec<Step> {
     vec![steps; times].concat()
 }
 
+/// Returns ordinary message contents.
+pub fn plain_contents() -> Contents {
+    Contents {
+        key: Some(b"key".to_vec()),
+        payload: b"payload".to_vec(),
+        headers: [("name".to_owned(), "value".to_owned())].into(),
+    }
+}
+
 /// Returns message contents that do not survive trimming, case folding or UTF-8 conversion.
 pub fn unusual_contents() -> Contents {
     let headers = [("Trace-ID", " A "), ("trace-id", "")];

@@ -11,7 +11,7 @@ use crate::judge::scenarios::{empty_topic, fill, subscribe};
 use crate::judge::{ALICE, ALICE_IN_B, CASES, FEW_CASES, GROUP, GROUP_B, TOPIC};
 
 /// Generates a seek by Alice in one of the `partition_count` partitions of the first topic.
-fn seeking(partition_count: u8) -> impl Strategy<Value = Step> {
+fn seeking(partition_count: u32) -> impl Strategy<Value = Step> {
     let partitions = || 0..partition_count;
     prop_oneof![
         2 => (partitions(), 0..6_u8).prop_map(|(partition, back)| seek_back(ALICE, TOPIC, partition, back)),
@@ -38,12 +38,12 @@ pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Scri
 
 /// R11: a seek moves one partition of one group, and loses or repeats no other message.
 pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Script>) -> Verdict {
-    const PARTITIONS: u8 = 2;
+    const PARTITIONS: u16 = 2;
     /// Enough keys that a fair hash leaves no partition empty.
     const KEY_COUNT: u8 = 12;
 
     let mut setup = vec![
-        create(TOPIC, PARTITIONS.into()),
+        create(TOPIC, PARTITIONS),
         subscribe(ALICE, &[TOPIC]),
         subscribe(ALICE_IN_B, &[TOPIC]),
     ];
@@ -51,7 +51,7 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
 
     // No message is published after the seek, so the exact position of the seek does not matter.
     let reading = prop_oneof![1 => publishing(), 2 => polling_by(select(&[ALICE, ALICE_IN_B]))];
-    let scripts = (after(setup, reading, 6), seeking(PARTITIONS)).prop_map(|(mut script, seek)| {
+    let scripts = (after(setup, reading, 6), seeking(PARTITIONS.into())).prop_map(|(mut script, seek)| {
         script.push(seek);
         script
     });
@@ -67,7 +67,7 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
 pub fn seek_to_invalid_position_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     // Partitions 2 and 3 do not exist.
     let setup = vec![create(TOPIC, 2), subscribe(ALICE, &[TOPIC])];
-    let partitions = || 0..4_u8;
+    let partitions = || 0..4_u32;
     let steps = prop_oneof![
         2 => publishing(),
         1 => polling(),

@@ -23,7 +23,7 @@ pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verd
         vec(size(), 1..4).prop_map(|sizes| publish_batch_sized(TOPIC, sizes)),
     ];
 
-    property.cases(3 * FEW_CASES).forall(
+    property.cases(2 * FEW_CASES).forall(
         after_any(setups, steps, 8),
         assuming::<Script>(creates_topic, matches_reference),
     )

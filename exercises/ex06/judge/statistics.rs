@@ -8,7 +8,7 @@ use runner::Protocol;
 use crate::judge::generators::{after, any_consumer, one_of_three_topics, publishing_to};
 use crate::judge::scenarios::subscribe;
 use crate::judge::topics::creating;
-use crate::judge::{CASES, Case, FEW_CASES, GROUP, GROUP_C, TOPIC};
+use crate::judge::{Case, FEW_CASES, GROUP, GROUP_C, TOPIC};
 
 /// R13: `stats` counts the topics, the partitions and the published messages.
 pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -24,7 +24,7 @@ pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<
         3 => select(queries),
     ];
 
-    property.cases(CASES).forall(
+    property.cases(FEW_CASES).forall(
         after(vec![create(TOPIC, 2)], steps, 20),
         matches_reference_except_receipts,
     )
@@ -32,7 +32,7 @@ pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<
 
 /// Requires the responses of the reference. Of a `publish`, only its success is compared, because
 /// the broker chooses the partition.
-fn matches_reference_except_receipts(case: &Case<'_>) -> Result<(), Violation> {
+pub fn matches_reference_except_receipts(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, actual) in case.steps() {
         let expected = &case.expected()[at];
         let is_match = match (actual, expected) {

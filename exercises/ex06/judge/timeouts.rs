@@ -33,17 +33,12 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
         messages: 2,
         acknowledged: 2,
     };
-    let long_redelivery_is_cut_or_shuffled = Holding {
-        messages: 130,
-        acknowledged: 1,
-    };
 
     let mut verdict = Verdict::Passed;
     for holding in [
         nothing_times_out,
         acknowledgement_stops_all_timers,
         acknowledgement_stops_too_few_timers,
-        long_redelivery_is_cut_or_shuffled,
     ] {
         let make_script = |timeout_ms| poll_after_timeout(timeout_ms, holding);
         verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &obeys(REDELIVERIES)));

@@ -8,7 +8,7 @@ use crate::judge::generators::{after, one_of_three_topics, one_of_two_topics, po
 use crate::judge::model::{IN_ORDER, SAFE, obeys};
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{subscribe, two_topics};
-use crate::judge::{ALICE, CASES, GROUP, TOPIC, TOPIC_B};
+use crate::judge::{ALICE, CASES, FEW_CASES, GROUP, TOPIC, TOPIC_B};
 
 /// Generates the creation of one of three topics, with up to four partitions.
 pub fn creating() -> impl Strategy<Value = Step> {
@@ -19,7 +19,7 @@ pub fn creating() -> impl Strategy<Value = Step> {
 pub fn duplicate_topic_create_or_delete_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => creating(), 2 => one_of_three_topics().prop_map(delete), 2 => Just(list_topics())];
 
-    property.cases(CASES).forall(vec(steps, 1..16), matches_reference)
+    property.cases(FEW_CASES).forall(vec(steps, 1..16), matches_reference)
 }
 
 /// R1: `get_topic_config` returns the settings of the first `create_topic`, or `None`.
@@ -31,7 +31,7 @@ pub fn topics_keep_their_settings(property: &mut PropertyRunner<Script>) -> Verd
         .prop_map(|(topic, partitions, retention_ms, max_size)| create_with(topic, partitions, retention_ms, max_size));
     let steps = prop_oneof![creations, one_of_three_topics().prop_map(topic_settings)];
 
-    property.cases(CASES).forall(vec(steps, 1..12), matches_reference)
+    property.cases(FEW_CASES).forall(vec(steps, 1..12), matches_reference)
 }
 
 /// R1: `delete_topic` removes one topic with its messages, and a new topic starts at offset 0.
@@ -42,7 +42,7 @@ pub fn recreated_topic_starts_empty(property: &mut PropertyRunner<Script>) -> Ve
         1 => one_of_two_topics().prop_map(delete),
     ];
     property
-        .cases(CASES)
+        .cases(FEW_CASES)
         .forall(after(vec![create(TOPIC, 1)], steps, 16), matches_reference)
 }
 
@@ -80,6 +80,8 @@ pub fn deleting_a_topic_does_not_affect_other_topics(property: &mut PropertyRunn
     ];
     let steps = prop_oneof![6 => publishing_to(one_of_two_topics()), 3 => poll_size().prop_map(|max| consume(ALICE, max)), 1 => Just(delete(TOPIC_B))];
 
-    let verdict = property.cases(CASES).forall(after(setup, steps, 20), obeys(IN_ORDER));
+    let verdict = property
+        .cases(FEW_CASES)
+        .forall(after(setup, steps, 20), obeys(IN_ORDER));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

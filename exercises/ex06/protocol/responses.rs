@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use crate::{Backlog, Commit, Contents, Drained, Record, Refusal, Share, TopicSettings};
+use crate::{Backlog, Commit, Consumed, Contents, Drained, Record, Refusal, Share, TopicSettings};
 
 impl Debug for Refusal {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -12,7 +12,7 @@ impl Debug for Refusal {
             Self::GroupNotFound(name) => write!(f, "GroupNotFound({name:?})"),
             Self::ConsumerNotRegistered(name) => write!(f, "ConsumerNotRegistered({name:?})"),
             Self::PartitionNotFound(topic, partition) => write!(f, "PartitionNotFound({topic:?}, {partition})"),
-            Self::MessageTooLarge => f.write_str("MessageTooLarge { .. }"),
+            Self::MessageTooLarge { size, max } => write!(f, "MessageTooLarge {{ size: {size}, max: {max} }}"),
             Self::InvalidOffset { requested, min, max } => {
                 write!(f, "InvalidOffset {{ requested: {requested}, min: {min}, max: {max} }}")
             }
@@ -50,6 +50,15 @@ impl Debug for Contents {
             .field("payload", &self.payload)
             .field("headers", &self.headers)
             .finish_non_exhaustive()
+    }
+}
+
+impl Debug for Consumed {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match &self.refusal {
+            None => write!(f, "{:?}", self.records),
+            Some(refusal) => write!(f, "{:?}, acknowledge: Err({refusal:?})", self.records),
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Formats the parts of the calls that reports show.
 
-use crate::{Client, Slot, Step, key_bytes, offset_entries, topic_name};
+use crate::{Client, Reader, Slot, Step, key_bytes, offset_entries, topic_name};
 
 /// Formats the creation of a broker whose configuration differs from the default in `fields`.
 pub fn new_broker_text(fields: &str) -> String {
@@ -28,8 +28,13 @@ pub fn client_text(client: Client) -> String {
     format!("{:?}, {:?}", client.group_id(), client.consumer_id())
 }
 
+/// Formats the group and the consumer of `reader` as the first two arguments of a call.
+pub fn reader_text(reader: &Reader) -> String {
+    format!("{:?}, {:?}", reader.group, reader.consumer)
+}
+
 /// Formats the arguments that all seeks share.
-pub fn seek_text(client: Client, topic: Slot, partition: u8) -> String {
+pub fn seek_text(client: Client, topic: Slot, partition: u32) -> String {
     format!("{}, {}, {partition}", client_text(client), topic_text(topic))
 }
 

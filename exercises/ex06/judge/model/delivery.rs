@@ -1,6 +1,6 @@
 //! Deliveries: which messages a poll may return, and which it must return.
 
-use ex06_protocol::{Client, Drained, Place, Record, Refusal, Response, Semantics, Slot, Step};
+use ex06_protocol::{Client, Drained, Place, Record, Response, Semantics, Slot, Step};
 
 use super::group::{Group, Held};
 use super::publishing::Message;
@@ -17,11 +17,16 @@ impl Model {
     /// Applies a step that polls.
     pub(super) fn apply_delivery(&mut self, step: &Step, response: &Response) {
         match (step, response) {
-            (Step::poll { client, max }, Response::poll(result)) => self.poll(*client, *max, result),
-            (Step::consume { client, max }, Response::consume(result)) => {
-                self.poll(*client, *max, result);
+            (Step::poll { client, max }, Response::poll(Ok(records))) => self.poll(*client, *max, records),
+            (Step::consume { client, max }, Response::consume(Ok(consumed))) => {
+                self.poll(*client, *max, &consumed.records);
+                self.check_acceptance(*client, consumed.refusal.as_ref());
                 self.group(client.group)
-                    .acknowledge_all(client.consumer, result.is_ok());
+                    .acknowledge_all(client.consumer, consumed.refusal.is_none());
+            }
+            (Step::poll { client, .. }, Response::poll(Err(refusal)))
+            | (Step::consume { client, .. }, Response::consume(Err(refusal))) => {
+                self.check_acceptance(*client, Some(refusal));
             }
             (Step::drain { group }, Response::drain(drained)) => self.drain(*group, drained),
             _ => {}
@@ -29,12 +34,7 @@ impl Model {
     }
 
     /// Checks the messages that a poll has returned, and their number.
-    fn poll(&mut self, client: Client, max: usize, result: &Result<Vec<Record>, Refusal>) {
-        let records = match result {
-            Ok(records) => records,
-            Err(refusal) => return self.check_acceptance(client, Some(refusal)),
-        };
-
+    fn poll(&mut self, client: Client, max: usize, records: &[Record]) {
         let group = self.groups.entry(client.group).or_default();
         let pending = group.count_pending(client.consumer, &self.logs);
         let held_before = group.members.get(&client.consumer).map(|member| member.held.len());
@@ -111,8 +111,13 @@ impl Model {
         for record in records {
             match self.locate(client, record) {
                 Ok(index) => {
-                    self.check_safety(client.group, record, index);
-                    self.check_position(client.group, record, index);
+                    // Each of these checks scans the log.
+                    if self.report.enforces(Rule::Delivery) {
+                        self.check_safety(client.group, record, index);
+                    }
+                    if self.report.enforces(Rule::Position) {
+                        self.check_position(client.group, record, index);
+                    }
                     self.record_delivery(client, record, index);
                 }
                 Err(expected) => {
@@ -133,6 +138,14 @@ impl Model {
         }
 
         let log = log_of(&self.logs, &record.place());
+
+        // The offset is usually the index, which saves a search in a long log.
+        if let Ok(index) = usize::try_from(record.offset)
+            && log.get(index).is_some_and(|message| message.id == record.id)
+        {
+            return Ok(index);
+        }
+
         let index = log.iter().position(|message| message.id == record.id);
         index.ok_or("only messages that were published to this partition")
     }

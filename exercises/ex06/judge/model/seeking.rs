@@ -82,7 +82,7 @@ impl Model {
             } => (client, topic, partition, Target::End),
             _ => return,
         };
-        let place = (topic_name(topic), u32::from(partition));
+        let place = (topic_name(topic), partition);
 
         if let Some(expected) = self.specified_result(client, &place, target)
             && *result != expected
