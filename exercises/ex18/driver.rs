@@ -4,6 +4,7 @@ mod bursts;
 mod job;
 mod kafka;
 mod messages;
+mod names;
 mod nats;
 mod rabbit;
 mod races;
@@ -11,8 +12,8 @@ mod redis;
 mod stream_groups;
 
 use ex18_protocol::{
-    Called, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot, StreamId,
-    Waited,
+    Backlog, Called, Delivery, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, ReadAfter, Received,
+    Record, Reset, Slot, StreamId, Waited,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -35,6 +36,7 @@ pub struct Driver {
     nats: nats::Nats,
     rabbit: rabbit::Rabbit,
     redis: redis::Redis,
+    named: names::Named,
     /// The number of messages so far, in all systems together.
     messages: u32,
     repeats_payloads: bool,
@@ -51,6 +53,7 @@ impl Default for Driver {
             nats: nats::Nats::default(),
             rabbit: rabbit::Rabbit::default(),
             redis: redis::Redis::default(),
+            named: names::Named::default(),
             messages: 0,
             repeats_payloads: false,
         }
@@ -64,7 +67,9 @@ impl Drop for Driver {
         let nats = mem::take(&mut self.nats);
         let rabbit = mem::take(&mut self.rabbit);
         let redis = mem::take(&mut self.redis);
-        self.runtime.block_on(async { drop((kafka, nats, rabbit, redis)) });
+        let named = mem::take(&mut self.named);
+        self.runtime
+            .block_on(async { drop((named, kafka, nats, rabbit, redis)) });
     }
 }
 
@@ -85,12 +90,20 @@ fn text(payload: &[u8]) -> String {
 }
 
 impl Queues for Driver {
-    fn message_ids(&mut self, messages: u16) -> bool {
+    fn message_ids(&mut self, messages: u32) -> bool {
         messages::have_distinct_ids(messages)
     }
 
     fn message_is_dated(&mut self) -> bool {
         messages::is_dated()
+    }
+
+    fn message_parts(&mut self, topic: String, key: String, payload: Vec<u8>) -> (String, Option<String>, Vec<u8>) {
+        messages::parts(&topic, &key, payload)
+    }
+
+    fn config_parts(&mut self, servers: String, group: String) -> (String, Option<String>) {
+        kafka::config_parts(&servers, &group)
     }
 
     fn create(&mut self, topic: Slot, partitions: u16) -> bool {
@@ -123,6 +136,14 @@ impl Queues for Driver {
 
     fn poll(&mut self, consumer: Slot) -> Option<Record> {
         kafka::poll(self, consumer)
+    }
+
+    fn poll_for(&mut self, consumer: Slot, timeout: Duration) -> Option<Record> {
+        kafka::poll_for(self, consumer, timeout)
+    }
+
+    fn polled_ids(&mut self) -> bool {
+        kafka::polled_ids_differ(self)
     }
 
     fn poll_all(&mut self, consumer: Slot, limit: u16) -> Vec<Record> {
@@ -241,6 +262,14 @@ impl Queues for Driver {
         redis::read_several(self, streams, count)
     }
 
+    fn read_near(&mut self, entry: u16, sequence: Option<u64>) -> Called<ReadAfter> {
+        Called(redis::read_near(self, entry, sequence))
+    }
+
+    fn group_read_near(&mut self, group: Slot, entry: u16, sequence: Option<u64>) -> Called<ReadAfter> {
+        Called(stream_groups::read_near(self, group, entry, sequence))
+    }
+
     fn group(&mut self, stream: Slot, group: Slot, start: StreamId) -> Called<bool> {
         Called(stream_groups::group(self, stream, group, start))
     }
@@ -257,11 +286,11 @@ impl Queues for Driver {
         stream_groups::group_read_all(self, stream, group)
     }
 
-    fn group_ack(&mut self, stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> {
+    fn group_ack(&mut self, stream: Slot, group: Slot, entries: Vec<u16>) -> Option<usize> {
         stream_groups::group_ack(self, stream, group, entries)
     }
 
-    fn group_claim(&mut self, stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> {
+    fn group_claim(&mut self, stream: Slot, group: Slot, consumer: Slot, entries: Vec<u16>) -> Option<Vec<u32>> {
         stream_groups::group_claim(self, stream, group, consumer, entries)
     }
 
@@ -295,15 +324,55 @@ impl Queues for Driver {
         self.runtime.advance(MILLISECOND);
     }
 
-    fn send_burst(&mut self, messages: u32) -> Option<u32> {
+    fn send_named(&mut self, topic: String) -> bool {
+        names::send(self, &topic)
+    }
+
+    fn poll_named(&mut self, topic: String, group: String) -> Option<Vec<Delivery>> {
+        names::poll(self, &topic, &group)
+    }
+
+    fn listen_named(&mut self, subject: String) -> bool {
+        names::listen(self, &subject)
+    }
+
+    fn publish_named(&mut self, subject: String) -> bool {
+        names::publish(self, &subject)
+    }
+
+    fn receive_named(&mut self, subject: String) -> Option<Vec<Delivery>> {
+        names::receive(self, &subject)
+    }
+
+    fn put_named(&mut self, queue: String) -> bool {
+        names::put(self, &queue)
+    }
+
+    fn take_named(&mut self, queue: String) -> Option<Vec<Delivery>> {
+        names::take(self, &queue)
+    }
+
+    fn add_named(&mut self, stream: String) -> bool {
+        names::add(self, &stream)
+    }
+
+    fn read_named(&mut self, stream: String) -> Option<Vec<Delivery>> {
+        names::read(self, &stream)
+    }
+
+    fn group_read_named(&mut self, stream: String, group: String) -> Option<Vec<Delivery>> {
+        names::group_read(self, &stream, &group)
+    }
+
+    fn send_burst(&mut self, messages: u32) -> Backlog {
         bursts::send(self, messages)
     }
 
-    fn put_burst(&mut self, messages: u32) -> Option<u32> {
+    fn put_burst(&mut self, messages: u32) -> Backlog {
         bursts::put(self, messages)
     }
 
-    fn add_burst(&mut self, entries: u32) -> Option<u32> {
+    fn add_burst(&mut self, entries: u32) -> Backlog {
         bursts::add(self, entries)
     }
 

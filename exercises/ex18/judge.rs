@@ -8,12 +8,14 @@
 //! Time is virtual. `notes.md` lists the designs that must pass.
 
 mod bursts;
+mod corners;
 mod kafka_consumers;
 mod kafka_groups;
 mod kafka_producer;
 mod kafka_timing;
 mod messages;
 mod model;
+mod names;
 mod nats;
 mod pending_entries;
 mod progress;
@@ -23,6 +25,7 @@ mod races;
 mod redis;
 mod safety;
 mod scripts;
+mod stream_corners;
 mod stream_delivery;
 mod stream_groups;
 mod waiters;

@@ -8,6 +8,7 @@
 //! is `w0`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
@@ -20,7 +21,7 @@ mod protocol {
 pub use protocol::ops::{Op, Outcome, RACE_TIMEOUT_MS};
 
 /// The number of a topic, a consumer, a subject, a queue, a stream or a group.
-pub type Slot = u8;
+pub type Slot = u16;
 
 /// The value of `auto_offset_reset`: the start of a group that has no position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,13 +83,40 @@ pub struct Drained {
     pub last: Received,
 }
 
+/// The result of writing many messages before any is read.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Backlog {
+    /// The number of messages before the first refusal.
+    pub accepted: u32,
+    /// The number of messages that each reader received before the first gap.
+    pub delivered_in_order: u32,
+}
+
+/// A message or an entry, and where it says that it comes from.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Delivery {
+    /// The topic, subject or stream, if the statement fixes this field.
+    pub source: Option<String>,
+    /// The payload as text, or the value of the entry's field.
+    pub payload: String,
+}
+
+/// The result of reading after an ID that need not be that of an entry.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadAfter {
+    /// The numbers of the entries to which `xadd` gave a greater ID.
+    pub later: Vec<u32>,
+    /// The numbers of the returned entries, or `None` on error.
+    pub returned: Option<Vec<u32>>,
+}
+
 /// A stream ID given to a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StreamId {
     /// An ID that is this number alone.
     Number(u64),
     /// The ID of the entry with this number, or of the last entry if the stream is shorter.
-    Entry(u8),
+    Entry(u16),
     /// `$`.
     Last,
 }
@@ -154,23 +182,10 @@ fn setup_lines(script: &[Step]) -> Vec<String> {
 /// The numbers of each consumer's pending entries.
 pub type Pending = BTreeMap<String, Vec<u32>>;
 
-/// Returns a name such as `t1`. The numbers 200 to 205 give names that resemble name 1, and 206 and
-/// 207 give two long names that differ only in their last character.
+/// Returns a name such as `t1`.
 #[must_use]
 pub fn name(letter: char, number: Slot) -> String {
-    match number {
-        // Kafka allows only `[A-Za-z0-9._-]` in a topic's name, and refuses `t1_a` beside `t1.a`.
-        202 if letter == 't' => "t1_b".to_owned(),
-        205 if letter == 't' => "t1-a".to_owned(),
-        200 => format!("{}1", letter.to_ascii_uppercase()),
-        201 => format!("{letter}1.a"),
-        202 => format!("{letter}1_a"),
-        203 => format!("{letter}1-0"),
-        204 => format!("a.{letter}1"),
-        205 => format!("{letter}1:é"),
-        206 | 207 => format!("{letter}{number:070}"),
-        _ => format!("{letter}{number}"),
-    }
+    format!("{letter}{number}")
 }
 
 /// Returns a message key. Key 0 is the empty string, which is still a key.
@@ -184,11 +199,10 @@ fn quoted(letter: char, number: &Slot) -> String {
     format!("{:?}", name(letter, *number))
 }
 
-/// Returns names as string literals, separated by commas. As in the driver, the names are sorted,
-/// and a repeated name is passed once.
+/// Returns names as string literals, separated by commas.
 fn quoted_list(letter: char, numbers: &[Slot]) -> String {
-    let names: BTreeSet<String> = numbers.iter().map(|number| quoted(letter, number)).collect();
-    Vec::from_iter(names).join(", ")
+    let names: Vec<String> = numbers.iter().map(|number| quoted(letter, number)).collect();
+    names.join(", ")
 }
 
 /// Returns the arguments that name a group of a stream, such as `"x0", "g1"`.
@@ -206,8 +220,16 @@ fn id_code(id: &StreamId) -> String {
     }
 }
 
+/// Returns the code of the ID that has the milliseconds of an entry, and this sequence number.
+fn near_id_code(entry: u16, sequence: Option<u64>) -> String {
+    match sequence {
+        Some(sequence) => format!("format!(\"{{}}-{sequence}\", ms(ids[{entry}]))"),
+        None => format!("ms(ids[{entry}])"),
+    }
+}
+
 /// Returns the code of a slice with the IDs of these entries.
-fn ids_code(entries: &[u8]) -> String {
+fn ids_code(entries: &[u16]) -> String {
     let ids: Vec<String> = entries.iter().map(|number| format!("ids[{number}]")).collect();
     format!("&[{}]", ids.join(", "))
 }
@@ -285,11 +307,17 @@ runner::protocol! {
     /// stated otherwise.
     pub trait Queues {
         /// Creates messages on several threads and returns whether their IDs are distinct.
-        fn message_ids(messages: u16) -> bool =>
+        fn message_ids(messages: u32) -> bool =>
             "Message::new(..).id // {messages} times, then on other threads: do all IDs differ?";
         /// Returns whether new messages carry the current time.
         fn message_is_dated() -> bool =>
             "Message::new(..).timestamp // twice: is this the current time in milliseconds?";
+        /// Creates a message and gives it a key. Returns its topic, key and payload.
+        fn message_parts(topic: String, key: String, payload: Vec<u8>) -> (String, Option<String>, Vec<u8>) =>
+            "let m = Message::new({topic:?}, vec!{payload:?}).with_key({key:?}); (m.topic, m.key, m.payload)";
+        /// Creates a configuration with a group. Returns its address and its group.
+        fn config_parts(servers: String, group: String) -> (String, Option<String>) =>
+            "let c = KafkaConfig::new({servers:?}).group_id({group:?}); (c.bootstrap_servers, c.group_id)";
         /// Gives all later messages the same payload.
         fn repeat_payloads() => "// From here on, every payload is \"same\".";
         /// Moves tokio's clock forward by [`IDLE_SECONDS`].
@@ -329,6 +357,10 @@ runner::protocol! {
         };
         /// Returns the next message of a consumer.
         fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(..).await";
+        /// Like `poll`, with this timeout.
+        fn poll_for(consumer: Slot, timeout: Duration) -> Option<Record> => "c{consumer}.poll({timeout:?}).await";
+        /// Sends equal messages to two topics, and polls them. Returns whether their IDs differ.
+        fn polled_ids() -> bool => "consumer.poll(..).await?.id // equal messages of two topics: do all IDs differ?";
         /// Polls until the consumer gets `None` or has received `limit` messages.
         fn poll_all(consumer: Slot, limit: u16) -> Vec<Record> => "c{consumer}.poll(..).await // until None";
         /// Drops a consumer.
@@ -428,6 +460,18 @@ runner::protocol! {
         fn read_several(streams: Vec<(Slot, StreamId)>, count: Option<usize>) -> Option<Vec<(String, Vec<u32>)>> => {
             read_code(streams, *count)
         };
+        /// Reads stream 0 after the ID with the milliseconds of `entry` and this `sequence`
+        /// number, if any. Skipped without such an entry.
+        fn read_near(entry: u16, sequence: Option<u64>) -> Called<ReadAfter> => {
+            let id = near_id_code(*entry, *sequence);
+            format!("redis.xread(&[\"x0\"], &[{id}], None).await.ok() // indices in `ids`")
+        };
+        /// Like `read_near`, through a new group that starts at this ID.
+        fn group_read_near(group: Slot, entry: u16, sequence: Option<u64>) -> Called<ReadAfter> => {
+            let name = quoted('g', group);
+            let creation = format!("redis.xgroup_create(\"x0\", {name}, {}).await?;", near_id_code(*entry, *sequence));
+            format!("{creation} redis.xreadgroup({name}, \"c0\", \"x0\", None).await.ok() // indices in `ids`")
+        };
         /// Creates a group. The step is skipped if the stream has no entries.
         fn group(stream: Slot, group: Slot, start: StreamId) -> Called<bool> => {
             format!("redis.xgroup_create({}, {}).await.is_ok()", group_code(stream, group), id_code(start))
@@ -447,13 +491,13 @@ runner::protocol! {
             format!("{read} // until nothing comes; indices in `ids`")
         };
         /// Acknowledges entries by number. A number past the end stands for an unknown ID.
-        fn group_ack(stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> => {
+        fn group_ack(stream: Slot, group: Slot, entries: Vec<u16>) -> Option<usize> => {
             format!("redis.xack({}, {}).await.ok()", group_code(stream, group), ids_code(entries))
         };
         /// Claims entries by number for a consumer, and returns the sorted numbers of the result.
-        fn group_claim(stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> => {
+        fn group_claim(stream: Slot, group: Slot, consumer: Slot, entries: Vec<u16>) -> Option<Vec<u32>> => {
             let mut seen = BTreeSet::new();
-            let distinct: Vec<u8> = entries.iter().copied().filter(|entry| seen.insert(*entry)).collect();
+            let distinct: Vec<u16> = entries.iter().copied().filter(|entry| seen.insert(*entry)).collect();
             let arguments = [group_code(stream, group), quoted('c', consumer), ids_code(&distinct)];
             format!("redis.xclaim({}).await.ok() // indices in `ids`", arguments.join(", "))
         };
@@ -472,21 +516,55 @@ runner::protocol! {
             format!("redis.xinfo_group({}).await.ok() // stream and name", group_code(stream, group))
         };
 
-        /// Sends many messages before a consumer reads any. Returns the number of the first
-        /// accepted message that does not arrive in its turn.
-        fn send_burst(messages: u32) -> Option<u32> => {
+        /// Sends a message whose payload is the name of its topic.
+        fn send_named(topic: String) -> bool => "producer.send({topic:?}, None, {topic:?}).await.is_ok()";
+        /// Reads a topic to its end, as a new member of a group.
+        fn poll_named(topic: String, group: String) -> Option<Vec<Delivery>> => {
+            let creation = format!("let mut c = StreamConsumer::new(config.group_id({group:?}), ..);");
+            format!("{creation} c.subscribe(&[{topic:?}]); c.poll(..).await // until None")
+        };
+        /// Subscribes to a subject.
+        fn listen_named(subject: String) -> bool =>
+            "l[{subject:?}] = client.subscribe({subject:?}).await?; // succeeds?";
+        /// Publishes a message whose payload is the name of its subject.
+        fn publish_named(subject: String) -> bool => "client.publish({subject:?}, {subject:?}).await.is_ok()";
+        /// Receives the waiting messages of a subject. Returns `None` without a subscription.
+        fn receive_named(subject: String) -> Option<Vec<Delivery>> =>
+            "timeout(.., l[{subject:?}].next()).await // until nothing comes";
+        /// Declares a queue, and publishes a message whose payload is its name.
+        fn put_named(queue: String) -> bool =>
+            "channel.queue_declare({queue:?}).await?; channel.basic_publish(\"\", {queue:?}, {queue:?}).await.is_ok()";
+        /// Declares a queue on a new channel, and receives its messages. Returns `None` on error.
+        fn take_named(queue: String) -> Option<Vec<Delivery>> => {
+            let opening = format!("channel = connection.create_channel(); channel.queue_declare({queue:?}).await?;");
+            format!("{opening} channel.basic_consume({queue:?}, \"w0\").await?.next().await // until nothing comes")
+        };
+        /// Adds an entry with one field, whose name and value are the name of its stream.
+        fn add_named(stream: String) -> bool => "redis.xadd({stream:?}, {{{stream:?}: {stream:?}}}).await.is_ok()";
+        /// Reads a stream from its beginning. Returns `None` on error.
+        fn read_named(stream: String) -> Option<Vec<Delivery>> =>
+            "redis.xread(&[{stream:?}], &[\"0\"], None).await.ok()";
+        /// Creates a group, and reads as a consumer with the group's name. Returns `None` on error,
+        /// and if the stream has no entries.
+        fn group_read_named(stream: String, group: String) -> Option<Vec<Delivery>> => {
+            let creation = format!("redis.xgroup_create({stream:?}, {group:?}, \"0\").await?;");
+            format!("{creation} redis.xreadgroup({group:?}, {group:?}, {stream:?}, None).await.ok()")
+        };
+
+        /// Sends many messages before two groups read them.
+        fn send_burst(messages: u32) -> Backlog => {
             let writing = repeated_code(*messages, r#"producer.send("t0", None, ..).await?;"#.to_owned());
-            format!("{writing}; consumer.poll(..).await // in two groups, to the end: the first message missed")
+            format!("{writing}; consumer.poll(..).await // in two groups, to the end")
         };
         /// Like `send_burst`, for a queue.
-        fn put_burst(messages: u32) -> Option<u32> => {
+        fn put_burst(messages: u32) -> Backlog => {
             let writing = repeated_code(*messages, r#"channel.basic_publish("", "q0", ..).await?;"#.to_owned());
-            format!("{writing}; w0.next().await // to the end: the first message missed")
+            format!("{writing}; w0.next().await // until nothing comes")
         };
         /// Like `send_burst`, for a group of a stream.
-        fn add_burst(entries: u32) -> Option<u32> => {
+        fn add_burst(entries: u32) -> Backlog => {
             let writing = repeated_code(*entries, r#"redis.xadd("x0", ..).await?;"#.to_owned());
-            format!("{writing}; redis.xreadgroup(..).await // to the end: the first message missed")
+            format!("{writing}; redis.xreadgroup(..).await // until nothing comes")
         };
 
         /// Starts each of `waiters` in a task of its own, and then runs `events` in order. Returns
@@ -503,9 +581,9 @@ runner::protocol! {
         };
     }
     setup = setup_lines;
-    // These steps return `None` when they succeed.
+    // This step returns `None` when it succeeds.
     refusal = |script, _| match script.last()? {
-        Step::join { .. } | Step::send_burst { .. } | Step::put_burst { .. } => Some(false),
+        Step::join { .. } => Some(false),
         _ => None,
     };
 }

@@ -4,8 +4,14 @@
 
 use super::{Driver, TIMEOUT, kafka, rabbit, redis};
 use ex18::{Message, RabbitChannel, StreamConsumer, StreamEntry};
-use ex18_protocol::Reset;
+use ex18_protocol::{Backlog, Reset};
 use tokio::time::timeout;
+
+/// The result of a burst that could not begin.
+const NOTHING_ACCEPTED: Backlog = Backlog {
+    accepted: 0,
+    delivered_in_order: 0,
+};
 
 /// Returns whether a message has arrived, and has `number` as its payload.
 fn has_number(message: &Option<Message>, number: u32) -> bool {
@@ -15,30 +21,34 @@ fn has_number(message: &Option<Message>, number: u32) -> bool {
         .is_some_and(|message| message.payload == expected.as_bytes())
 }
 
-/// Sends `count` messages to a topic. Returns the first number that a group does not receive in
-/// its turn.
-pub(super) fn send(driver: &mut Driver, count: u32) -> Option<u32> {
-    let producer = kafka::producer(driver)?;
+/// Sends `count` messages to a topic, and lets two groups read them.
+pub(super) fn send(driver: &mut Driver, count: u32) -> Backlog {
+    let Some(producer) = kafka::producer(driver) else {
+        return NOTHING_ACCEPTED;
+    };
     driver.runtime.block_on(async {
-        let mut sent = 0;
-        while sent < count && producer.send("t0", None, sent.to_string().as_bytes()).await.is_ok() {
-            sent += 1;
+        let mut accepted = 0;
+        while accepted < count && producer.send("t0", None, accepted.to_string().as_bytes()).await.is_ok() {
+            accepted += 1;
         }
 
         // The second group shows whether reading has trimmed the log.
+        let mut delivered_in_order = accepted;
         for group in [0, 1] {
             let config = kafka::config(&driver.host, Some(group), Reset::Earliest);
             let mut consumer = StreamConsumer::new(config, producer.topics.clone());
             consumer.subscribe(&["t0"]);
 
-            for number in 0..sent {
-                let message = consumer.poll(TIMEOUT).await;
-                if !has_number(&message, number) {
-                    return Some(number);
-                }
+            let mut received = 0;
+            while received < accepted && has_number(&consumer.poll(TIMEOUT).await, received) {
+                received += 1;
             }
+            delivered_in_order = delivered_in_order.min(received);
         }
-        None
+        Backlog {
+            accepted,
+            delivered_in_order,
+        }
     })
 }
 
@@ -54,28 +64,37 @@ async fn fill_queue(channel: &RabbitChannel, count: u32) -> u32 {
     count
 }
 
-/// Publishes `count` messages to the declared queue `q0`. Returns the first number that the consumer
-/// does not receive in its turn.
-pub(super) fn put(driver: &mut Driver, count: u32) -> Option<u32> {
-    let channel = rabbit::channel(driver)?;
+/// Publishes `count` messages to the declared queue `q0`, and lets a consumer read them.
+pub(super) fn put(driver: &mut Driver, count: u32) -> Backlog {
+    let Some(channel) = rabbit::channel(driver) else {
+        return NOTHING_ACCEPTED;
+    };
     driver.runtime.block_on(async {
-        let consumer = channel.basic_consume("q0", "w0").await.ok()?;
-        let sent = fill_queue(&channel, count).await;
+        let Ok(consumer) = channel.basic_consume("q0", "w0").await else {
+            return NOTHING_ACCEPTED;
+        };
+        let accepted = fill_queue(&channel, count).await;
 
-        for number in 0..sent {
+        let mut delivered_in_order = 0;
+        while delivered_in_order < accepted {
             let message = timeout(TIMEOUT, consumer.next()).await.unwrap_or(None);
-            if !has_number(&message, number) {
-                return Some(number);
+            if !has_number(&message, delivered_in_order) {
+                break;
             }
+            delivered_in_order += 1;
         }
-        None
+        Backlog {
+            accepted,
+            delivered_in_order,
+        }
     })
 }
 
-/// Adds `count` entries to a stream. Returns the number of the first entry that a group does not
-/// receive in its turn.
-pub(super) fn add(driver: &mut Driver, count: u32) -> Option<u32> {
-    let server = redis::server(driver)?;
+/// Adds `count` entries to a stream, and lets a group read them.
+pub(super) fn add(driver: &mut Driver, count: u32) -> Backlog {
+    let Some(server) = redis::server(driver) else {
+        return NOTHING_ACCEPTED;
+    };
     driver.runtime.block_on(async {
         let mut ids: Vec<String> = Vec::new();
         for number in 0..count as usize {
@@ -84,22 +103,26 @@ pub(super) fn add(driver: &mut Driver, count: u32) -> Option<u32> {
             };
             ids.push(id);
         }
-        server.xgroup_create("x0", "g0", "0").await.ok()?;
 
-        let mut received = 0;
-        while received < ids.len() {
-            let batch: Vec<StreamEntry> = server.xreadgroup("g0", "c0", "x0", None).await.ok()?;
+        // A refused creation shows as an error of the first read.
+        let _ = server.xgroup_create("x0", "g0", "0").await;
+
+        let mut received: Vec<String> = Vec::new();
+        while received.len() < ids.len() {
+            let batch: Vec<StreamEntry> = server.xreadgroup("g0", "c0", "x0", None).await.unwrap_or_default();
             if batch.is_empty() {
-                return Some(received as u32);
+                break;
             }
-
-            for (entry, expected_id) in batch.iter().zip(&ids[received..]) {
-                if entry.id != *expected_id {
-                    return Some(received as u32);
-                }
-                received += 1;
-            }
+            received.extend(batch.into_iter().map(|entry| entry.id));
         }
-        None
+
+        let in_order = received
+            .iter()
+            .zip(&ids)
+            .take_while(|(received, added)| received == added);
+        Backlog {
+            accepted: ids.len() as u32,
+            delivered_in_order: in_order.count() as u32,
+        }
     })
 }

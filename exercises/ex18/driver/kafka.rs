@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 /// This timeout is short, because a submission may measure it on the real clock.
-const POLL_TIMEOUT: Duration = Duration::from_millis(2);
+pub(super) const POLL_TIMEOUT: Duration = Duration::from_millis(2);
 
 /// A producer and its consumers.
 #[derive(Default)]
@@ -120,10 +120,10 @@ fn to_record(message: Message) -> Record {
     }
 }
 
-/// Polls the consumer in `slot` with a short timeout, and records the result for diagrams.
-fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
+/// Polls the consumer in `slot` with this `timeout`, and records the result for diagrams.
+fn poll_message(driver: &mut Driver, slot: Slot, timeout: Duration) -> Option<Message> {
     let consumer = driver.kafka.consumers.get_mut(&slot)?;
-    let Some(message) = driver.runtime.block_on(consumer.poll(POLL_TIMEOUT)) else {
+    let Some(message) = driver.runtime.block_on(consumer.poll(timeout)) else {
         trace::local(format_args!("c{slot}"), "poll: None");
         return None;
     };
@@ -134,7 +134,7 @@ fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
 }
 
 pub(super) fn poll_payload(driver: &mut Driver, slot: Slot) -> Option<Envelope> {
-    let message = poll_message(driver, slot)?;
+    let message = poll_message(driver, slot, POLL_TIMEOUT)?;
     Some(Envelope {
         key: message.key,
         payload: message.payload,
@@ -151,6 +151,12 @@ pub(super) fn config(host: &str, group: Option<Slot>, reset: Reset) -> KafkaConf
         config = with_group(config, group);
     }
     config
+}
+
+/// Returns the address and the group of a new configuration.
+pub(super) fn config_parts(servers: &str, group: &str) -> (String, Option<String>) {
+    let config = KafkaConfig::new(servers).group_id(group);
+    (config.bootstrap_servers, config.group_id)
 }
 
 /// Names the group. Clients without a group still work if the submission lacks `group_id`.
@@ -184,20 +190,43 @@ pub(super) fn join(
     poll(driver, slot)
 }
 
-/// Replaces the topics of the consumer in `slot`. A repeated topic is passed once.
+/// Replaces the topics of the consumer in `slot`.
 pub(super) fn subscribe(driver: &mut Driver, slot: Slot, topics: Vec<Slot>) {
     let Some(consumer) = driver.kafka.consumers.get_mut(&slot) else {
         return;
     };
-    let distinct_names: VecSet<String> = topics.into_iter().map(|topic| name('t', topic)).collect();
-    let names: Vec<&str> = distinct_names.iter().map(String::as_str).collect();
+    let owned_names: Vec<String> = topics.into_iter().map(|topic| name('t', topic)).collect();
+    let names: Vec<&str> = owned_names.iter().map(String::as_str).collect();
 
     trace::local(format_args!("c{slot}"), format_args!("subscribe {}", names.join(" ")));
     driver.runtime.block_on(async { consumer.subscribe(&names) });
 }
 
 pub(super) fn poll(driver: &mut Driver, slot: Slot) -> Option<Record> {
-    poll_message(driver, slot).map(to_record)
+    poll_for(driver, slot, POLL_TIMEOUT)
+}
+
+pub(super) fn poll_for(driver: &mut Driver, slot: Slot, timeout: Duration) -> Option<Record> {
+    poll_message(driver, slot, timeout).map(to_record)
+}
+
+/// Sends two equal messages to each of two topics. Returns whether a consumer receives four IDs.
+pub(super) fn polled_ids_differ(driver: &mut Driver) -> bool {
+    const CONSUMER: Slot = 0;
+    const DESTINATIONS: [Slot; 4] = [0, 0, 1, 1];
+
+    for topic in DESTINATIONS {
+        send_bytes(driver, topic, Some("key"), b"same");
+    }
+    join(driver, CONSUMER, None, Reset::Earliest, vec![0, 1]);
+
+    let mut ids = VecSet::new();
+    for _ in DESTINATIONS {
+        if let Some(message) = poll_message(driver, CONSUMER, POLL_TIMEOUT) {
+            ids.insert(message.id);
+        }
+    }
+    ids.len() == DESTINATIONS.len()
 }
 
 /// Polls until the consumer gets `None` or has received `limit` messages.

@@ -1,7 +1,7 @@
 //! Calls to `Message`, and comparisons with the system clock.
 
 use ex18::Message;
-use runner::collections::VecSet;
+use std::collections::HashSet;
 use std::thread;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -41,25 +41,31 @@ pub(super) fn follows_clock(timestamp: &mut dyn FnMut() -> u64) -> bool {
 }
 
 /// Returns the IDs of `count` new messages.
-fn new_ids(count: u16) -> Vec<String> {
+fn new_ids(count: u32) -> Vec<String> {
     (0..count).map(|_| Message::new("t0", Vec::new()).id).collect()
 }
 
 /// Creates `count` messages on this thread and a few on other threads, and returns whether all
 /// their IDs differ.
-pub(super) fn have_distinct_ids(count: u16) -> bool {
+pub(super) fn have_distinct_ids(count: u32) -> bool {
     const OTHER_THREADS: usize = 4;
-    const MESSAGES_PER_THREAD: u16 = 2;
+    const MESSAGES_PER_THREAD: u32 = 2;
 
     let mut ids = new_ids(count);
     for _ in 0..OTHER_THREADS {
         let other_thread = thread::spawn(|| new_ids(MESSAGES_PER_THREAD));
         ids.extend(other_thread.join().expect("`Message::new` panics"));
     }
-    VecSet::from_iter(&ids).len() == ids.len()
+    ids.iter().collect::<HashSet<_>>().len() == ids.len()
 }
 
 /// Returns whether new messages carry the current time.
 pub(super) fn is_dated() -> bool {
     follows_clock(&mut || Message::new("t0", Vec::new()).timestamp)
+}
+
+/// Returns the topic, the key and the payload of a new message with a key.
+pub(super) fn parts(topic: &str, key: &str, payload: Vec<u8>) -> (String, Option<String>, Vec<u8>) {
+    let message = Message::new(topic, payload).with_key(key);
+    (message.topic, message.key, message.payload)
 }

@@ -3,7 +3,7 @@
 use super::job::Job;
 use super::{Driver, messages};
 use ex18::{RedisStreams, StreamEntry};
-use ex18_protocol::{Outcome, Slot, StreamId, name};
+use ex18_protocol::{Outcome, ReadAfter, Slot, StreamId, name};
 use runner::collections::{VecMap, VecSet, to_btree_map};
 use runner::sorting::sort;
 use std::collections::{BTreeMap, HashMap};
@@ -106,7 +106,7 @@ pub(super) fn add_fields(driver: &mut Driver, stream: Slot, fields: BTreeMap<Str
 
 /// Calls `xread`, which returns the entries under the name of their stream. Returns `None` on
 /// error.
-fn xread(
+pub(super) fn xread(
     driver: &mut Driver,
     names: &[String],
     ids: &[String],
@@ -135,7 +135,7 @@ pub(super) fn read_fields(driver: &mut Driver, stream: Slot) -> Vec<BTreeMap<Str
 pub(super) fn id_text(driver: &Driver, stream: Slot, id: StreamId) -> String {
     let ids = added_ids(driver, stream);
     let last_id = ids.last().map_or("0", String::as_str);
-    let id_of_entry = |number: u8| ids.get(usize::from(number)).map_or(last_id, String::as_str);
+    let id_of_entry = |number: u16| ids.get(usize::from(number)).map_or(last_id, String::as_str);
 
     match id {
         StreamId::Number(number) => number.to_string(),
@@ -167,12 +167,44 @@ pub(super) fn entry_numbers(driver: &Driver, entries: Vec<StreamEntry>) -> Vec<u
 /// Returns the numbers of the entries that `xread` gives for one stream, or `None` on error.
 pub(super) fn read(driver: &mut Driver, stream: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> {
     let id = id_text(driver, stream, after);
+    read_after_text(driver, stream, id, count)
+}
 
+/// Like [`read`], given the text of the ID.
+fn read_after_text(driver: &mut Driver, stream: Slot, id: String, count: Option<usize>) -> Option<Vec<u32>> {
     let mut numbers = Vec::new();
     for (_name, entries) in xread(driver, &[name('x', stream)], &[id], count)? {
         numbers.extend(entry_numbers(driver, entries));
     }
     Some(numbers)
+}
+
+/// Returns the ID that has the milliseconds of `entry` in stream 0 and this `sequence` number, and
+/// the numbers of the entries with greater IDs. Returns `None` if the stream has no such entry.
+pub(super) fn near_id(driver: &Driver, entry: u16, sequence: Option<u64>) -> Option<(String, Vec<u32>)> {
+    let ids = added_ids(driver, 0);
+    let (ms, _) = parse_id(ids.get(usize::from(entry))?)?;
+
+    let mut later = Vec::new();
+    for (number, id) in (0..).zip(ids) {
+        if parse_id(id) > Some((ms, sequence.unwrap_or(0))) {
+            later.push(number);
+        }
+    }
+
+    match sequence {
+        Some(sequence) => Some((format!("{ms}-{sequence}"), later)),
+        None => Some((ms.to_string(), later)),
+    }
+}
+
+/// Reads stream 0 after the [`near_id`], if there is one.
+pub(super) fn read_near(driver: &mut Driver, entry: u16, sequence: Option<u64>) -> Option<ReadAfter> {
+    let (id, later) = near_id(driver, entry, sequence)?;
+    Some(ReadAfter {
+        later,
+        returned: read_after_text(driver, 0, id, None),
+    })
 }
 
 /// Reads each of `streams` after its ID, in one call. A repeated stream is passed once. Returns

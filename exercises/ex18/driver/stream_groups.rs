@@ -2,9 +2,9 @@
 
 use super::Driver;
 use super::job::Job;
-use super::redis::{UNKNOWN_ENTRY, added_ids, as_strs, entry_numbers, id_text, parse_id, server};
+use super::redis::{UNKNOWN_ENTRY, added_ids, as_strs, entry_numbers, id_text, near_id, parse_id, server};
 use ex18::{ConsumerGroup, StreamEntry};
-use ex18_protocol::{Outcome, Pending, Slot, StreamId, name};
+use ex18_protocol::{Outcome, Pending, ReadAfter, Slot, StreamId, name};
 use runner::collections::{VecSet, to_btree_map};
 use runner::sorting::sort;
 use runner::trace;
@@ -57,6 +57,18 @@ pub(super) fn group_read(
     Some(numbers)
 }
 
+/// Creates a group of stream 0 at the [`near_id`], if there is one, and reads in that group.
+pub(super) fn read_near(driver: &mut Driver, group: Slot, entry: u16, sequence: Option<u64>) -> Option<ReadAfter> {
+    let (id, later) = near_id(driver, entry, sequence)?;
+
+    // A refused creation shows as an error of the read.
+    create_group(driver, 0, &name('g', group), &id)?;
+    Some(ReadAfter {
+        later,
+        returned: group_read(driver, 0, group, 0, None),
+    })
+}
+
 /// Returns the fields of the entries that `xreadgroup` delivers to consumer 0, or `None` on error.
 pub(super) fn group_read_fields(
     driver: &mut Driver,
@@ -91,7 +103,7 @@ pub(super) fn group_read_all(driver: &mut Driver, stream: Slot, group: Slot) -> 
 }
 
 /// Returns the ID of an entry, or [`UNUSED_ID`] if the stream has no entry with this `number`.
-fn entry_id(driver: &Driver, stream: Slot, number: u8) -> String {
+fn entry_id(driver: &Driver, stream: Slot, number: u16) -> String {
     match added_ids(driver, stream).get(usize::from(number)) {
         Some(id) => id.clone(),
         None => UNUSED_ID.to_owned(),
@@ -121,7 +133,7 @@ fn xclaim(driver: &mut Driver, stream: Slot, group: Slot, consumer: &str, ids: &
 }
 
 /// Acknowledges the entries with these `numbers`, and returns the count of `xack`.
-pub(super) fn group_ack(driver: &mut Driver, stream: Slot, group: Slot, numbers: Vec<u8>) -> Option<usize> {
+pub(super) fn group_ack(driver: &mut Driver, stream: Slot, group: Slot, numbers: Vec<u16>) -> Option<usize> {
     let ids: Vec<String> = numbers.iter().map(|number| entry_id(driver, stream, *number)).collect();
     trace::local(group_label(stream, group), format_args!("xack {numbers:?}"));
     xack(driver, stream, group, &ids)
@@ -134,7 +146,7 @@ pub(super) fn group_claim(
     stream: Slot,
     group: Slot,
     consumer: Slot,
-    mut numbers: Vec<u8>,
+    mut numbers: Vec<u16>,
 ) -> Option<Vec<u32>> {
     let mut seen = VecSet::new();
     numbers.retain(|number| seen.insert(*number));

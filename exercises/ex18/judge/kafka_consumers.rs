@@ -4,13 +4,12 @@ use ex18_protocol::{Envelope, Reset::Earliest, Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, option, prelude::*};
 
+use crate::judge::corners::check_unusual_envelopes;
 use crate::judge::model::{reads_every_offset, respects_offsets};
 use crate::judge::scripts::*;
 
 /// R4: `poll` returns each message with the key and payload that `send` was given.
 pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MAX_KEY_REPETITIONS: usize = 100;
-
     let envelope = (option::of("[a-zé]{1,4}"), short_payload()).prop_map(|(key, payload)| Envelope { key, payload });
     let step = prop_oneof![
         2 => envelope.prop_map(|envelope| send_payload(TOPIC, envelope)),
@@ -27,17 +26,10 @@ pub fn kafka_message_keeps_its_key_and_payload(property: &mut PropertyRunner<Scr
         poll_payload(0),
     ];
 
-    let mut unusual_content_is_changed = beginning.clone();
-    for payload in unusual_payloads() {
-        let key = Some(" É".repeat(payload.len().clamp(1, MAX_KEY_REPETITIONS)));
-        unusual_content_is_changed.extend([send_payload(TOPIC, Envelope { key, payload }), poll_payload(0)]);
-    }
-
-    let fixed = [unusual_content_is_changed];
     property
         .cases(72)
         .forall(after(beginning, step, 16), matches_reference)
-        .and_then(|| property.every(shrink::never(fixed), matches_reference))
+        .and_then(|| check_unusual_envelopes(property))
 }
 
 /// R4: `poll` tells an empty key from a missing key.
@@ -61,14 +53,14 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
     let step = prop_oneof![sending(3), Just(poll(0))];
     let histories = after(beginning, step, 24);
 
-    let mut log_is_bounded_or_compacted = vec![repeat_payloads()];
-    log_is_bounded_or_compacted.extend(vec![send(TOPIC, Some(1)); BACKLOG.into()]);
-    log_is_bounded_or_compacted.extend([lone_consumer(0, &[TOPIC]), drain(0)]);
+    let mut log_is_compacted = vec![repeat_payloads()];
+    log_is_compacted.extend(vec![send(TOPIC, Some(1)); 3]);
+    log_is_compacted.extend([lone_consumer(0, &[TOPIC]), drain(0)]);
 
     property
         .cases(96)
         .forall(with_suffix(histories, &drain_all()), reads_every_offset)
-        .and_then(|| property.every(shrink::never([log_is_bounded_or_compacted]), respects_offsets))
+        .and_then(|| property.every(shrink::never([log_is_compacted]), respects_offsets))
 }
 
 /// R4: `poll` skips a subscribed topic until the topic exists.

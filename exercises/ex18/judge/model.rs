@@ -106,7 +106,7 @@ fn violation(call: &Call, mismatch: Mismatch) -> Violation {
     let rule = match call.step {
         _ if call.has_timed_out => WAKE_RULE,
         Step::send { .. } => "R16: `send` always puts a key into the same partition of its topic.",
-        Step::join { .. } | Step::poll { .. } | Step::poll_all { .. } => {
+        Step::join { .. } | Step::poll { .. } | Step::poll_for { .. } | Step::poll_all { .. } => {
             "R5: `poll` gives each group, and each lone consumer, every message of its topics once, in order."
         }
         Step::receive { .. } | Step::receive_all { .. } => {

@@ -1,9 +1,10 @@
 //! Checks of NATS subscriptions.
 
 use ex18_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::corners::check_unusual_nats_payloads;
 use crate::judge::scripts::*;
 
 /// A wait of over a minute.
@@ -39,15 +40,10 @@ pub fn nats_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> 
         Just(receive_payload(0)),
     ];
 
-    let mut unusual_content_is_changed = vec![listen(0, UPPER_CASE)];
-    for payload in unusual_payloads() {
-        unusual_content_is_changed.extend([publish_payload(UPPER_CASE, payload), receive_payload(0)]);
-    }
-
     property
         .cases(64)
         .forall(after(vec![listen(0, SUBJECT)], step, 12), matches_reference)
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
+        .and_then(|| check_unusual_nats_payloads(property))
 }
 
 /// R7: `next` waits until a message is published, then returns it.

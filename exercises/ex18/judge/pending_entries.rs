@@ -9,8 +9,8 @@ use crate::judge::scripts::*;
 use crate::judge::stream_groups::{read_new_entries, reading_in_group, stream_with_group};
 
 /// Generates entry numbers, some of which are past the end of the stream.
-fn entries() -> impl Strategy<Value = Vec<u8>> {
-    vec(0..10_u8, 1..5)
+fn entries() -> impl Strategy<Value = Vec<u16>> {
+    vec(0..10_u16, 1..5)
 }
 
 /// Generates an acknowledgement of some entries in [`GROUP`].
@@ -29,15 +29,14 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
     let in_unknown_group = group_ack(STREAM, OTHER, vec![0]);
     let ending = [in_unknown_group, group_ack(STREAM, GROUP, vec![0, 1, 2])];
 
-    // Old entries must stay pending, and acknowledged entries must stay in the stream.
-    let oldest_entries_in_reverse = vec![2, 1, 0];
-    let mut old_entries_are_removed = add_backlog();
-    old_entries_are_removed.extend([
-        create_stream_group(),
-        read_new_entries(),
-        group_ack(STREAM, GROUP, oldest_entries_in_reverse),
-        read(STREAM, START, Some(2)),
-    ]);
+    // The entries stay in the stream, and stay pending in the other groups.
+    let mut acknowledgement_goes_too_far = space_entries(vec![add(STREAM, 3), add(OTHER, 3)]);
+    let groups = [(STREAM, GROUP), (STREAM, OTHER), (OTHER, GROUP)];
+    for (stream, name) in groups {
+        acknowledgement_goes_too_far.extend([group(stream, name, START), group_read(stream, name, 0, None)]);
+    }
+    acknowledgement_goes_too_far.extend(groups.map(|(stream, name)| group_ack(stream, name, vec![2, 1, 0])));
+    acknowledgement_goes_too_far.push(read(STREAM, START, Some(2)));
 
     property
         .cases(96)
@@ -45,7 +44,7 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
             with_suffix(histories, &ending),
             assuming::<Script>(creates_stream_first, matches_reference),
         )
-        .and_then(|| property.every(shrink::never([old_entries_are_removed]), matches_reference))
+        .and_then(|| property.every(shrink::never([acknowledgement_goes_too_far]), matches_reference))
 }
 
 /// R19: an entry is pending for its consumer and group from `xreadgroup` until `xack`, which counts
@@ -65,7 +64,7 @@ pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Scrip
     let ending = [pending(STREAM, GROUP), pending(STREAM, OTHER)];
 
     let mut similar_consumers_are_confused = vec![add(STREAM, PAST_U8), create_stream_group()];
-    similar_consumers_are_confused.extend(RELATED.map(|consumer| group_read(STREAM, GROUP, consumer, Some(1))));
+    similar_consumers_are_confused.extend([1, 10].map(|consumer| group_read(STREAM, GROUP, consumer, Some(1))));
     similar_consumers_are_confused.extend([read_new_entries(), pending(STREAM, GROUP)]);
 
     property
@@ -98,8 +97,8 @@ pub fn pending_entries_can_be_claimed(property: &mut PropertyRunner<Script>) -> 
 /// claim must change neither another group nor its own group's position.
 fn claim_changes_too_much() -> Vec<Step> {
     const ENTRIES: u16 = 200;
-    const CLAIMED: u8 = 150;
-    const CLAIMANT: u8 = 1;
+    const CLAIMED: u16 = 150;
+    const CLAIMANT: u16 = 1;
 
     vec![
         add(STREAM, ENTRIES),

@@ -5,6 +5,7 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
+use crate::judge::corners::check_corners;
 use crate::judge::model::delivers_once;
 use crate::judge::progress::require_delivery;
 use crate::judge::scripts::*;
@@ -42,12 +43,17 @@ fn takes_the_same_payloads(case: &Case<'_>) -> Result<(), Violation> {
 /// R8: `next` returns each payload as `basic_publish` was given it.
 pub fn queue_message_keeps_its_payload(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = vec(short_payload(), 1..4).prop_map(|payloads| round_trips(QUEUE, payloads));
-    let unusual_content_is_changed = round_trips(UPPER_CASE, unusual_payloads().to_vec());
 
     property
         .cases(32)
         .forall(histories, keeping_declarations(takes_the_same_payloads))
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), takes_the_same_payloads))
+        .and_then(|| check_unusual_queue_payloads(property))
+}
+
+/// Helper: requires that unusual payloads pass through a queue unchanged.
+pub fn check_unusual_queue_payloads(property: &mut PropertyRunner<Script>) -> Verdict {
+    let unusual_content_is_changed = round_trips(QUEUE, unusual_payloads().to_vec());
+    check_corners(property, &[unusual_content_is_changed], &takes_the_same_payloads)
 }
 
 /// R8: all channels from `create_channel` share the connection's queues and their messages.

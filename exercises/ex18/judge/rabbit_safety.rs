@@ -6,6 +6,9 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use crate::judge::bursts::{BURST, loses_no_message};
+use crate::judge::corners::rabbit_corners;
+use crate::judge::model::delivers_once;
+use crate::judge::names::{Rules, check_names, queue_names};
 use crate::judge::races::{check_races, rabbit_races};
 use crate::judge::safety::{Scripts, check_delivery};
 use crate::judge::scripts::*;
@@ -51,10 +54,19 @@ pub fn queues_deliver_each_message_once(property: &mut PropertyRunner<Script>) -
     let scripts = Scripts {
         ending: WORKERS.map(take_all).to_vec(),
         progress: vec![declare(QUEUE), put(QUEUE), consume(0, QUEUE), take_all(0)],
-        fixed: vec![similar_queues_are_confused(), queue_is_bounded()],
+        fixed: Vec::new(),
     };
     check_delivery(property, after(beginning(), delivery_step(), 24), scripts)
-        .and_then(|| property.burst(&[declare(QUEUE), put_burst(BURST)], loses_no_message))
+        .and_then(|| rabbit_corners(property, &delivers_once))
+        .and_then(|| check_names(property, queue_names(), Rules::Safety))
+        .and_then(|| {
+            property.burst(
+                MANY.into(),
+                BURST,
+                |count| vec![declare(QUEUE), put_burst(count)],
+                loses_no_message,
+            )
+        })
         .and_then(|| check_races(property, rabbit_races()))
         .and_then(|| check_waiting_consumers(property))
 }

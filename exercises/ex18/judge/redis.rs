@@ -1,7 +1,5 @@
 //! Checks of the IDs of Redis Streams, and of reading without a group.
 
-use std::collections::BTreeMap;
-
 use ex18_protocol::{Response, Script, Step, StreamId, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
@@ -9,6 +7,7 @@ use proptest::{option, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::scripts::*;
+use crate::judge::stream_corners::check_unusual_fields;
 
 /// Generates the `count` argument.
 pub fn count() -> impl Strategy<Value = Option<usize>> {
@@ -18,7 +17,7 @@ pub fn count() -> impl Strategy<Value = Option<usize>> {
 /// Generates an ID whose position among the entries does not depend on the time.
 fn start_id() -> impl Strategy<Value = StreamId> {
     prop_oneof![
-        4 => (0..12_u8).prop_map(StreamId::Entry),
+        4 => (0..12_u16).prop_map(StreamId::Entry),
         1 => Just(START),
     ]
 }
@@ -27,16 +26,12 @@ fn start_id() -> impl Strategy<Value = StreamId> {
 /// millisecond.
 pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (one_of_two(), 1..200_u16).prop_map(|(stream, entries)| add_in_order(stream, entries));
-    let sequence_number_wraps = [add_in_order(STREAM, BACKLOG)];
 
-    property
-        .cases(8)
-        .forall(vec(step, 1..5), has_increasing_ids)
-        .and_then(|| property.every(shrink::never([sequence_number_wraps]), has_increasing_ids))
+    property.cases(8).forall(vec(step, 1..5), has_increasing_ids)
 }
 
 /// The property that each `add_in_order` step finds its IDs well formed and increasing.
-fn has_increasing_ids(case: &Case<'_>) -> Result<(), Violation> {
+pub fn has_increasing_ids(case: &Case<'_>) -> Result<(), Violation> {
     let expected = "IDs of the form ms-seq, each greater than the previous one";
     for (at, _, response) in case.steps() {
         if let Response::add_in_order(are_increasing) = response {
@@ -73,48 +68,22 @@ fn adding_fields() -> impl Strategy<Value = Step> {
 
 /// R10: `xread` returns each entry with the fields that `xadd` was given.
 pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    let add_unusual_entry = add_fields(STREAM, unusual_fields());
-    let unusual_content_is_changed = [add_unusual_entry.clone(), add_unusual_entry, read_fields(STREAM)];
-
     let scripts = adding_fields().prop_map(|add| vec![add, read_fields(STREAM)]);
     property
         .cases(64)
         .forall(scripts, matches_reference)
-        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
-}
-
-/// Returns many fields, with similar names, separators in the values, and one long value.
-pub fn unusual_fields() -> BTreeMap<String, String> {
-    let numbers = (0..PAST_U8).map(|number| number.to_string());
-
-    let mut fields = BTreeMap::new();
-    for name in ["id", "ID"].map(String::from).into_iter().chain(numbers) {
-        fields.insert(name, "a=b,\n".to_owned());
-    }
-    fields.insert("long".to_owned(), "é".repeat(3000));
-    fields
+        .and_then(|| check_unusual_fields(property))
 }
 
 /// R11: `xread` returns the entries after the given ID, in order, at most `count` of them.
 pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MOST_OF_THE_BACKLOG: usize = 1050;
-
     let step = prop_oneof![
         2 => adding(1),
         3 => (start_id(), count()).prop_map(|(id, count)| read(STREAM, id, count)),
     ];
     let histories = after(vec![add(STREAM, 1)], step, 14).prop_map(space_entries);
 
-    let mut long_read_is_cut_short = add_backlog();
-    long_read_is_cut_short.extend([
-        read(STREAM, START, None),
-        read(STREAM, StreamId::Entry(1), Some(MOST_OF_THE_BACKLOG)),
-    ]);
-
-    property
-        .cases(96)
-        .forall(histories, matches_reference)
-        .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
+    property.cases(96).forall(histories, matches_reference)
 }
 
 /// R11: `xread` returns the entries after the ID, and compares IDs as numbers.
@@ -129,7 +98,7 @@ pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> V
 /// R11: `xread` reads up to `count` entries of each stream after its own ID, and omits streams with
 /// none.
 pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    const FILLED_STREAMS: u8 = 3;
+    const FILLED_STREAMS: u16 = 3;
 
     // The last stream of this range never gets an entry.
     let streams_and_ids = vec((0..=FILLED_STREAMS, start_id()), 1..4);

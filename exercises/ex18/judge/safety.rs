@@ -8,7 +8,9 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
 use crate::judge::bursts::{BURST, loses_no_message};
+use crate::judge::corners::{kafka_corners, nats_corners};
 use crate::judge::model::delivers_once;
+use crate::judge::names::{Rules, check_names, kafka_names, subject_names};
 use crate::judge::progress::{drain_twice, require_delivery};
 use crate::judge::races::{check_races, kafka_races, nats_races};
 use crate::judge::scripts::*;
@@ -75,33 +77,19 @@ fn kafka_ending() -> Vec<Step> {
 
 /// R5, R4: each group receives each message of its topics once, in order.
 pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let similar_topics_are_confused = for_related(&[
-        |topic| send(topic, None),
-        |slot| join(slot, Some(GROUP), Earliest, vec![slot]),
-        drain,
-    ]);
-
-    let mut similar_groups_are_confused = vec![send(TOPIC, None)];
-    similar_groups_are_confused.extend(for_related(&[
-        |slot| join(slot, Some(slot), Earliest, vec![TOPIC]),
-        drain,
-    ]));
-
-    let mut log_is_bounded = vec![send(TOPIC, None), member(0)];
-    log_is_bounded.extend(vec![send(TOPIC, None); BACKLOG.into()]);
-    log_is_bounded.push(drain(0));
-
     let scripts = Scripts {
         ending: kafka_ending(),
         progress: vec![send(TOPIC, None), member(0), drain(0)],
-        fixed: vec![similar_topics_are_confused, similar_groups_are_confused, log_is_bounded],
+        fixed: Vec::new(),
     };
 
     let mut beginning = fill_topics(2);
     beginning.extend([member_of_both_topics(0), member_of_both_topics(1)]);
 
     check_delivery(property, after(beginning, kafka_step(), 40), scripts)
-        .and_then(|| property.burst(&[send_burst(BURST)], loses_no_message))
+        .and_then(|| kafka_corners(property, &delivers_once))
+        .and_then(|| check_names(property, kafka_names(), Rules::Safety))
+        .and_then(|| property.burst(MANY.into(), BURST, |count| vec![send_burst(count)], loses_no_message))
         .and_then(|| check_races(property, kafka_races()))
         .and_then(|| check_waiting_polls(property))
 }
@@ -165,21 +153,14 @@ fn nats_history() -> impl Strategy<Value = Vec<Step>> {
 
 /// R6, R7: each subscriber receives each later message of its subject once, in order.
 pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// The capacity of the channel in the course text.
-    const UNREAD: u16 = 100;
-
-    let channel_is_too_small = vec![listen(0, SUBJECT), publish(SUBJECT, UNREAD), receive_all(0)];
-
     let scripts = Scripts {
         ending: one_of_three().map(receive_all).collect(),
         progress: vec![listen(0, SUBJECT), publish(SUBJECT, 1), receive_all(0)],
-        fixed: vec![
-            similar_subjects_are_confused(),
-            subscribers_are_limited(),
-            channel_is_too_small,
-        ],
+        fixed: Vec::new(),
     };
     check_delivery(property, nats_history(), scripts)
+        .and_then(|| nats_corners(property, &delivers_once))
+        .and_then(|| check_names(property, subject_names(), Rules::Safety))
         .and_then(|| check_races(property, nats_races()))
         .and_then(|| check_waiting_subscribers(property))
 }

@@ -22,21 +22,18 @@ pub const STREAM: Slot = 0;
 pub const GROUP: Slot = 0;
 /// A second topic, subject, queue, stream or group.
 pub const OTHER: Slot = 1;
-/// The number of a name with an upper-case letter.
-pub const UPPER_CASE: Slot = 200;
 
 /// The ID `0`, which is before every entry.
 pub const START: StreamId = StreamId::Number(0);
 
-/// More messages than a buffer of 1,024 holds.
-pub const BACKLOG: u16 = 1100;
+/// The largest count in a script that takes linear time.
+pub const MANY: u16 = 1025;
+/// The largest count in a script that takes quadratic time, in the model or in a naive design.
+pub const SEVERAL: u16 = 257;
+/// The most readers in a script that drains each of them. An empty `poll` may wait in real time.
+pub const READERS: Slot = 65;
 /// More messages than a `u8` counts.
 pub const PAST_U8: u16 = 300;
-/// More subscribers or partitions than a mask of 64 bits holds.
-pub const PAST_64: u8 = 70;
-
-/// Numbers whose names differ only by a prefix, a suffix, case or a separator.
-pub const RELATED: [Slot; 10] = [1, 10, 200, 201, 202, 203, 204, 205, 206, 207];
 
 /// Generates `beginning`, followed by at least one and fewer than `limit` of `steps`.
 pub fn after(
@@ -55,11 +52,6 @@ pub fn one_of_three() -> std::ops::Range<Slot> {
 /// Generates slot 0 or 1.
 pub fn one_of_two() -> std::ops::Range<Slot> {
     0..2
-}
-
-/// Returns the first of `phases` for each [`RELATED`] name, then the second phase, and so on.
-pub fn for_related(phases: &[fn(Slot) -> Step]) -> Vec<Step> {
-    phases.iter().flat_map(|phase| RELATED.map(phase)).collect()
 }
 
 /// Returns payloads that are empty, repeated, not text, and longer than 64 KiB.
@@ -95,14 +87,14 @@ pub fn drain_all() -> Vec<Step> {
 }
 
 /// Generates a send to one of the first `topics` topics, with one of a few keys or without a key.
-pub fn sending(topics: u8) -> impl Strategy<Value = Step> {
+pub fn sending(topics: Slot) -> impl Strategy<Value = Step> {
     let key = option::weighted(0.7, 0..6_u8);
     (0..topics, key).prop_map(|(topic, key)| send(topic, key))
 }
 
 /// Sends a message to each of the first `topics` topics, which thus exist. Topics that do not exist
 /// have checks of their own.
-pub fn fill_topics(topics: u8) -> Vec<Step> {
+pub fn fill_topics(topics: Slot) -> Vec<Step> {
     (0..topics).map(|topic| send(topic, None)).collect()
 }
 
@@ -125,11 +117,12 @@ pub fn latest_member_skips_unread_partitions() -> Vec<Step> {
 /// partition 10 of `t1` is not partition 0 of `t11`. The topics appear after the subscription.
 pub fn topic_and_partition_are_concatenated() -> Vec<Step> {
     const KEYS: u8 = 100;
+    const MORE_THAN_64_PARTITIONS: u16 = 70;
 
     let mut script = vec![
         lone_consumer(0, &[1, 11]),
         poll(0),
-        create(1, PAST_64.into()),
+        create(1, MORE_THAN_64_PARTITIONS),
         create(11, 3),
     ];
     script.extend(send_keys(1, KEYS));
@@ -138,38 +131,8 @@ pub fn topic_and_partition_are_concatenated() -> Vec<Step> {
     script
 }
 
-/// Returns a script that catches a confusion of similar subjects.
-pub fn similar_subjects_are_confused() -> Vec<Step> {
-    for_related(&[|slot| listen(slot, slot), |subject| publish(subject, 1), receive_all])
-}
-
-/// Returns a script in which more than 64 subscribers of one subject must each get two messages.
-pub fn subscribers_are_limited() -> Vec<Step> {
-    let mut script: Vec<Step> = (0..PAST_64).map(|subscriber| listen(subscriber, SUBJECT)).collect();
-    script.push(publish(SUBJECT, 2));
-    script.extend((0..PAST_64).map(receive_all));
-    script
-}
-
-/// Returns a script that catches a confusion of queues with similar names.
-pub fn similar_queues_are_confused() -> Vec<Step> {
-    let mut script = for_related(&[declare, put]);
-    for slot in RELATED {
-        script.extend([another_channel(), consume(slot, slot), take_all(slot)]);
-    }
-    script
-}
-
-/// Returns a script that catches a queue of limited length.
-pub fn queue_is_bounded() -> Vec<Step> {
-    let mut script = vec![declare(QUEUE), consume(0, QUEUE)];
-    script.extend(vec![put(QUEUE); BACKLOG.into()]);
-    script.push(take_all(0));
-    script
-}
-
 /// Generates an addition of a few entries to one of the first `streams` streams.
-pub fn adding(streams: u8) -> impl Strategy<Value = Step> {
+pub fn adding(streams: Slot) -> impl Strategy<Value = Step> {
     (0..streams, 1..4_u16).prop_map(|(stream, entries)| add(stream, entries))
 }
 
@@ -190,22 +153,9 @@ pub fn space_entries(script: Vec<Step>) -> Vec<Step> {
     spaced
 }
 
-/// Returns the steps that add three entries to [`STREAM`] in a millisecond each, and then
-/// [`BACKLOG`] entries at once.
-pub fn add_backlog() -> Vec<Step> {
-    let mut steps = space_entries(vec![add(STREAM, 3)]);
-    steps.extend([add(STREAM, BACKLOG), next_millisecond()]);
-    steps
-}
-
 /// Creates [`GROUP`] before the first entry of [`STREAM`].
 pub fn create_stream_group() -> Step {
     group(STREAM, GROUP, START)
-}
-
-/// Returns a script that catches a confusion of streams with similar names.
-pub fn similar_streams_are_confused() -> Vec<Step> {
-    for_related(&[|stream| add(stream, 1), |stream| read(stream, START, None)])
 }
 
 /// Wraps `property` so that a script which uses an undeclared queue violates a rule of its own.

@@ -5,20 +5,24 @@ use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::bursts::{BURST, loses_no_message};
 use crate::judge::model::{delivers_once, delivers_once_to_xread};
+use crate::judge::names::{Rules, check_names, stream_names};
 use crate::judge::progress::require_delivery;
 use crate::judge::races::{check_races, stream_group_races, xadd_race};
 use crate::judge::redis::count;
 use crate::judge::safety::CASES;
 use crate::judge::scripts::*;
+use crate::judge::stream_corners::{reader_corners, skips_and_repeats_nothing};
 
 /// The stream and the name of each group of a history.
 const GROUPS: [(Slot, Slot); 3] = [(STREAM, GROUP), (STREAM, OTHER), (OTHER, GROUP)];
 
+/// Enough entries for sequence numbers of three digits.
+const PAST_TWO_DIGITS: u16 = 120;
+
 /// Generates the ID of one of the first entries.
 fn entry_id() -> impl Strategy<Value = StreamId> {
-    (0..12_u8).prop_map(StreamId::Entry)
+    (0..12_u16).prop_map(StreamId::Entry)
 }
 
 /// Generates an `xread` on one stream or on both.
@@ -35,7 +39,7 @@ fn stream_step() -> impl Strategy<Value = Step> {
     let reading_in_group = (select(&GROUPS), one_of_three(), count())
         .prop_map(|((stream, group), consumer, count)| group_read(stream, group, consumer, count));
     let acknowledging =
-        (select(&GROUPS), vec(0..8_u8, 1..4)).prop_map(|((stream, group), entries)| group_ack(stream, group, entries));
+        (select(&GROUPS), vec(0..8_u16, 1..4)).prop_map(|((stream, group), entries)| group_ack(stream, group, entries));
 
     prop_oneof![
         6 => adding(2),
@@ -55,23 +59,23 @@ fn histories(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Ste
 
 /// R11, R10: `xread` returns a stream's entries once each, in order.
 pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    const PAST_TWO_DIGITS: u8 = 120;
-
     let scripts = histories(prop_oneof![2 => stream_step(), 1 => reading()]);
 
-    let mut sequence_numbers_compare_as_text = vec![add(STREAM, BACKLOG)];
+    let mut sequence_numbers_compare_as_text = vec![add(STREAM, PAST_TWO_DIGITS)];
     for entry in 0..PAST_TWO_DIGITS {
         sequence_numbers_compare_as_text.push(read(STREAM, StreamId::Entry(entry), Some(2)));
     }
-    let fixed = [sequence_numbers_compare_as_text, similar_streams_are_confused()];
-    let stream_is_trimmed = [add(STREAM, judge::BURST), read(STREAM, START, Some(2))];
+    let fixed = [sequence_numbers_compare_as_text];
+    let stream_is_trimmed = |count| vec![add(STREAM, count), read(STREAM, START, Some(2))];
 
     let verdict = property
         .cases(CASES)
         .forall(scripts, delivers_once_to_xread)
         .and_then(|| property.every(shrink::never(fixed), delivers_once))
         .and_then(|| check_races(property, vec![xadd_race()]))
-        .and_then(|| property.burst(&stream_is_trimmed, delivers_once));
+        .and_then(|| reader_corners(property, &delivers_once, &skips_and_repeats_nothing))
+        .and_then(|| check_names(property, stream_names(), Rules::Safety))
+        .and_then(|| property.burst(MANY, judge::BURST, stream_is_trimmed, delivers_once));
     require_delivery(property, verdict, &[add(STREAM, 1), read(STREAM, START, None)])
 }
 
@@ -80,13 +84,8 @@ pub fn stream_groups_read_independently(property: &mut PropertyRunner<Script>) -
     let ending = GROUPS.map(|(stream, group)| group_read_all(stream, group));
     let scripts = with_suffix(histories(stream_step()), &ending);
 
-    let mut similar_groups_are_confused = vec![add(STREAM, 1)];
-    similar_groups_are_confused.extend(for_related(&[
-        |slot| group(STREAM, slot, START),
-        |slot| group_read_all(STREAM, slot),
-    ]));
     let sequence_numbers_compare_as_text = vec![
-        add(STREAM, BACKLOG),
+        add(STREAM, PAST_TWO_DIGITS),
         create_stream_group(),
         group_read(STREAM, GROUP, 0, Some(10)),
         group_read_all(STREAM, GROUP),
@@ -98,18 +97,13 @@ pub fn stream_groups_read_independently(property: &mut PropertyRunner<Script>) -
         create_stream_group(),
         group_read_all(STREAM, GROUP),
     ];
-    let fixed = [
-        similar_groups_are_confused,
-        sequence_numbers_compare_as_text,
-        second_creation_repeats_entries,
-    ];
+    let fixed = [sequence_numbers_compare_as_text, second_creation_repeats_entries];
 
     let verdict = property
         .cases(CASES)
         .forall(scripts, delivers_once)
         .and_then(|| property.every(shrink::never(fixed), delivers_once))
-        .and_then(|| check_races(property, stream_group_races()))
-        .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message));
+        .and_then(|| check_races(property, stream_group_races()));
 
     let progress = [add(STREAM, 1), create_stream_group(), group_read_all(STREAM, GROUP)];
     require_delivery(property, verdict, &progress)

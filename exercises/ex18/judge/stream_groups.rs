@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use crate::judge::model::delivers_once;
 use crate::judge::progress::require_delivery;
-use crate::judge::redis::{count, unusual_fields};
+use crate::judge::redis::count;
 use crate::judge::scripts::*;
 
 /// Creates a stream with three entries, and a group that starts before them.
@@ -26,36 +26,23 @@ pub fn read_new_entries() -> Step {
     group_read(STREAM, GROUP, 0, None)
 }
 
-/// Reads the next entry of [`GROUP`], as consumer 0.
-fn read_one_entry() -> Step {
-    group_read(STREAM, GROUP, 0, Some(1))
-}
-
 /// R13: `xreadgroup` delivers the group's next entries once, up to `count`, and fails for an
 /// unknown group.
 pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => adding(1), 3 => reading_in_group()];
     let histories = after(stream_with_group(), step, 16).prop_map(space_entries);
 
-    let fields_are_changed = vec![
-        add_fields(STREAM, unusual_fields()),
+    let fields = [("name".to_owned(), "value".to_owned())];
+    let fields_are_lost = [
+        add_fields(STREAM, fields.into()),
         create_stream_group(),
         group_read_fields(STREAM, GROUP),
     ];
-    let mut long_read_is_cut_short = add_backlog();
-    long_read_is_cut_short.extend([
-        create_stream_group(),
-        read_one_entry(),
-        read_new_entries(),
-        add(STREAM, 1),
-        read_new_entries(),
-    ]);
-    let fixed = [fields_are_changed, long_read_is_cut_short];
 
     property
         .cases(96)
         .forall(with_suffix(histories, &[read_new_entries()]), matches_reference)
-        .and_then(|| property.every(shrink::never(fixed), matches_reference))
+        .and_then(|| property.every(shrink::never([fields_are_lost]), matches_reference))
 }
 
 /// Generates scripts that create a group at one of the `starts`, and then add and read entries.
@@ -67,14 +54,14 @@ fn groups_starting_at(starts: impl Strategy<Value = StreamId>) -> impl Strategy<
 
 /// R12: a group receives exactly the entries after the start ID of its `xgroup_create`.
 pub fn stream_group_begins_after_its_start_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    let starts = prop_oneof![Just(START), (0..3_u8).prop_map(StreamId::Entry)];
+    let starts = prop_oneof![Just(START), (0..3_u16).prop_map(StreamId::Entry)];
     property.cases(96).forall(groups_starting_at(starts), matches_reference)
 }
 
 /// R12, R14: `xgroup_create` and `xack` tell apart the IDs of one millisecond.
 pub fn stream_groups_tell_apart_ids_of_one_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
     // These sequence numbers are in another order as text.
-    const STARTS: [u8; 3] = [8, 9, 10];
+    const STARTS: [u16; 3] = [8, 9, 10];
 
     let mut script = vec![add(STREAM, 14)];
     for (name, start) in (GROUP..).zip(STARTS) {

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use crate::{Called, Drained, Envelope, Received, Record, Waited};
+use crate::{Backlog, Called, Delivery, Drained, Envelope, ReadAfter, Received, Record, Waited};
 
 impl<T: Debug> Debug for Called<T> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -55,5 +55,30 @@ impl Debug for Received {
 impl Debug for Drained {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} {:?}", self.payloads, self.last)
+    }
+}
+
+impl Debug for Backlog {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{} accepted, {} delivered in order",
+            self.accepted, self.delivered_in_order
+        )
+    }
+}
+
+impl Debug for Delivery {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match &self.source {
+            Some(source) => write!(f, "{:?} ({source:?})", self.payload),
+            None => write!(f, "{:?}", self.payload),
+        }
+    }
+}
+
+impl Debug for ReadAfter {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.returned)
     }
 }

@@ -99,7 +99,8 @@ impl Kafka {
             (Step::leave { consumer }, _) => {
                 self.consumers.remove(consumer);
             }
-            (Step::poll { consumer }, Response::poll(record)) => self.poll(*consumer, record.as_ref())?,
+            (Step::poll { consumer }, Response::poll(record))
+            | (Step::poll_for { consumer, .. }, Response::poll_for(record)) => self.poll(*consumer, record.as_ref())?,
             (Step::poll_all { consumer, limit }, Response::poll_all(records)) => {
                 for record in records {
                     self.poll(*consumer, Some(record))?;
@@ -169,8 +170,8 @@ impl Kafka {
             let progress = self.progress.entry((consumer.group, new_topic)).or_default();
             let is_returning = !consumer.topics_ever.insert(new_topic);
 
-            if is_returning && matches!(consumer.group, Group::Alone(_)) {
-                // A consumer without a group may forget its position when it unsubscribes.
+            if is_returning && consumer.reset == Reset::Latest && matches!(consumer.group, Group::Alone(_)) {
+                // Without a group, `latest` may apply again at each subscription.
                 progress.start = UNSPECIFIED_START;
                 progress.delivered.clear();
             } else if progress.delivered.is_empty() {
