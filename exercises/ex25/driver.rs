@@ -7,16 +7,16 @@ use ex25::{
     TwoPCPhase, TwoPhaseCoordinator,
 };
 use ex25_protocol::{
-    Call, Event, EventKind, MAX_FAULTS, Messages, Phase, PlannedStep, SagaRun, SagaState, Scenario, SurvivorState,
-    Transactions,
+    Call, Event, EventKind, MAX_FAULTS, Messages, Phase, PlannedRun, PlannedStep, SagaRun, SagaState, Scenario,
+    SurvivorState, Transactions,
 };
 use participants::Group;
 use runner::aio::{Flavor, Runtime};
 use runner::errors::*;
 use runner::trace;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// A runtime whose time is virtual.
@@ -36,16 +36,54 @@ struct Transfer;
 
 impl Transaction for Transfer {}
 
-/// Returns a closure that reports `call` to `calls`, and fails the first `failures` times.
-fn handler(call: Call, failures: usize, calls: Sender<Call>) -> impl Fn() -> Result<(), SagaError> + Send + Sync {
+/// Returns a closure that reports `call` to `calls`, and fails the first `failures` times with
+/// `message`.
+fn handler(
+    call: Call,
+    failures: usize,
+    message: String,
+    calls: Sender<Call>,
+) -> impl Fn() -> Result<(), SagaError> + Send + Sync {
     let attempts = AtomicUsize::new(0);
     move || {
         let _ = calls.send(call);
         if attempts.fetch_add(1, Ordering::Relaxed) < failures {
-            return Err(SagaError::StepFailed(format!("{call:?}")));
+            return Err(SagaError::StepFailed(message.clone()));
         }
         Ok(())
     }
+}
+
+/// Returns the message of a `StepFailed`.
+#[allow(unreachable_patterns, reason = "a submission may add variants")]
+fn message_of(error: &SagaError) -> Option<String> {
+    match error {
+        SagaError::StepFailed(message) => Some(message.clone()),
+        _ => None,
+    }
+}
+
+/// Adds the step with this `index`, whose action fails while `failing` holds that index.
+fn add_switched_step(
+    saga: &mut SagaOrchestrator,
+    index: usize,
+    failing: &Arc<Mutex<Option<usize>>>,
+    calls: &Sender<Call>,
+) {
+    let name = format!("step-{index}");
+    let succeed = handler(Call::Action(index), 0, name.clone(), calls.clone());
+    let fail = handler(Call::Action(index), usize::MAX, name.clone(), calls.clone());
+
+    let failing = Arc::clone(failing);
+    let action = move || {
+        let fails = failing.lock().is_ok_and(|failing| *failing == Some(index));
+        if fails { fail() } else { succeed() }
+    };
+    saga.add_step(
+        &name,
+        action,
+        handler(Call::Compensation(index), 0, name.clone(), calls.clone()),
+    );
 }
 
 /// Executes `saga`, whose handlers report to `calls`.
@@ -53,6 +91,7 @@ async fn run_saga(saga: &mut SagaOrchestrator, calls: &Receiver<Call>) -> SagaRu
     let result = saga.execute().await.map(|_| ());
     SagaRun {
         calls: calls.try_iter().collect(),
+        message: result.as_ref().err().and_then(message_of),
         result: result.map_err(|error| AnyError(&error).variant()),
     }
 }
@@ -69,7 +108,7 @@ fn to_states(states: &[SurvivorState]) -> Vec<ex25::ParticipantState> {
 }
 
 fn to_event((kind, saga_id, step): Event) -> SagaEvent {
-    let error = "failed".to_owned();
+    let error = step.clone();
     match kind {
         EventKind::StepStarted => SagaEvent::StepStarted { saga_id, step },
         EventKind::StepCompleted => SagaEvent::StepCompleted { saga_id, step },
@@ -77,6 +116,20 @@ fn to_event((kind, saga_id, step): Event) -> SagaEvent {
         EventKind::CompensationStarted => SagaEvent::CompensationStarted { saga_id, step },
         EventKind::CompensationCompleted => SagaEvent::CompensationCompleted { saga_id, step },
     }
+}
+
+/// Returns the parts of `event` and its `error`, or `None` for a variant that the API lacks.
+#[allow(unreachable_patterns, reason = "a submission may add variants")]
+fn from_event(event: SagaEvent) -> Option<(Event, Option<String>)> {
+    let parts = match event {
+        SagaEvent::StepStarted { saga_id, step } => ((EventKind::StepStarted, saga_id, step), None),
+        SagaEvent::StepCompleted { saga_id, step } => ((EventKind::StepCompleted, saga_id, step), None),
+        SagaEvent::StepFailed { saga_id, step, error } => ((EventKind::StepFailed, saga_id, step), Some(error)),
+        SagaEvent::CompensationStarted { saga_id, step } => ((EventKind::CompensationStarted, saga_id, step), None),
+        SagaEvent::CompensationCompleted { saga_id, step } => ((EventKind::CompensationCompleted, saga_id, step), None),
+        _ => return None,
+    };
+    Some(parts)
 }
 
 impl Transactions for Driver {
@@ -114,9 +167,14 @@ impl Transactions for Driver {
                 let action_failures = if step.action_fails { usize::MAX } else { 0 };
                 let compensation_failures = if step.compensation_fails { MAX_FAULTS.into() } else { 0 };
                 saga.add_step(
-                    &format!("step-{}", step.name),
-                    handler(Call::Action(index), action_failures, sender.clone()),
-                    handler(Call::Compensation(index), compensation_failures, sender.clone()),
+                    &step.name,
+                    handler(Call::Action(index), action_failures, step.name.clone(), sender.clone()),
+                    handler(
+                        Call::Compensation(index),
+                        compensation_failures,
+                        format!("undo-{index}"),
+                        sender.clone(),
+                    ),
                 );
             }
 
@@ -124,32 +182,34 @@ impl Transactions for Driver {
         })
     }
 
-    fn saga_three_times(&mut self, steps: usize) -> Vec<SagaRun> {
+    fn saga_again(&mut self, runs: Vec<PlannedRun>) -> Vec<SagaRun> {
         self.runtime.block_on(async {
             let (sender, calls) = channel();
-            let run_fails = Arc::new(AtomicBool::new(false));
-
+            let failing = Arc::new(Mutex::new(None));
             let mut saga = SagaOrchestrator::new();
-            for index in 0..steps {
-                let succeeding = handler(Call::Action(index), 0, sender.clone());
-                let failing = handler(Call::Action(index), usize::MAX, sender.clone());
-                let run_fails = Arc::clone(&run_fails);
-                let action = move || {
-                    let fails = index + 1 == steps && run_fails.load(Ordering::Relaxed);
-                    if fails { failing() } else { succeeding() }
-                };
+            let mut steps = 0;
 
-                let compensation = handler(Call::Compensation(index), 0, sender.clone());
-                saga.add_step(&format!("step-{index}"), action, compensation);
+            let mut results = Vec::new();
+            for run in runs {
+                while steps < run.steps {
+                    add_switched_step(&mut saga, steps, &failing, &sender);
+                    steps += 1;
+                }
+                if let Ok(mut failing) = failing.lock() {
+                    *failing = run.failing;
+                }
+                results.push(run_saga(&mut saga, &calls).await);
             }
-
-            let mut runs = Vec::new();
-            for fails in [true, false, true] {
-                run_fails.store(fails, Ordering::Relaxed);
-                runs.push(run_saga(&mut saga, &calls).await);
-            }
-            runs
+            results
         })
+    }
+
+    fn append_all(&mut self, events: Vec<Event>) -> Vec<(Event, Option<String>)> {
+        let mut store = SagaEventStore { events: Vec::new() };
+        for event in events {
+            store.append(to_event(event));
+        }
+        store.events.iter().cloned().filter_map(from_event).collect()
     }
 
     fn append_many(&mut self, count: usize) -> usize {
@@ -180,6 +240,7 @@ impl Transactions for Driver {
                     }
                     trace::local("coordinator", "recover()");
                     let _ = coordinator.recover().await;
+                    Ok::<(), ()>(())
                 };
                 runs.push(group.observe(behaviors, interrupted).await);
             }

@@ -4,6 +4,7 @@
 //! the designs that must pass.
 
 mod commit;
+mod corners;
 mod events;
 mod execution;
 mod lists;

@@ -24,8 +24,10 @@ pub enum Vote {
     No,
     /// The vote `Timeout`.
     VotesTimeout,
-    /// An error.
+    /// The error `ParticipantFailed`.
     Fails,
+    /// The error `Timeout`.
+    TimesOut,
     /// No answer.
     Silent,
 }
@@ -33,12 +35,26 @@ pub enum Vote {
 /// How a participant answers `pre_commit`, `commit` or `abort`.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Ack {
+    /// Acknowledges at the first poll.
+    Instant,
     /// Acknowledges after a twentieth of the timeout.
     Prompt,
-    /// Answers this many requests with an error.
+    /// Acknowledges after a third of the timeout.
+    Slow,
+    /// Answers this many requests with the error `ParticipantFailed`.
     Fails(u8),
+    /// Answers this many requests with the error `Timeout`.
+    TimesOut(u8),
     /// Acknowledges this many requests only after three timeouts.
     Late(u8),
+}
+
+impl Ack {
+    /// Returns whether every request is acknowledged within the timeout.
+    #[must_use]
+    pub fn is_in_time(self) -> bool {
+        matches!(self, Self::Instant | Self::Prompt | Self::Slow)
+    }
 }
 
 /// A participant's behaviour in one transaction.
@@ -61,6 +77,13 @@ impl Behavior {
         after_ms: 0,
         pre_commit: Ack::Prompt,
         decision: Ack::Prompt,
+    };
+
+    /// Votes to commit and acknowledges, all at once. Any number of these fit into one timeout.
+    pub const INSTANT: Self = Self {
+        pre_commit: Ack::Instant,
+        decision: Ack::Instant,
+        ..Self::AGREES
     };
 }
 
@@ -95,8 +118,10 @@ pub enum Answer {
     Vote(Vote),
     /// The acknowledgement of another request.
     Ack,
-    /// The failure of another request.
+    /// The error `ParticipantFailed` of another request.
     Error,
+    /// The error `Timeout` of another request.
+    TimeoutError,
 }
 
 /// A `TwoPCPhase` or a `ThreePCPhase`.
@@ -122,6 +147,8 @@ pub enum Message {
     Crash,
     /// The point at which the driver stops waiting for a coordinator that does not return.
     NoReturn,
+    /// The point at which `execute` returns an error.
+    ReturnsError,
 }
 
 /// The messages of one transaction, in order.
@@ -143,14 +170,23 @@ pub enum SurvivorState {
 }
 
 /// A step of a saga.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct PlannedStep {
-    /// The number in the step's name.
-    pub name: usize,
+    /// The step's name, which is also the message of its action's error.
+    pub name: String,
     /// Whether the action fails.
     pub action_fails: bool,
     /// Whether the first [`MAX_FAULTS`] calls of the compensation fail.
     pub compensation_fails: bool,
+}
+
+/// One of several executions of a saga.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct PlannedRun {
+    /// The number of steps. Those that the saga lacks are added before the execution.
+    pub steps: usize,
+    /// The index of the action that fails.
+    pub failing: Option<usize>,
 }
 
 /// A call of a closure of the step with this index.
@@ -169,6 +205,8 @@ pub struct SagaRun {
     pub calls: Vec<Call>,
     /// The result of `execute`.
     pub result: Result<(), ErrorVariant>,
+    /// The message of the error, if the error is `StepFailed`.
+    pub message: Option<String>,
 }
 
 /// A variant of `SagaEvent`.
@@ -186,7 +224,8 @@ pub enum EventKind {
     CompensationCompleted,
 }
 
-/// The kind of an event, its saga's ID and its step's name.
+/// The kind of an event, its saga's ID and its step's name. The name is also the `error` of a
+/// `StepFailed`.
 pub type Event = (EventKind, String, String);
 
 /// A `SagaState`.
@@ -209,9 +248,10 @@ runner::protocol! {
         fn three_phases(scenario: Scenario) -> Vec<Messages> => { lines::execute(scenario) };
         /// Executes a saga. Returns its calls, and whether its result is `Ok`.
         fn saga(plan: Vec<PlannedStep>) -> SagaRun => "saga.execute().await";
-        /// Executes one saga of `steps` steps three times. The last action fails, except in the second run.
-        fn saga_three_times(steps: usize) -> Vec<SagaRun> =>
-            "for _ in 0..3 {{ saga.execute().await; }} // the last action fails in runs 1 and 3";
+        /// Executes one saga several times.
+        fn saga_again(runs: Vec<PlannedRun>) -> Vec<SagaRun> => { lines::execute_again(runs) };
+        /// Appends events to an empty store. Returns its events, each with its `error` if it has one.
+        fn append_all(events: Vec<Event>) -> Vec<(Event, Option<String>)> => "store.events";
         /// Appends `count` different events to an empty store, and returns its size.
         fn append_many(count: usize) -> usize =>
             "for _ in 0..{count} {{ store.append(StepStarted {{ .. }}); }}; store.events.len()";

@@ -7,8 +7,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// The virtual time that a coordinator gets for a call, and then again for background work.
+/// The virtual time that a coordinator gets for a call, and then again for background work, besides
+/// [`PATIENCE_IN_TIMEOUTS`].
 const PATIENCE: Duration = Duration::from_secs(3 * 3600);
+/// The further time that a coordinator gets, in multiples of its timeout.
+const PATIENCE_IN_TIMEOUTS: u32 = 10;
 
 /// The participants of a coordinator. Clones share their state.
 #[derive(Clone)]
@@ -22,6 +25,8 @@ pub(super) struct Group {
 struct CurrentTransaction {
     behaviors: Vec<Behavior>,
     messages: Messages,
+    /// The requests that each participant has received.
+    requests: Vec<Vec<Request>>,
 }
 
 impl Group {
@@ -43,15 +48,26 @@ impl Group {
     }
 
     /// Runs one transaction, and returns its messages.
-    pub(super) async fn observe(&self, mut behaviors: Vec<Behavior>, transaction: impl Future) -> Messages {
+    pub(super) async fn observe<T, E>(
+        &self,
+        mut behaviors: Vec<Behavior>,
+        transaction: impl Future<Output = Result<T, E>>,
+    ) -> Messages {
         behaviors.resize(self.size, Behavior::AGREES);
-        self.current().behaviors = behaviors;
+        *self.current() = CurrentTransaction {
+            behaviors,
+            messages: Vec::new(),
+            requests: vec![Vec::new(); self.size],
+        };
+        let patience = PATIENCE + self.timeout * PATIENCE_IN_TIMEOUTS;
 
         trace::local("coordinator", "execute()");
-        if tokio::time::timeout(PATIENCE, transaction).await.is_err() {
-            self.current().messages.push(Message::NoReturn);
+        match tokio::time::timeout(patience, transaction).await {
+            Ok(Ok(_)) => {}
+            Ok(Err(_)) => self.current().messages.push(Message::ReturnsError),
+            Err(_) => self.current().messages.push(Message::NoReturn),
         }
-        sleep(PATIENCE).await;
+        sleep(patience).await;
         std::mem::take(&mut self.current().messages)
     }
 
@@ -80,10 +96,13 @@ impl Member {
             format_args!("{request:?}"),
         );
 
-        let message = Message::To(self.index, request);
         let mut current = self.group.current();
-        let repeats = current.messages.iter().filter(|sent| **sent == message).count();
-        current.messages.push(message);
+        let repeats = current.requests[self.index]
+            .iter()
+            .filter(|sent| **sent == request)
+            .count();
+        current.requests[self.index].push(request);
+        current.messages.push(Message::To(self.index, request));
         (current.behaviors[self.index], repeats)
     }
 
@@ -108,6 +127,7 @@ impl Member {
             Vote::No => Ok(ParticipantVote::VoteAbort),
             Vote::VotesTimeout => Ok(ParticipantVote::Timeout),
             Vote::Fails => Err(TwoPCError::ParticipantFailed),
+            Vote::TimesOut => Err(TwoPCError::Timeout),
             Vote::Silent => std::future::pending().await,
         };
         self.record_answer(request, Answer::Vote(behavior.vote));
@@ -126,6 +146,12 @@ impl Member {
                 self.record_answer(request, Answer::Error);
                 return Err(TwoPCError::ParticipantFailed);
             }
+            Ack::TimesOut(times) if repeats < usize::from(times) => {
+                self.record_answer(request, Answer::TimeoutError);
+                return Err(TwoPCError::Timeout);
+            }
+            Ack::Instant => {}
+            Ack::Slow => sleep(self.group.timeout / 3).await,
             Ack::Late(times) if repeats < usize::from(times) => sleep(self.group.timeout * 3).await,
             _ => sleep(self.group.timeout / 20).await,
         }

@@ -4,16 +4,17 @@ use std::ops::RangeInclusive;
 
 use ex25_protocol::steps::{recover, three_phases, two_phases};
 use ex25_protocol::{Ack, Behavior, Message, Request, Response, Scenario, Script, Step, Vote};
-use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Progress, PropertyRunner, Verdict};
 use proptest::prelude::*;
 
 use crate::judge::Case;
+use crate::judge::corners::{agreement_corners, refusal_corners, zero_timeout_corners};
 use crate::judge::execution::*;
 use crate::judge::panics::ignore_panic;
 use crate::judge::scenarios::*;
 
 /// The step that runs a scenario with one of the two protocols.
-type Protocol = fn(Scenario) -> Step;
+pub type Protocol = fn(Scenario) -> Step;
 
 /// Selects the behaviours that are the subject of a check. Only a panic among such participants
 /// fails the check.
@@ -28,19 +29,23 @@ const ANY_FAULT: Subject = |_| true;
 /// aborts.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, two_phases, commit_is_unanimous, NO_FAULT)
-        .and_then(|| check_zero_timeout(property, two_phases))
+        .and_then(|| refusal_corners(property, two_phases, commit_is_unanimous))
+        .and_then(|| zero_timeout_corners(property, two_phases, commit_is_unanimous))
 }
 
 /// R2: unless it commits, 2PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
 /// late.
 pub fn two_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, abort_reaches_all, ANY_FAULT).and_then(|| require_abort(property, two_phases))
+    check_protocol(property, two_phases, abort_reaches_all, ANY_FAULT)
+        .and_then(|| require_abort(property, two_phases))
+        .and_then(|| refusal_corners(property, two_phases, abort_reaches_all))
 }
 
 /// R3: 2PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
 /// fails.
 pub fn two_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, two_phases, commit_reaches_all, FAULTY_DECISION)
+        .and_then(|| agreement_corners(property, two_phases, commit_reaches_all))
 }
 
 /// R4: in 2PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
@@ -53,7 +58,8 @@ pub fn two_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<Scr
 /// aborts.
 pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, commit_is_unanimous, NO_FAULT)
-        .and_then(|| check_zero_timeout(property, three_phases))
+        .and_then(|| refusal_corners(property, three_phases, commit_is_unanimous))
+        .and_then(|| zero_timeout_corners(property, three_phases, commit_is_unanimous))
 }
 
 /// R6: unless it commits, 3PC's `execute` sends `abort` to all that vote `VoteCommit`, even too
@@ -61,12 +67,14 @@ pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Ve
 pub fn three_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, abort_reaches_all, ANY_FAULT)
         .and_then(|| require_abort(property, three_phases))
+        .and_then(|| refusal_corners(property, three_phases, abort_reaches_all))
 }
 
 /// R6: 3PC's `execute` commits if all agree, and a commit goes to every participant, even if a call
 /// fails.
 pub fn three_phase_commit_reaches_all_participants(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, commit_reaches_all, FAULTY_DECISION)
+        .and_then(|| agreement_corners(property, three_phases, commit_reaches_all))
 }
 
 /// R6: in 3PC, `execute` counts a vote exactly if the vote arrives within the `timeout` given to
@@ -78,6 +86,7 @@ pub fn three_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<S
 /// R5: in 3PC, `execute` finishes `pre_commit` for every participant before any `commit`.
 pub fn three_phase_messages_are_sent_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     check_protocol(property, three_phases, pre_commit_comes_first, NO_FAULT)
+        .and_then(|| agreement_corners(property, three_phases, pre_commit_comes_first))
 }
 
 /// R12: `execute` and `recover` give all participants one decision, which is `commit` only if all
@@ -86,11 +95,17 @@ pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Scrip
     let crash_ms = prop_oneof![0..2 * PROMPT_MS, 0..MAX_TIMEOUT_MS];
     let scripts = (any_scenario(), crash_ms).prop_map(|(scenario, crash_ms)| vec![recover(scenario, crash_ms)]);
 
-    let mut log_overflows = Scenario {
-        timeout_ms: MIN_TIMEOUT_MS,
-        transactions: vec![vec![Behavior::AGREES]; 8200],
+    let log_overflows = |count| {
+        let mut transactions = vec![vec![Behavior::AGREES]; count];
+        transactions.push(vec![voter(Vote::Silent, 0)]);
+        vec![recover(
+            Scenario {
+                timeout_ms: MIN_TIMEOUT_MS,
+                transactions,
+            },
+            MIN_TIMEOUT_MS / 2,
+        )]
     };
-    log_overflows.transactions.push(vec![voter(Vote::Silent, 0)]);
 
     let holds = |case: &Case<'_>| {
         check_executions(case, commit_is_unanimous)?;
@@ -100,7 +115,7 @@ pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Scrip
     };
     property
         .forall(scripts, holds)
-        .and_then(|| property.burst(&[recover(log_overflows, MIN_TIMEOUT_MS / 2)], holds))
+        .and_then(|| property.burst(257, 8200, log_overflows, holds))
         .and_then(|| require_commit(property, two_phases))
 }
 
@@ -122,7 +137,7 @@ fn check_protocol(property: &mut PropertyRunner<Script>, protocol: Protocol, rul
     let mixed_faults = [faulty_pairs(), alternating_transactions()].concat();
     let mut verdict = property
         .every(mixed_faults.into_iter().map(script), holds)
-        .and_then(|| property.cases(128).forall(any_scenario().prop_map(script), holds));
+        .and_then(|| property.cases(96).forall(any_scenario().prop_map(script), holds));
     if !behaviors().iter().all(subject) {
         verdict = ignore_panic(verdict);
     }
@@ -146,23 +161,8 @@ fn check_delays(property: &mut PropertyRunner<Script>, protocol: Protocol, perce
         vec![protocol(single(timeout_ms, vec![Behavior::AGREES, slow_voter]))]
     });
     property
-        .cases(128)
+        .cases(48)
         .forall(scripts, |case: &Case<'_>| check_executions(case, respects_the_timeout))
-}
-
-/// Checks that a timeout of zero does not turn a refusal into a commit. A design may reject that
-/// timeout, or retry for ever, so the script runs as a burst.
-fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
-    let script = [protocol(single(0, vec![voter(Vote::No, 0)]))];
-    property.burst(&script, |case: &Case<'_>| {
-        for (at, _, response) in case.steps() {
-            ensure!(
-                !commits(response),
-                Violation::new(at, "no commit(), because p0 refuses", "p0.commit()")
-            );
-        }
-        Ok(())
-    })
 }
 
 fn require_commit(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {

@@ -1,13 +1,49 @@
 //! The event store, and the state that is rebuilt from a saga's events.
 
 use ex25_protocol::{Event, EventKind::*, Script, steps::*};
+use judge::generators::{interleavings, overtakings, repetitions};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
-/// R10: `append` adds each event to `events` once, however many the store has.
+use crate::judge::sagas::unusual_texts;
+
+/// R10: `append` adds each event to the end of `events`, once and unchanged.
 pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Verdict {
+    let events = [history("saga-1", 2), history("saga-2", 1)].concat();
+    let scripts = (1..=events.len()).map(|count| vec![append_all(events[..count].to_vec())]);
+    property.every(scripts, matches_reference)
+}
+
+/// R10: `append` keeps events that repeat, come in any order or have any text, however many there
+/// are.
+pub fn the_store_handles_unusual_events_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// More events than a store of 10,000 or 16,384 keeps.
+    const BURST: usize = 17_000;
+
+    let events = history("saga-1", 1);
+    let mut lists = [repetitions(&events, |_| true), overtakings(&events)].concat();
+    lists.extend(interleavings(&history("saga-2", 0), &history("saga-1", 0)));
+    for text in unusual_texts() {
+        let kinds = [
+            StepStarted,
+            StepCompleted,
+            StepFailed,
+            CompensationStarted,
+            CompensationCompleted,
+        ];
+        lists.push(kinds.map(|kind| (kind, text.clone(), text.clone())).to_vec());
+    }
+    let scripts = lists.into_iter().map(|events| vec![append_all(events)]);
+
     property
-        .every([vec![append_many(3)]], matches_reference)
-        .and_then(|| property.burst(&[append_many(17_000)], matches_reference))
+        .corners(|property| property.every(scripts, matches_reference))
+        .and_then(|| {
+            property.sizes(
+                257,
+                |steps| vec![append_all(history("saga-1", steps))],
+                matches_reference,
+            )
+        })
+        .and_then(|| property.burst(1025, BURST, |count| vec![append_many(count)], matches_reference))
 }
 
 /// R14: `rebuild_state` gives the state after the saga's own events, and ignores other sagas.

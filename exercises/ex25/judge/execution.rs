@@ -52,11 +52,15 @@ impl Execution<'_> {
 
     /// Returns whether nothing goes wrong before the decision, so that no design may abort.
     fn must_commit(&self) -> bool {
+        let prompt_ms = PROMPT_MS.min(self.timeout_ms / 20);
         let agrees = |behavior: &Behavior| {
-            let fails_pre_commit = behavior.pre_commit != Ack::Prompt && self.sends(PreCommit);
-            behavior.vote == Vote::Yes && behavior.after_ms <= PROMPT_MS && !fails_pre_commit
+            let fails_pre_commit = !behavior.pre_commit.is_in_time() && self.sends(PreCommit);
+            behavior.vote == Vote::Yes && behavior.after_ms <= prompt_ms && !fails_pre_commit
         };
-        self.behaviors.len() <= MAX_GROUP && self.behaviors.iter().all(agrees)
+
+        let takes_time = |behavior: &&Behavior| behavior.after_ms > 0 || behavior.pre_commit != Ack::Instant;
+        let fits_into_timeout = self.timeout_ms > 0 && self.behaviors.iter().filter(takes_time).count() <= MAX_GROUP;
+        fits_into_timeout && self.behaviors.iter().all(agrees)
     }
 }
 
@@ -231,6 +235,39 @@ pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), Unmet> {
     }
     if percent_of_timeout >= 120 && txn.sends(Commit) {
         return unmet(1, "no commit(), because the vote misses the timeout");
+    }
+    Ok(())
+}
+
+/// Checks that `execute` returns `Ok` if nothing fails.
+pub fn success_returns_ok(txn: &Execution<'_>) -> Result<(), Unmet> {
+    let is_reliable = |behavior: &Behavior| behavior.pre_commit.is_in_time() && behavior.decision.is_in_time();
+    let nothing_fails = txn.must_commit() && txn.behaviors.iter().all(is_reliable);
+
+    let returns_ok = !txn.messages.contains(&Message::ReturnsError) && !txn.messages.contains(&Message::NoReturn);
+    if nothing_fails && !returns_ok {
+        return unmet(0, "Ok(()), because nothing fails");
+    }
+    Ok(())
+}
+
+/// Checks that no vote counts after the timeout, and that the only slow vote counts before it.
+pub fn counts_votes_until_the_deadline(txn: &Execution<'_>) -> Result<(), Unmet> {
+    if let Some(index) = txn
+        .behaviors
+        .iter()
+        .position(|behavior| behavior.after_ms > txn.timeout_ms)
+    {
+        if txn.sends(Commit) {
+            return unmet(index, "no commit(), because the vote misses the timeout");
+        }
+        return Ok(());
+    }
+
+    let slow_votes = txn.behaviors.iter().filter(|behavior| behavior.after_ms > 0).count();
+    let is_unanimous = txn.behaviors.iter().all(|behavior| behavior.vote == Vote::Yes);
+    if slow_votes == 1 && is_unanimous {
+        return all_receive_commit(txn);
     }
     Ok(())
 }

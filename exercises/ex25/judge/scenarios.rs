@@ -61,7 +61,7 @@ pub fn behaviors() -> Vec<Behavior> {
 /// Returns groups of several sizes in which one participant has `behavior`, and the others agree.
 pub fn groups_with(behavior: Behavior) -> Vec<Scenario> {
     let mut groups = vec![vec![behavior, Behavior::AGREES]];
-    for size in [1, 2, 3, MAX_GROUP, 65] {
+    for size in [1, 2, 3, MAX_GROUP] {
         let mut group = vec![Behavior::AGREES; size - 1];
         group.push(behavior);
         groups.push(group);

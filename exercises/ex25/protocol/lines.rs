@@ -3,7 +3,10 @@
 use std::fmt;
 use std::ops::Range;
 
-use crate::{Ack, Answer, Behavior, Call, Event, Message, PlannedStep, Request, SagaRun, Scenario, Step, Vote};
+use crate::{
+    Ack, Answer, Behavior, Call, Event, EventKind, Message, PlannedRun, PlannedStep, Request, SagaRun, Scenario, Step,
+    Vote,
+};
 
 const NEW_STORE: &str = "let mut store = SagaEventStore { events: Vec::new() };";
 
@@ -14,9 +17,9 @@ pub fn setup(script: &[Step]) -> Vec<String> {
         Some(Step::two_phases { scenario } | Step::recover { scenario, .. }) => new_coordinator(scenario, false),
         Some(Step::three_phases { scenario }) => new_coordinator(scenario, true),
         Some(Step::saga { plan }) => new_saga(plan),
-        Some(Step::saga_three_times { steps }) => new_saga(&plan_without_failures(*steps)),
+        Some(Step::saga_again { runs }) => new_saga(&plan_without_failures(runs.first().map_or(0, |run| run.steps))),
         Some(Step::append_many { .. }) => new_store(&[]),
-        Some(Step::rebuild { events, .. }) => new_store(events),
+        Some(Step::append_all { events } | Step::rebuild { events, .. }) => new_store(events),
         _ => Vec::new(),
     }
 }
@@ -31,6 +34,31 @@ pub fn execute(scenario: &Scenario) -> String {
 pub fn recover(scenario: &Scenario, crash_ms: u64) -> String {
     let execute = format!("coordinator.execute(txn).await /* dropped after {crash_ms} ms */;");
     for_each_transaction(scenario, &format!("{execute} coordinator.recover().await;"))
+}
+
+/// Renders the executions of one saga, and the steps that are added between them.
+pub fn execute_again(planned_runs: &[PlannedRun]) -> String {
+    let mut steps = planned_runs.first().map_or(0, |run| run.steps);
+
+    let mut statements = Vec::new();
+    for (indices, run) in runs(planned_runs) {
+        for index in steps..run.steps {
+            statements.push(format!(
+                "saga.add_step(\"step-{index}\", action({index}), compensation({index}));"
+            ));
+        }
+        steps = steps.max(run.steps);
+
+        let execute = match run.failing {
+            Some(index) => format!("saga.execute().await /* action({index}) fails */;"),
+            None => "saga.execute().await;".to_owned(),
+        };
+        statements.push(match indices.len() {
+            1 => execute,
+            count => format!("for _ in 0..{count} {{ {execute} }}"),
+        });
+    }
+    statements.join(" ")
 }
 
 fn for_each_transaction(scenario: &Scenario, calls: &str) -> String {
@@ -103,15 +131,17 @@ fn describe_behavior(names: &str, behavior: &Behavior, has_three_phases: bool) -
 
 fn describe_fault(names: &str, request: &str, ack: Ack) -> Option<String> {
     match ack {
-        Ack::Prompt => None,
+        Ack::Instant | Ack::Prompt => None,
+        Ack::Slow => Some(format!("// on {names}: {request} takes timeout / 3")),
+        Ack::TimesOut(times) => Some(format!("// on {names}: {request} gives Err(Timeout) {times} time(s)")),
         Ack::Fails(times) => Some(format!("// on {names}: {request} fails {times} time(s)")),
         Ack::Late(times) => Some(format!("// on {names}: {request} takes 3 * timeout, {times} time(s)")),
     }
 }
 
 fn plan_without_failures(steps: usize) -> Vec<PlannedStep> {
-    let planned = |name| PlannedStep {
-        name,
+    let planned = |index| PlannedStep {
+        name: format!("step-{index}"),
         action_fails: false,
         compensation_fails: false,
     };
@@ -125,10 +155,7 @@ fn new_saga(plan: &[PlannedStep]) -> Vec<String> {
     for (index, step) in plan.iter().enumerate() {
         let action = format!("{:?}{}", Call::Action(index), comment(step.action_fails));
         let compensation = format!("{:?}{}", Call::Compensation(index), comment(step.compensation_fails));
-        lines.push(format!(
-            "saga.add_step(\"step-{}\", {action}, {compensation});",
-            step.name
-        ));
+        lines.push(format!("saga.add_step({:?}, {action}, {compensation});", step.name));
     }
     lines
 }
@@ -136,8 +163,13 @@ fn new_saga(plan: &[PlannedStep]) -> Vec<String> {
 fn new_store(events: &[Event]) -> Vec<String> {
     let mut lines = vec![NEW_STORE.to_owned()];
     for (kind, saga_id, step) in events {
+        let error = if *kind == EventKind::StepFailed {
+            format!(", error: {step:?}")
+        } else {
+            String::new()
+        };
         lines.push(format!(
-            "store.append({kind:?} {{ saga_id: {saga_id:?}, step: {step:?} }});"
+            "store.append({kind:?} {{ saga_id: {saga_id:?}, step: {step:?}{error} }});"
         ));
     }
     lines
@@ -150,6 +182,7 @@ impl fmt::Debug for Vote {
             Self::No => "VoteAbort",
             Self::VotesTimeout => "Ok(Timeout)",
             Self::Fails => "Err(ParticipantFailed)",
+            Self::TimesOut => "Err(Timeout)",
             Self::Silent => "pending()",
         })
     }
@@ -172,6 +205,7 @@ impl fmt::Debug for Answer {
         match self {
             Self::Vote(vote) => write!(f, "{vote:?}"),
             Self::Ack => f.write_str("Ok(())"),
+            Self::TimeoutError => f.write_str("Err(Timeout)"),
             Self::Error => f.write_str("Err(ParticipantFailed)"),
         }
     }
@@ -183,6 +217,7 @@ impl fmt::Debug for Message {
             Self::To(index, request) => write!(f, "p{index}.{request:?}"),
             Self::From(index, _, answer) => write!(f, "{answer:?} /* from p{index} */"),
             Self::Crash => f.write_str("recover()"),
+            Self::ReturnsError => f.write_str("/* `execute` returns an error */"),
             Self::NoReturn => f.write_str("/* the call never returns */"),
         }
     }
