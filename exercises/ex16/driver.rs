@@ -12,7 +12,9 @@ use std::time::Duration;
 
 use calls::Ids;
 use ex16::{MetadataMap, Request, Response, UserServiceClient, UserServiceServer};
-use ex16_protocol::{Call, CodeName, Constructor, Grpc, Port, Returned, UserNumber};
+use ex16_protocol::{
+    Alteration, Call, Census, CodeName, Constructor, Grpc, HIGH_PORT, Port, Returned, UserNumber, host_name,
+};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
@@ -38,6 +40,7 @@ message CreateUserResponse { User user = 1; }
 pub struct Driver {
     runtime: Runtime,
     metadata: Option<MetadataMap>,
+    requests: VecMap<u8, Request<()>>,
     service: Option<Arc<UserServiceServer>>,
     ids: Ids,
     clients: VecMap<Port, Arc<UserServiceClient>>,
@@ -50,6 +53,7 @@ impl Default for Driver {
         Self {
             runtime: Runtime::new(Flavor::CurrentThread),
             metadata: None,
+            requests: VecMap::new(),
             service: None,
             ids: Ids::default(),
             clients: VecMap::new(),
@@ -72,13 +76,23 @@ impl Driver {
         self.metadata.get_or_insert_with(MetadataMap::new)
     }
 
+    fn request(&mut self, request: u8) -> &mut Request<()> {
+        self.requests.entry(request).or_insert_with(|| Request::new(()))
+    }
+
     /// Returns the address for `port`. The address for 50051 starts with the address for 5005.
     fn address(&mut self, port: Port) -> String {
         let has_five_digits = port >= 10_000;
-        if has_five_digits {
+        if has_five_digits && port != HIGH_PORT {
             return format!("{}{}", self.address(port / 10), port % 10);
         }
-        self.addresses.entry(port).or_insert_with(servers::new_address).clone()
+
+        let new_address = || match host_name(port) {
+            Some(host) => format!("{host}:{}", servers::new_high_port()),
+            None if port == HIGH_PORT => format!("127.0.0.1:{}", servers::new_high_port()),
+            None => servers::new_address(),
+        };
+        self.addresses.entry(port).or_insert_with(new_address).clone()
     }
 }
 
@@ -89,6 +103,34 @@ async fn let_tasks_run() {
     for _ in 0..TURNS {
         tokio::task::yield_now().await;
     }
+}
+
+/// Runs each of `calls` in a task of its own, and returns their results in order.
+fn run_concurrently<T: 'static>(runtime: &Runtime, calls: Vec<impl Future<Output = T> + 'static>) -> Vec<T> {
+    runtime.block_on(async {
+        let local = tokio::task::LocalSet::new();
+        let tasks = Vec::from_iter(calls.into_iter().map(|call| local.spawn_local(call)));
+
+        let mut results = Vec::new();
+        for task in tasks {
+            match local.run_until(task).await {
+                Ok(result) => results.push(result),
+                Err(error) => std::panic::resume_unwind(error.into_panic()),
+            }
+        }
+        results
+    })
+}
+
+/// Returns the first occurrence of each of `items`.
+fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut distinct = Vec::new();
+    for item in items {
+        if !distinct.contains(&item) {
+            distinct.push(item);
+        }
+    }
+    distinct
 }
 
 impl Grpc for Driver {
@@ -109,7 +151,7 @@ impl Grpc for Driver {
     }
 
     fn code_number(&mut self, code: CodeName) -> i32 {
-        statuses::number_of(code)
+        statuses::code_of(code) as i32
     }
 
     fn status(&mut self, constructor: Constructor, message: String) -> (i32, String) {
@@ -134,6 +176,20 @@ impl Grpc for Driver {
         values.iter().map(ToString::to_string).collect()
     }
 
+    fn insert_into_clone(&mut self, key: String, value: String, other_key: String) -> Option<String> {
+        let mut clone = self.metadata().clone();
+        clone.insert(&key, &value);
+        clone.get(&other_key).cloned()
+    }
+
+    fn request_insert(&mut self, request: u8, key: String, value: String) {
+        self.request(request).metadata_mut().insert(&key, &value);
+    }
+
+    fn request_value(&mut self, request: u8, key: String) -> Option<String> {
+        self.request(request).metadata().get(&key).cloned()
+    }
+
     fn create(&mut self, user: UserNumber, name: String, email: String) -> Returned {
         Returned(users::create(self, user, &name, &email))
     }
@@ -151,12 +207,21 @@ impl Grpc for Driver {
         Returned(users::get(self, &id))
     }
 
+    fn get_altered(&mut self, user: UserNumber, alteration: Alteration) -> Returned {
+        let id = self.ids.altered(user, alteration);
+        Returned(users::get(self, &id))
+    }
+
     fn get_elsewhere(&mut self, user: UserNumber) -> Returned {
         Returned(users::get_elsewhere(self, user))
     }
 
-    fn census(&mut self, users: u16) -> bool {
+    fn census(&mut self, users: u16) -> Census {
         users::census(self, users)
+    }
+
+    fn concurrent_census(&mut self, users: u16) -> Census {
+        users::concurrent_census(self, users)
     }
 
     fn race(&mut self, first: Call, second: Call, schedule: Schedule) -> Raced<Returned> {
@@ -167,12 +232,20 @@ impl Grpc for Driver {
         servers::serve(self, port, &users)
     }
 
-    fn serve_among_others(&mut self, port: Port, users: Vec<UserNumber>) -> bool {
-        servers::serve_among_others(self, port, &users)
+    fn serve_service(&mut self, port: Port) -> bool {
+        servers::serve_service(self, port)
+    }
+
+    fn serve_among_others(&mut self, port: Port, users: Vec<UserNumber>, others: u16) -> bool {
+        servers::serve_among_others(self, port, &users, others)
     }
 
     fn serve_others(&mut self, port: Port) -> bool {
         servers::serve_others(self, port)
+    }
+
+    fn serve_nothing(&mut self, port: Port) -> bool {
+        servers::serve_nothing(self, port)
     }
 
     fn idle(&mut self, seconds: u64) {
@@ -195,6 +268,31 @@ impl Grpc for Driver {
 
     fn client_get(&mut self, port: Port, user: UserNumber) -> Returned {
         Returned(clients::get(self, port, user))
+    }
+
+    fn client_get_altered(&mut self, port: Port, user: UserNumber, alteration: Alteration) -> Returned {
+        let id = self.ids.altered(user, alteration);
+        Returned(clients::get_by_id(self, port, &id))
+    }
+
+    fn client_get_repeatedly(&mut self, port: Port, user: UserNumber, calls: u16) -> Vec<Returned> {
+        let id = self.ids.id_of(user);
+        distinct((0..calls).map(|_| Returned(clients::get_by_id(self, port, &id))))
+    }
+
+    fn client_get_concurrently(
+        &mut self,
+        port: Port,
+        users: Vec<UserNumber>,
+        calls: u16,
+    ) -> Vec<(UserNumber, Returned)> {
+        let users = Vec::from_iter(users.into_iter().cycle().take(calls.into()));
+        let answers = clients::get_concurrently(self, port, &users);
+        distinct(users.into_iter().zip(answers.into_iter().map(Returned)))
+    }
+
+    fn crowd_get(&mut self, port: Port, user: UserNumber, clients: u16) -> Vec<Returned> {
+        distinct(clients::crowd_get(self, port, user, clients).into_iter().map(Returned))
     }
 
     fn client_create(&mut self, port: Port, user: UserNumber, name: String) -> Returned {

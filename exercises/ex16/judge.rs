@@ -4,6 +4,7 @@
 //! `notes.md` lists the designs that must pass.
 
 mod clients;
+mod corners;
 mod metadata;
 mod model;
 mod types;

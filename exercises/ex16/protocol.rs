@@ -15,6 +15,23 @@ pub type Port = u16;
 /// The number of a user.
 pub type UserNumber = u8;
 
+/// The ports of the servers whose host is a name, and these names.
+pub const NAMED_HOSTS: [(Port, &str); 2] = [(7000, "localhost"), (7001, "LocalHost")];
+
+/// The port that the driver replaces with one of the highest ports.
+pub const HIGH_PORT: Port = Port::MAX;
+
+/// Returns the name of the host of `port`, unless that host is an IP address.
+#[must_use]
+pub fn host_name(port: Port) -> Option<&'static str> {
+    let (_, name) = NAMED_HOSTS.into_iter().find(|(named, _)| *named == port)?;
+    Some(name)
+}
+
+fn address_text(port: Port) -> String {
+    format!("{}:{port}", host_name(port).unwrap_or("127.0.0.1"))
+}
+
 /// Returns a plain name, such as `n3`.
 #[must_use]
 pub fn name(user: UserNumber) -> String {
@@ -109,9 +126,7 @@ impl CodeName {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "`call` shows each variant")]
 pub enum Constructor {
-    NewOk,
-    NewUnknown,
-    NewUnavailable,
+    New(CodeName),
     NotFound,
     InvalidArgument,
     Internal,
@@ -123,9 +138,7 @@ impl Constructor {
     /// Returns the call of this constructor as Rust code.
     fn call(self, message: &str) -> String {
         match self {
-            Self::NewOk => format!("Status::new(Code::Ok, {message:?})"),
-            Self::NewUnknown => format!("Status::new(Code::Unknown, {message:?})"),
-            Self::NewUnavailable => format!("Status::new(Code::Unavailable, {message:?})"),
+            Self::New(code) => format!("Status::new(Code::{code:?}, {message:?})"),
             Self::NotFound => format!("Status::not_found({message:?})"),
             Self::InvalidArgument => format!("Status::invalid_argument({message:?})"),
             Self::Internal => format!("Status::internal({message:?})"),
@@ -133,6 +146,44 @@ impl Constructor {
             Self::Unauthenticated => format!("Status::unauthenticated({message:?})"),
         }
     }
+}
+
+/// A change of an ID that a parser of numbers or a lenient comparison undoes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Alteration {
+    /// Puts a character before the ID.
+    Prefix(char),
+    /// Puts a character after the ID.
+    Suffix(char),
+    /// Puts a character before the digits that end the ID.
+    BeforeNumber(char),
+    /// Adds to the number that ends the ID.
+    Add(u64),
+    /// Swaps upper and lower case.
+    SwapCase,
+}
+
+impl fmt::Display for Alteration {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Prefix(character) => write!(f, "/* with {character:?} before it */"),
+            Self::Suffix(character) => write!(f, "/* with {character:?} after it */"),
+            Self::BeforeNumber(character) => write!(f, "/* with {character:?} before its number */"),
+            Self::Add(amount) => write!(f, "/* with {amount} added to its number */"),
+            Self::SwapCase => f.write_str("/* with upper and lower case swapped */"),
+        }
+    }
+}
+
+/// The outcome of many creations.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Census {
+    /// The number of creations that have succeeded.
+    pub created: usize,
+    /// The number of these users that are found under their ID, unchanged.
+    pub found: usize,
+    /// The number of lookups that have failed with another code than `NotFound`.
+    pub refused: usize,
 }
 
 /// The result of a call.
@@ -192,6 +243,7 @@ fn describe_unknown_users(script: &[Step]) -> Vec<String> {
             Step::get { user }
             | Step::get_truncated { user, .. }
             | Step::get_elsewhere { user }
+            | Step::client_get_repeatedly { user, .. }
             | Step::client_get { user, .. }
                 if !mentioned.contains(user) =>
             {
@@ -232,6 +284,14 @@ runner::protocol! {
         /// Returns all values of a key.
         fn values(key: String) -> Vec<String> => "metadata.get_all({key:?})";
 
+        /// Inserts into a clone of the map, and returns the clone's value of `other_key`.
+        fn insert_into_clone(key: String, value: String, other_key: String) -> Option<String> =>
+            "let mut clone = metadata.clone(); clone.insert({key:?}, {value:?}); clone.get({other_key:?})";
+        /// Like `insert`, for the metadata of a request.
+        fn request_insert(request: u8, key: String, value: String) => "request{request}.metadata_mut().insert({key:?}, {value:?});";
+        /// Like `value`, for the metadata of a request.
+        fn request_value(request: u8, key: String) -> Option<String> => "request{request}.metadata().get({key:?})";
+
         /// Creates a user in the service.
         fn create(user: UserNumber, name: String, email: String) -> Returned => "let u{user} = service.create_user(/* {name:?}, {email:?} */).await";
         /// Looks up a user's ID.
@@ -243,36 +303,62 @@ runner::protocol! {
                 _ => format!("service.get_user(/* u{user}.id[..len - {cut}] */).await"),
             }
         };
+        /// Looks up an ID that no user has, but that resembles a user's ID.
+        fn get_altered(user: UserNumber, alteration: Alteration) -> Returned => "service.get_user(u{user}.id {alteration}).await";
         /// Looks up a user's ID in a new service.
         fn get_elsewhere(user: UserNumber) -> Returned => "UserServiceServer::new().get_user(/* u{user}.id */).await";
-        /// Creates many users. Returns whether each created user is then found.
-        fn census(users: u16) -> bool =>
+        /// Creates many users. Then looks up each created user.
+        fn census(users: u16) -> Census =>
             "let users = (0..{users}).map(|_| service.create_user(..)); \
-            users.all(|user| service.get_user(/* user.id */) == user)";
+            users.filter(|user| service.get_user(/* user.id */) == user)";
+        /// Like `census`, with concurrent creations, and then concurrent lookups.
+        fn concurrent_census(users: u16) -> Census =>
+            "let users = join_all((0..{users}).map(|_| service.create_user(..))).await; \
+            join_all(users.map(|user| service.get_user(/* user.id */))).await";
         /// Makes two calls on two threads.
         fn race(first: Call, second: Call, schedule: Schedule) -> Raced<Returned> => "race(service.{first}, service.{second})";
 
         /// Serves a new service that has these plain users. Returns false if `serve` fails.
         fn serve(port: Port, users: Vec<UserNumber>) -> bool => {
             let service = service_text(*port, users);
-            format!("{service} Server::builder().add_service(s{port}).serve(\"127.0.0.1:{port}\") // started?")
+            format!("{service} Server::builder().add_service(s{port}).serve({:?}) // started?", address_text(*port))
         };
-        /// Serves such a service among others.
-        fn serve_among_others(port: Port, users: Vec<UserNumber>) -> bool => {
+        /// Serves the service that earlier steps have called directly.
+        fn serve_service(port: Port) -> bool =>
+            "Server::builder().add_service(service).serve(\"127.0.0.1:{port}\") // started?";
+        /// Like `serve`, with `others` other services before the user service, and as many after it.
+        fn serve_among_others(port: Port, users: Vec<UserNumber>, others: u16) -> bool => {
             let service = service_text(*port, users);
-            let builder = format!("Server::builder().add_service(1_u8).add_service(s{port}).add_service(\"text\")");
+            let builder = format!("Server::builder().add_service(1_u8)/* x {others} */.add_service(s{port}).add_service(\"text\")/* x {others} */");
             format!("{service} {builder}.serve(\"127.0.0.1:{port}\") // started?")
         };
         /// Serves a value that is not a user service.
         fn serve_others(port: Port) -> bool =>
             "Server::builder().add_service(1_u8).serve(\"127.0.0.1:{port}\") // started?";
+        /// Starts a server without services.
+        fn serve_nothing(port: Port) -> bool => "Server::builder().serve(\"127.0.0.1:{port}\") // started?";
         /// Drops all clients, and lets time pass on tokio's clock.
         fn idle(seconds: u64) => "// all clients are dropped, and {seconds} seconds pass on tokio's clock";
 
         /// Makes a new client for a port. The other steps do so if there is no client.
-        fn connect(port: Port) => "let client{port} = UserServiceClient::connect(\"http://127.0.0.1:{port}\").await?;";
+        fn connect(port: Port) => {
+            format!("let client{port} = UserServiceClient::connect(\"http://{}\").await?;", address_text(*port))
+        };
         /// Like `get`, through a client.
         fn client_get(port: Port, user: UserNumber) -> Returned => "client{port}.get_user(/* u{user}.id */).await";
+        /// Like `get_altered`, through a client.
+        fn client_get_altered(port: Port, user: UserNumber, alteration: Alteration) -> Returned =>
+            "client{port}.get_user(u{user}.id {alteration}).await";
+        /// Repeats `client_get`, and returns the distinct results.
+        fn client_get_repeatedly(port: Port, user: UserNumber, calls: u16) -> Vec<Returned> =>
+            "for _ in 0..{calls} {{ client{port}.get_user(/* u{user}.id */).await }} // the distinct results";
+        /// Makes concurrent calls through one client, for `users` in turn. Returns the distinct results.
+        fn client_get_concurrently(port: Port, users: Vec<UserNumber>, calls: u16) -> Vec<(UserNumber, Returned)> =>
+            "join_all({users:?}.cycle().take({calls}).map(|user| client{port}.get_user(/* user.id */))).await // the distinct results";
+        /// Connects new clients, of which each looks up a user twice. Returns the distinct results.
+        fn crowd_get(port: Port, user: UserNumber, clients: u16) -> Vec<Returned> =>
+            "let clients = (0..{clients}).map(|_| connect(/* {port} */)); \
+            for client in clients.chain(clients) {{ client.get_user(/* u{user}.id */).await }} // the distinct results";
         /// Creates a user with its plain e-mail through a client.
         fn client_create(port: Port, user: UserNumber, name: String) -> Returned => {
             format!("let u{user} = client{port}.create_user(/* {name:?}, {:?} */).await", email(*user))

@@ -3,9 +3,12 @@
 use ex16::{
     Code, CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse, Request, Response, Status, User,
 };
-use ex16_protocol::{Answer, ErrorCode, UserNumber, UserView, email, name};
+use ex16_protocol::{Alteration, Answer, ErrorCode, UserNumber, UserView, email, name};
 use runner::collections::VecMap;
 use runner::errors::AnyError;
+
+/// An ID that no user has.
+const UNKNOWN_ID: &str = "nobody";
 
 /// The ID of each created user.
 #[derive(Default)]
@@ -16,8 +19,30 @@ impl Ids {
     pub(super) fn id_of(&self, user: UserNumber) -> String {
         match self.0.get(&user) {
             Some(id) => id.clone(),
-            None => "nobody".to_owned(),
+            None => UNKNOWN_ID.to_owned(),
         }
+    }
+
+    /// Returns the ID of `user` after an `alteration`. If a user has that ID, returns another ID.
+    pub(super) fn altered(&self, user: UserNumber, alteration: Alteration) -> String {
+        let id = self.id_of(user);
+        let stem = id.trim_end_matches(|it: char| it.is_ascii_digit());
+        let digits = &id[stem.len()..];
+
+        let altered = match alteration {
+            Alteration::Prefix(character) => format!("{character}{id}"),
+            Alteration::Suffix(character) => format!("{id}{character}"),
+            Alteration::BeforeNumber(character) => format!("{stem}{character}{digits}"),
+            Alteration::Add(amount) => {
+                let number: u128 = digits.parse().unwrap_or_default();
+                format!("{stem}{}", number.saturating_add(amount.into()))
+            }
+            Alteration::SwapCase if id == id.to_lowercase() => id.to_uppercase(),
+            Alteration::SwapCase => id.to_lowercase(),
+        };
+
+        let is_issued = self.0.values().any(|issued| *issued == altered);
+        if is_issued { UNKNOWN_ID.to_owned() } else { altered }
     }
 
     /// Converts the `result` of creating `user`, and records the ID.

@@ -6,8 +6,8 @@ use ex16::UserServiceClient;
 use ex16_protocol::{Answer, ErrorCode, Port, Returned, UserNumber, email};
 use runner::trace;
 
-use super::Driver;
 use super::calls::{create_request, found_user, get_request};
+use super::{Driver, run_concurrently};
 
 /// The key that correlates a request and its response.
 const REQUEST_ID: &str = "x-request-id";
@@ -34,12 +34,52 @@ fn client(driver: &mut Driver, port: Port) -> Result<Arc<UserServiceClient>, Err
 
 /// Gets `user` through the client of `port`.
 pub(super) fn get(driver: &mut Driver, port: Port, user: UserNumber) -> Answer {
-    let client = client(driver, port)?;
     let id = driver.ids.id_of(user);
-    let answer = found_user(&id, driver.runtime.block_on(client.get_user(get_request(&id))));
+    let answer = get_by_id(driver, port, &id);
 
     trace_lookup(port, user, &answer);
     answer
+}
+
+/// Looks up `id` through the client of `port`.
+pub(super) fn get_by_id(driver: &mut Driver, port: Port, id: &str) -> Answer {
+    let client = client(driver, port)?;
+    found_user(id, driver.runtime.block_on(client.get_user(get_request(id))))
+}
+
+/// Gets all `users` at once through the client of `port`.
+pub(super) fn get_concurrently(driver: &mut Driver, port: Port, users: &[UserNumber]) -> Vec<Answer> {
+    let client = client(driver, port);
+
+    let mut calls = Vec::new();
+    for &user in users {
+        let client = client.clone();
+        let id = driver.ids.id_of(user);
+        calls.push(async move { found_user(&id, client?.get_user(get_request(&id)).await) });
+    }
+    run_concurrently(&driver.runtime, calls)
+}
+
+/// Connects `count` clients, and gets `user` through each of them in two rounds.
+pub(super) fn crowd_get(driver: &mut Driver, port: Port, user: UserNumber, count: u16) -> Vec<Answer> {
+    let endpoint = format!("http://{}", driver.address(port));
+    let id = driver.ids.id_of(user);
+
+    driver.runtime.block_on(async {
+        let mut clients = Vec::new();
+        for _ in 0..count {
+            clients.push(UserServiceClient::connect(&endpoint).await);
+        }
+
+        let mut answers = Vec::new();
+        for client in clients.iter().chain(&clients) {
+            answers.push(match client {
+                Ok(client) => found_user(&id, client.get_user(get_request(&id)).await),
+                Err(_) => Err(ErrorCode::Unavailable),
+            });
+        }
+        answers
+    })
 }
 
 /// Records a lookup and its result for the diagram.

@@ -1,6 +1,7 @@
 //! Starts servers.
 
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
 use std::time::Duration;
 
 use ex16::{Server, ServerBuilder, UserService, UserServiceServer};
@@ -20,6 +21,13 @@ pub(super) fn new_address() -> String {
 
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
     format!("127.0.0.{}:{}", 1 + number / PORTS, FIRST_PORT + number % PORTS)
+}
+
+/// Returns an unused port above the ports of outgoing connections.
+pub(super) fn new_high_port() -> u16 {
+    static NEXT: AtomicU16 = AtomicU16::new(u16::MAX);
+
+    NEXT.fetch_sub(1, Ordering::Relaxed)
 }
 
 /// Returns a new service with the given `users`, and records their IDs.
@@ -63,15 +71,32 @@ pub(super) fn serve(driver: &mut Driver, port: Port, users: &[UserNumber]) -> bo
     start(driver, port, || Server::builder().add_service(service))
 }
 
-/// Like [`serve`], but adds other services before and after the user service.
-pub(super) fn serve_among_others(driver: &mut Driver, port: Port, users: &[UserNumber]) -> bool {
+/// Starts a server with the service that the script has called directly.
+pub(super) fn serve_service(driver: &mut Driver, port: Port) -> bool {
+    let service = driver.service.take().and_then(Arc::into_inner);
+    let service = service.unwrap_or_else(|| new_service(&driver.runtime));
+    start(driver, port, || Server::builder().add_service(service))
+}
+
+/// Like [`serve`], but adds `others` other services before the user service, and as many after it.
+pub(super) fn serve_among_others(driver: &mut Driver, port: Port, users: &[UserNumber], others: u16) -> bool {
     let service = service_with(driver, users);
     start(driver, port, || {
-        Server::builder()
-            .add_service(1_u8)
-            .add_service(service)
-            .add_service("text")
+        let mut builder = Server::builder();
+        for _ in 0..others {
+            builder = builder.add_service(1_u8);
+        }
+        builder = builder.add_service(service);
+        for _ in 0..others {
+            builder = builder.add_service("text");
+        }
+        builder
     })
+}
+
+/// Starts a server without services.
+pub(super) fn serve_nothing(driver: &mut Driver, port: Port) -> bool {
+    start(driver, port, Server::builder)
 }
 
 /// Starts a server whose only service is no user service.

@@ -3,29 +3,27 @@
 use ex16::{Code, Status};
 use ex16_protocol::{CodeName, Constructor};
 
-pub(super) fn number_of(code: CodeName) -> i32 {
+pub(super) fn code_of(code: CodeName) -> Code {
     match code {
-        CodeName::Ok => Code::Ok as i32,
-        CodeName::Cancelled => Code::Cancelled as i32,
-        CodeName::Unknown => Code::Unknown as i32,
-        CodeName::InvalidArgument => Code::InvalidArgument as i32,
-        CodeName::DeadlineExceeded => Code::DeadlineExceeded as i32,
-        CodeName::NotFound => Code::NotFound as i32,
-        CodeName::AlreadyExists => Code::AlreadyExists as i32,
-        CodeName::PermissionDenied => Code::PermissionDenied as i32,
-        CodeName::Unimplemented => Code::Unimplemented as i32,
-        CodeName::Internal => Code::Internal as i32,
-        CodeName::Unavailable => Code::Unavailable as i32,
-        CodeName::Unauthenticated => Code::Unauthenticated as i32,
+        CodeName::Ok => Code::Ok,
+        CodeName::Cancelled => Code::Cancelled,
+        CodeName::Unknown => Code::Unknown,
+        CodeName::InvalidArgument => Code::InvalidArgument,
+        CodeName::DeadlineExceeded => Code::DeadlineExceeded,
+        CodeName::NotFound => Code::NotFound,
+        CodeName::AlreadyExists => Code::AlreadyExists,
+        CodeName::PermissionDenied => Code::PermissionDenied,
+        CodeName::Unimplemented => Code::Unimplemented,
+        CodeName::Internal => Code::Internal,
+        CodeName::Unavailable => Code::Unavailable,
+        CodeName::Unauthenticated => Code::Unauthenticated,
     }
 }
 
 /// Calls `constructor`. A status from `Status::new` is cloned, so that `Clone` is checked too.
 pub(super) fn create(constructor: Constructor, message: &str) -> Status {
     match constructor {
-        Constructor::NewOk => Status::new(Code::Ok, message).clone(),
-        Constructor::NewUnknown => Status::new(Code::Unknown, message).clone(),
-        Constructor::NewUnavailable => Status::new(Code::Unavailable, message).clone(),
+        Constructor::New(code) => Status::new(code_of(code), message).clone(),
         Constructor::NotFound => Status::not_found(message),
         Constructor::InvalidArgument => Status::invalid_argument(message),
         Constructor::Internal => Status::internal(message),

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use ex16::{CreateUserResponse, Response, Status, User, UserService, UserServiceServer};
-use ex16_protocol::{Answer, Call, UserNumber};
+use ex16_protocol::{Answer, Call, Census, ErrorCode, UserNumber};
 use runner::aio::Runtime;
 use runner::schedule::{Raced, Schedule};
 
-use super::Driver;
 use super::calls::{create_request, found_user, get_request, plain_request, view};
+use super::{Driver, run_concurrently};
 
 /// Creates a service inside the runtime, because the service may spawn tasks.
 pub(super) fn new_service(runtime: &Runtime) -> UserServiceServer {
@@ -48,27 +48,67 @@ fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
     found_user(id, result)
 }
 
-/// Tries to create `count` users in quick succession, and returns the created users.
-fn create_many(driver: &mut Driver, count: u16) -> Vec<User> {
+/// Tries to create the user with this `index` in a census. The result has the requested name and
+/// e-mail, and the issued ID.
+async fn create_somebody(service: Arc<UserServiceServer>, index: u16) -> Option<User> {
+    let name = "somebody".to_owned();
+    let email = format!("somebody{index}@example.com");
+    let response = service.create_user(create_request(&name, &email)).await.ok()?;
+
+    let mut user = response.into_inner().user;
+    user.name = name;
+    user.email = email;
+    Some(user)
+}
+
+/// Returns whether the service finds `user` under its ID, or `None` if the service refuses the call.
+async fn is_found(service: Arc<UserServiceServer>, user: User) -> Option<bool> {
+    let result = service.get_user(get_request(&user.id)).await;
+    match found_user(&user.id, result) {
+        Ok(found) => Some(found == view(&user, &user.id)),
+        Err(ErrorCode::NotFound | ErrorCode::ResponseWithoutUser) => Some(false),
+        Err(_) => None,
+    }
+}
+
+/// Tries to create `count` users in quick succession, and then looks up each created user.
+pub(super) fn census(driver: &mut Driver, count: u16) -> Census {
     let service = service(driver);
     driver.runtime.block_on(async {
         let mut users = Vec::new();
         for index in 0..count {
-            let request = create_request("somebody", &format!("somebody{index}@example.com"));
-            if let Ok(response) = service.create_user(request).await {
-                users.push(response.into_inner().user);
-            }
+            users.extend(create_somebody(Arc::clone(&service), index).await);
         }
-        users
+
+        let mut results = Vec::new();
+        for user in users {
+            results.push(is_found(Arc::clone(&service), user).await);
+        }
+        summarise(&results)
     })
 }
 
-/// Tries to create `count` users, and returns whether each created user is then found.
-pub(super) fn census(driver: &mut Driver, count: u16) -> bool {
-    let users = create_many(driver, count);
-    users
-        .iter()
-        .all(|user| get(driver, &user.id) == Ok(view(user, &user.id)))
+/// Like [`census`], but makes all creations at once, and then all lookups.
+pub(super) fn concurrent_census(driver: &mut Driver, count: u16) -> Census {
+    let service = service(driver);
+    let creations = (0..count).map(|index| create_somebody(Arc::clone(&service), index));
+    let users = run_concurrently(&driver.runtime, creations.collect());
+
+    let lookups = users
+        .into_iter()
+        .flatten()
+        .map(|user| is_found(Arc::clone(&service), user));
+    summarise(&run_concurrently(&driver.runtime, lookups.collect()))
+}
+
+/// Counts the `results` of [`is_found`].
+fn summarise(results: &[Option<bool>]) -> Census {
+    let count = |result| results.iter().filter(|it| **it == result).count();
+    Census {
+        created: results.len(),
+        found: count(Some(true)),
+        refused: count(None),
+    }
 }
 
 /// The result of a call in a race. The driver can record a new ID only after the race.

@@ -1,13 +1,14 @@
 //! Checks of calls through clients.
 
 use ex16_protocol::{ErrorCode, Port, Response, Returned, Script, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::corners::{address_and_text_corners, traffic_corners};
 use crate::judge::model::keeps_users;
 
-const PORT: Port = 50051;
-const OTHER_PORT: Port = 50052;
+pub const PORT: Port = 50051;
+pub const OTHER_PORT: Port = 50052;
 const UNSERVED_PORT: Port = 50053;
 /// A port whose digits start the other ports.
 const SHORT_PORT: Port = 5005;
@@ -19,7 +20,11 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
         two_servers(OTHER_PORT, SHORT_PORT),
         two_servers(SHORT_PORT, UNSERVED_PORT)
     ];
-    property.cases(96).forall(histories, keeps_users)
+    property
+        .cases(48)
+        .forall(histories, keeps_users)
+        .and_then(|| address_and_text_corners(property, keeps_users))
+        .and_then(|| traffic_corners(property, keeps_users))
 }
 
 /// Generates calls to a server at `PORT`, and later also to a second server and an unserved port.
@@ -45,30 +50,29 @@ fn two_servers(second_port: Port, unserved_port: Port) -> impl Strategy<Value = 
 
 /// R8: for an unknown ID, a client's `get_user` returns the error code of the service.
 pub fn client_call_returns_the_service_error_code(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [serve(PORT, Vec::new()), get(1), client_get(PORT, 1)];
+    let without_users = vec![serve(PORT, Vec::new()), get(1), client_get(PORT, 1)];
+    let with_a_user = vec![serve(PORT, vec![2]), get(1), client_get(PORT, 1), client_get(PORT, 1)];
 
-    property.every(shrink::never([script]), |case| {
-        let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
-        if let [_, Response::get(direct), Response::client_get(remote)] = responses[..] {
-            let expected = Returned(Err(direct.0.clone().err().unwrap_or(ErrorCode::NotFound)));
-            ensure!(*remote == expected, Violation::wrong_value(2, expected, remote));
+    property.every(shrink::never([without_users, with_a_user]), |case| {
+        let mut code = ErrorCode::NotFound;
+        for (at, _, response) in case.steps() {
+            match response {
+                Response::get(Returned(Err(direct))) => code = direct.clone(),
+                Response::client_get(remote) => {
+                    let expected = Returned(Err(code.clone()));
+                    ensure!(*remote == expected, Violation::wrong_value(at, expected, remote));
+                }
+                _ => {}
+            }
         }
         Ok(())
     })
 }
 
-/// Compares with the reference, unless `serve` has refused services that it does not know.
-fn matches_unless_refused(case: &Case<'_, Script>) -> Result<(), Violation> {
-    match case.steps().next() {
-        Some((_, _, Response::serve_among_others(false) | Response::serve_others(false))) => Ok(()),
-        _ => matches_reference(case),
-    }
-}
-
 /// R7: a client reaches the `UserServiceServer` of a server that also has other services.
 pub fn client_finds_its_service_among_several(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [serve_among_others(PORT, vec![1]), client_get(PORT, 1)];
-    property.every(shrink::never([script]), matches_unless_refused)
+    let script = [serve_among_others(PORT, vec![1], 1), client_get(PORT, 1)];
+    property.every(shrink::never([script]), matches_reference)
 }
 
 /// R7: a client that calls `connect` before `serve` reaches the server once the server has started.
@@ -79,13 +83,19 @@ pub fn client_may_connect_before_the_server_starts(property: &mut PropertyRunner
 
 /// R8: a call to an address without a server gives `Unavailable`.
 pub fn call_without_a_server_returns_unavailable(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(shrink::never([[client_get(PORT, 1)]]), matches_reference)
+    let first_call = vec![client_get(PORT, 1)];
+    let later_calls = vec![client_get_repeatedly(PORT, 1, 6)];
+    property.every(shrink::never([first_call, later_calls]), matches_reference)
 }
 
 /// R8: a call to a server without a `UserServiceServer` gives `Unimplemented`.
 pub fn call_to_a_missing_service_returns_unimplemented(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [serve_others(PORT), client_get(PORT, 1)];
-    property.every(shrink::never([script]), matches_unless_refused)
+    let script = [
+        serve_others(PORT),
+        client_get(PORT, 1),
+        client_get_repeatedly(PORT, 1, 6),
+    ];
+    property.every(shrink::never([script]), matches_reference)
 }
 
 /// R12: the response to a client's `get_user` carries the `x-request-id` of the request.

@@ -6,10 +6,12 @@
 use std::collections::BTreeMap;
 
 use ex16_protocol::{
-    Answer, Call, ErrorCode, Port, Response, Returned, Script, Step, UserNumber, UserView, email, name,
+    Answer, Call, ErrorCode, Port, Response, Returned, Script, Step, UserNumber, UserView, email, host_name, name,
 };
-use judge::{Case, Violation};
+use judge::{Case, Violation, ensure};
 use runner::Protocol;
+
+const ALL_ARE_FOUND: &str = "each created user is found under its ID";
 
 /// The property that services keep their users, and that clients reach the right service.
 pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -20,6 +22,32 @@ pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
             let actual = mix_up.unwrap_or_else(|| Script::show(response));
             return Err(Violation::new(at, expected, actual));
         }
+    }
+    Ok(())
+}
+
+/// Like [`keeps_users`], but no user and no server may be refused, and no concurrent call.
+pub fn keeps_users_and_refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
+    keeps_users(case)?;
+
+    for (at, step, response) in case.steps() {
+        let is_accepted = match (step, response) {
+            (
+                Step::census { users } | Step::concurrent_census { users },
+                Response::census(census) | Response::concurrent_census(census),
+            ) => census.found == usize::from(*users),
+            // An e-mail with white space is malformed.
+            (Step::create { email, .. }, Response::create(Returned(answer))) => {
+                answer.is_ok() || email.contains(char::is_whitespace)
+            }
+            (_, Response::client_get_concurrently(answers)) => answers.iter().all(|(_, answer)| answer.0.is_ok()),
+            (_, Response::serve(has_started) | Response::serve_among_others(has_started)) => *has_started,
+            _ => true,
+        };
+        ensure!(
+            is_accepted,
+            Violation::new(at, "no call is refused", Script::show(response))
+        );
     }
     Ok(())
 }
@@ -61,19 +89,44 @@ impl Model {
             (_, Response::get_elsewhere(Returned(Ok(_)))) => {
                 Err("Err(..), because this service has no users".to_owned())
             }
-            (_, Response::census(false)) => Err("true: each user is found under its ID".to_owned()),
+            (_, Response::get_altered(Returned(Ok(_))) | Response::client_get_altered(Returned(Ok(_)))) => {
+                Err("Err(..), because no user there has this ID".to_owned())
+            }
+            (_, Response::census(census)) if census.found < census.created => Err(ALL_ARE_FOUND.to_owned()),
+            (_, Response::concurrent_census(census)) if census.found + census.refused < census.created => {
+                Err(ALL_ARE_FOUND.to_owned())
+            }
             (Step::race { first, second, .. }, Response::race(raced)) => {
                 self.service.call_in_race(*first, &raced.results[0].0)?;
                 self.service.call_in_race(*second, &raced.results[1].0)
             }
-            (_, Response::serve(false)) => Err("true: a server starts at a free port".to_owned()),
-            (Step::serve { port, users }, _) => {
+            (Step::serve { port, .. }, Response::serve(false)) if host_name(*port).is_some() => Ok(()),
+            (_, Response::serve(false) | Response::serve_service(false)) => {
+                Err("true: a server starts at a free port".to_owned())
+            }
+            (Step::serve_service { port }, _) => {
+                self.servers.insert(*port, std::mem::take(&mut self.service));
+                Ok(())
+            }
+            (Step::serve { port, users }, _)
+            | (Step::serve_among_others { port, users, .. }, Response::serve_among_others(true)) => {
                 let users = users.iter().map(|&user| (user, plain(user)));
                 self.servers.insert(*port, Users(users.collect()));
                 Ok(())
             }
             (Step::client_get { port, user }, Response::client_get(Returned(answer))) => {
                 self.servers.entry(*port).or_default().get(*user, answer)
+            }
+            (Step::client_get_repeatedly { port, user, .. }, Response::client_get_repeatedly(answers))
+            | (Step::crowd_get { port, user, .. }, Response::crowd_get(answers)) => {
+                let users = self.servers.entry(*port).or_default();
+                answers.iter().try_for_each(|answer| users.get(*user, &answer.0))
+            }
+            (Step::client_get_concurrently { port, .. }, Response::client_get_concurrently(answers)) => {
+                let users = self.servers.entry(*port).or_default();
+                answers
+                    .iter()
+                    .try_for_each(|(user, answer)| users.call_in_race(Call::Get(*user), &answer.0))
             }
             _ => Ok(()),
         }

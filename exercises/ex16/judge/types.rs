@@ -3,7 +3,7 @@
 use ex16_protocol::{CodeName, Constructor, Script, steps};
 use judge::{PropertyRunner, Verdict, matches_reference};
 
-const MESSAGES: [&str; 6] = ["", "a", "A", "b", "a, b", " é "];
+const MESSAGES: [&str; 4] = ["a", "A", "b", "a, b"];
 
 /// R1: `get_ref` and `into_inner` return the message given to `new`.
 pub fn get_ref_and_into_inner_return_the_message(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -23,25 +23,26 @@ pub fn status_codes_have_their_grpc_numbers(property: &mut PropertyRunner<Script
     property.every(scripts, matches_reference)
 }
 
-/// R3: each constructor of `Status` sets the code that it names, shown as a number, and keeps the
-/// message.
-pub fn status_keeps_its_code_and_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let constructors = [
-        Constructor::NewOk,
-        Constructor::NewUnknown,
-        Constructor::NewUnavailable,
+/// Returns `Status::new` with each code, and the shortcuts.
+pub fn constructors() -> Vec<Constructor> {
+    let mut constructors = Vec::from(CodeName::ALL.map(Constructor::New));
+    constructors.extend([
         Constructor::NotFound,
         Constructor::InvalidArgument,
         Constructor::Internal,
         Constructor::AlreadyExists,
         Constructor::Unauthenticated,
-    ];
+    ]);
+    constructors
+}
 
+/// R3: each constructor of `Status` sets the code that it names, shown as a number, and keeps the
+/// message.
+pub fn status_keeps_its_code_and_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for message in MESSAGES {
-        for constructor in constructors {
-            scripts.push(vec![steps::status(constructor, message.to_owned())]);
-        }
+        let status = |constructor| steps::status(constructor, message.to_owned());
+        scripts.push(constructors().into_iter().map(status).collect());
     }
     property.every(scripts, matches_reference)
 }

@@ -5,19 +5,20 @@ use judge::{BURST, Progress, PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
+use crate::judge::corners::{altered_ids, concurrency_corners, service_corners};
 use crate::judge::model::keeps_users;
 
 /// The number of users that a history can name.
 const USERS: UserNumber = 6;
 
 /// Creates `user` with its plain name and e-mail.
-fn create_user(user: UserNumber) -> Step {
+pub fn create_user(user: UserNumber) -> Step {
     create(user, name(user), email(user))
 }
 
 /// Generates a creation. Names and e-mails often repeat, and some e-mails share a part.
 fn any_creation() -> impl Strategy<Value = Step> {
-    let unusual_names = select(vec!["Zoé O'Neil".to_owned(), "a".repeat(300)]);
+    let unusual_names = Just("Zoé O'Neil".to_owned());
     let related_emails = select(vec!["ab@x.com", "ab@x.co", "ab@y.com"]).prop_map(String::from);
 
     let names = prop_oneof![2 => (1..4_u8).prop_map(name), 1 => unusual_names];
@@ -36,17 +37,16 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
         1 => (1..100_000_u64).prop_map(idle),
     ];
     let lookups = Vec::from_iter((0..USERS).map(get));
-    let full_table_loses_users = |count| vec![create_user(1), census(count), get(1)];
 
     let histories = with_suffix(vec(step, 2..32), &lookups);
     property
-        .cases(48)
+        .cases(32)
         .forall(histories, keeps_users)
-        .and_then(|| property.every([full_table_loses_users(1025)], keeps_users))
-        .and_then(|| property.burst(&full_table_loses_users(BURST), keeps_users))
+        .and_then(|| service_corners(property, BURST, keeps_users))
+        .and_then(|| property.corners(|property| property.every(altered_ids(), keeps_users)))
 }
 
-/// Returns races of a creation with another creation, and with a lookup.
+/// Returns races of two creations, of a creation and a lookup, and of two lookups.
 fn races() -> Vec<Vec<Step>> {
     let race_with = |call| {
         let race = race(Call::Create(1), call, Schedule::default());
@@ -55,13 +55,20 @@ fn races() -> Vec<Vec<Step>> {
 
     let mut two_creations = race_with(Call::Create(2));
     two_creations.push(get(2));
-    vec![two_creations, race_with(Call::Get(0))]
+    let two_lookups = vec![
+        create_user(0),
+        create_user(1),
+        race(Call::Get(0), Call::Get(1), Schedule::default()),
+    ];
+    vec![two_creations, race_with(Call::Get(0)), two_lookups]
 }
 
 /// R6: even in concurrent calls, `create_user` gives each user its own ID, under which `get_user`
 /// finds the user.
 pub fn concurrent_creations_keep_users_unique(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.races(races(), keeps_users)
+    property
+        .races(races(), keeps_users)
+        .and_then(|| concurrency_corners(property, keeps_users))
 }
 
 /// R6: two concurrent calls have the results of one call after the other.
