@@ -11,12 +11,14 @@ mod health;
 mod interceptors;
 mod limits;
 mod metrics;
+mod observers;
 mod responses;
 mod retries;
 mod slow_creation;
 mod tasks;
 mod watches;
 
+use auth::Ruling;
 use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::proto::{CreateTaskRequest, Task, TaskEvent, TaskUpdate};
 use ex08::{GrpcServerBuilder, GrpcServerConfig};
@@ -60,7 +62,7 @@ pub struct Driver {
     ids: Vec<String>,
     watches: VecMap<u8, Streaming<TaskEvent>>,
     /// The result that the test validator gives for the next token.
-    validity: Arc<Mutex<Validity>>,
+    ruling: Arc<Mutex<Ruling>>,
     authenticate: Option<Authenticate>,
     /// A client of a second server, which has an `AuthInterceptor`.
     authenticated_client: Option<Client>,
@@ -76,7 +78,7 @@ impl Default for Driver {
             client: None,
             ids: Vec::new(),
             watches: VecMap::new(),
-            validity: Arc::new(Mutex::new(Validity::Valid)),
+            ruling: Arc::new(Mutex::new(Ruling::new(None, Validity::Invalid))),
             authenticate: None,
             authenticated_client: None,
         }
@@ -331,6 +333,11 @@ impl Services for Driver {
         self.runtime.block_on(watches::lag(client, count))
     }
 
+    fn hold_streams(&mut self, slot: Slot) {
+        let client = self.client();
+        self.runtime.block_on(tasks::hold_streams(client, self.id(slot)));
+    }
+
     fn idle(&mut self, seconds: u64) {
         self.runtime.block_on(skip_time(Duration::from_secs(seconds)));
         // The tasks whose timers have fired run now.
@@ -341,11 +348,11 @@ impl Services for Driver {
     }
 
     fn auth(&mut self, header: Option<String>, validity: Validity) -> Code {
-        *lock(&self.validity) = validity;
+        *lock(&self.ruling) = Ruling::new(header.as_deref(), validity);
 
         let authenticate = self
             .authenticate
-            .get_or_insert_with(|| auth::new_interceptor(&self.validity));
+            .get_or_insert_with(|| auth::new_interceptor(&self.ruling));
         authenticate(header)
     }
 
@@ -358,22 +365,30 @@ impl Services for Driver {
     }
 
     fn authenticated_call(&mut self, header: Option<String>, validity: Validity) -> bool {
-        *lock(&self.validity) = validity;
+        *lock(&self.ruling) = Ruling::new(header.as_deref(), validity);
 
-        let start_server = || self.runtime.block_on(auth::start_server(config(), &self.validity));
+        let start_server = || self.runtime.block_on(auth::start_server(config(), &self.ruling));
         let client = self.authenticated_client.get_or_insert_with(start_server);
         self.runtime.block_on(auth::is_served(client, header))
     }
 
     fn call_without_token(&mut self, health: bool, reflection: bool) -> bool {
-        *lock(&self.validity) = Validity::Invalid;
+        *lock(&self.ruling) = Ruling::new(None, Validity::Invalid);
 
         let mut config = config();
         config.enable_health_check = health;
         config.enable_reflection = reflection;
 
-        let mut client = self.runtime.block_on(auth::start_server(config, &self.validity));
+        let mut client = self.runtime.block_on(auth::start_server(config, &self.ruling));
         self.runtime.block_on(auth::is_served(&mut client, None))
+    }
+
+    fn observe(&mut self, calls: Vec<(Method, Input)>) -> Vec<bool> {
+        self.runtime.block_on(observers::observe(calls))
+    }
+
+    fn observe_headers(&mut self, values: Vec<String>) -> Vec<bool> {
+        self.runtime.block_on(observers::observe_headers(values))
     }
 
     fn metrics(&mut self, calls: Vec<(Method, Input)>) -> Metrics {
@@ -386,6 +401,15 @@ impl Services for Driver {
 
     fn retry(&mut self, policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
         self.runtime.block_on(retries::retry(policy, codes, times))
+    }
+
+    fn retry_concurrently(&mut self, policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
+        self.runtime.block_on(retries::retry_concurrently(policy, codes))
+    }
+
+    fn slow_attempt(&mut self, timeout_ms: u64, failures: usize, duration_ms: u64) -> bool {
+        self.runtime
+            .block_on(retries::slow_attempt(timeout_ms, failures, duration_ms))
     }
 
     fn balance(&mut self, strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>> {
@@ -417,12 +441,28 @@ impl Services for Driver {
         self.runtime.block_on(limits::message(limit, size))
     }
 
+    fn imported_messages(&mut self, limit: u32, size: u32) -> bool {
+        self.runtime.block_on(limits::imported_messages(limit, size))
+    }
+
+    fn long_timeout(&mut self, timeout_ms: u64) -> bool {
+        self.runtime.block_on(limits::long_timeout(timeout_ms))
+    }
+
+    fn reconnect(&mut self, limit: u8, rounds: u8) -> usize {
+        self.runtime.block_on(limits::reconnect(limit, rounds))
+    }
+
     fn timeout(&mut self, timeout_ms: u64) -> bool {
         self.runtime.block_on(limits::timeout(timeout_ms))
     }
 
     fn shutdown(&mut self) -> Shutdown {
-        self.runtime.block_on(limits::shutdown())
+        self.runtime.block_on(limits::shutdown(Duration::ZERO))
+    }
+
+    fn slow_shutdown(&mut self, seconds: u64) -> Shutdown {
+        self.runtime.block_on(limits::shutdown(Duration::from_secs(seconds)))
     }
 
     fn limit_connections(&mut self, limit: u8) -> Vec<Admitted> {

@@ -6,6 +6,7 @@
 
 mod auth;
 mod balancing;
+mod corners;
 mod generators;
 mod health;
 mod integrity;
@@ -28,9 +29,6 @@ const T2: Slot = 2;
 const UNKNOWN_TASK: Slot = 9;
 const W0: u8 = 0;
 const W1: u8 = 1;
-
-/// A number of tasks or changes that one byte cannot count.
-const PAST_U8: u16 = 260;
 
 /// Makes each of the `steps` a script of its own.
 fn each_alone(steps: impl IntoIterator<Item = Step>) -> Listed<Step> {

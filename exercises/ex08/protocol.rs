@@ -139,11 +139,31 @@ pub struct Events {
     pub end: Code,
 }
 
-/// The result that the test validator returns.
+/// Returns the description and the sorted metadata of the task that is imported with `title`.
+pub fn imported_fields(title: &str) -> (String, Vec<(String, String)>) {
+    let mut metadata = vec![
+        ("k".to_owned(), title.to_owned()),
+        (format!("{title}-{title}"), "v".to_owned()),
+    ];
+    runner::sorting::sort(&mut metadata);
+    (format!("{title} or {title}"), metadata)
+}
+
+/// Returns the token of a header `Bearer <token>`. The statement leaves other forms open.
+pub fn bearer_token(header: &str) -> Option<&str> {
+    let token = header.strip_prefix("Bearer ")?;
+    let is_well_formed = !token.is_empty() && token.bytes().all(|byte| byte.is_ascii_graphic());
+    is_well_formed.then_some(token)
+}
+
+/// The result that the test validator returns for the token of a request. It finds any other token
+/// invalid.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Validity {
     /// Claims that have not expired.
     Valid,
+    /// Claims that have not expired, and that have no roles.
+    ValidWithoutRoles,
     /// `InvalidToken`.
     Invalid,
     /// `TokenExpired`.
@@ -328,7 +348,7 @@ runner::protocol! {
         fn list() -> Result<Vec<TaskView>, Code> => "client.list_tasks() // read to the end, and sorted";
         /// Imports tasks. Returns the number of IDs.
         fn import(titles: Vec<String>) -> Result<usize, Code>
-            => "client.import_tasks(/* titles */ {titles:?}) // number of IDs";
+            => "client.import_tasks(/* titles, from which the other fields are made */ {titles:?}) // number of IDs";
         /// Sends updates, each after the response to the previous one.
         fn update(changes: Vec<(Slot, State)>) -> Events
             => { format!("client.stream_updates({}) // one by one", text::updates(changes)) };
@@ -349,6 +369,9 @@ runner::protocol! {
         fn lag(count: u16) -> Option<(u16, Code)> => "let w = client.watch_task(/* a new task */); \
                 client.stream_updates(/* {count} changes of that task, while w is not read */); \
                 w.message() // to the end: (changes read, final code)";
+        /// Opens an import and a stream of updates, which each send one message and then stay open.
+        fn hold_streams(slot: Slot) => "spawn(client.import_tasks(..)); spawn(client.stream_updates(/* id{slot} */)); \
+                // both streams send one message, and stay open";
         /// Lets time pass on tokio's clock. Later calls use a new connection.
         fn idle(seconds: u64) => "// {seconds} seconds pass on tokio's clock";
 
@@ -372,6 +395,13 @@ runner::protocol! {
             => "let config = GrpcServerConfig {{ enable_health_check: {health}, enable_reflection: {reflection}, .. }}; \
                 GrpcServerBuilder::new(config).with_interceptor(AuthInterceptor::new(..)).build()?.serve(); \
                 client.create_task(/* no token */).is_ok()";
+        /// Returns whether each call passes logging and metrics, and reaches the collector.
+        fn observe(calls: Vec<(Method, Input)>) -> Vec<bool> => {
+            format!("{}// does each call pass, and reach the collector?", text::calls(calls))
+        };
+        /// Like `observe`, for one creation with each of these values in its metadata.
+        fn observe_headers(values: Vec<String>) -> Vec<bool> =>
+            "for header in {values:?} {{ client.create_task(..) }} // does each call pass, and reach the collector?";
         /// Calls a server with metrics.
         fn metrics(calls: Vec<(Method, Input)>) -> Metrics => { text::measured_calls(calls) };
         /// Returns the active requests while a watch is open, and its metrics once it is dropped.
@@ -381,6 +411,14 @@ runner::protocol! {
         /// Calls one client several `times`. Attempts fail with `codes`, then succeed.
         fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall>
             => { text::retry(policy, codes, *times) };
+        /// Like `retry`, with two calls at once.
+        fn retry_concurrently(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall>
+            => { format!("{} join!(client.call_with_retry(..), client.call_with_retry(..))", text::retry_setup(policy, codes)) };
+        /// Returns whether a call succeeds whose first attempts fail at once, and whose others are slow.
+        fn slow_attempt(timeout_ms: u64, failures: usize, duration_ms: u64) -> bool
+            => "let client = GrpcClient::connect(GrpcClientConfig {{ request_timeout_ms: {timeout_ms}, .. }}); \
+                let call = /* fails {failures} times at once, then succeeds after {duration_ms} ms */; \
+                client.call_with_retry(request, call).is_ok()";
         /// Returns the chosen servers. Connection i is held for `held[i % held.len()]` choices.
         fn balance(strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
             => "let client = GrpcClient::connect(/* {strategy:?}, {servers} endpoints, pool size 2 */); \
@@ -408,6 +446,18 @@ runner::protocol! {
         fn message(limit: u32, size: u32) -> bool
             => "GrpcServerBuilder::new(GrpcServerConfig {{ max_message_size: {limit}, .. }}).build()?.serve(); \
                 client.create_task(/* {size} bytes */).is_ok()";
+        /// Like `message`, for an import of three such messages.
+        fn imported_messages(limit: u32, size: u32) -> bool
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ max_message_size: {limit}, .. }}).build()?.serve(); \
+                client.import_tasks(/* 3 messages of {size} bytes */).is_ok()";
+        /// Like `timeout`, but moves tokio's clock instead of waiting.
+        fn long_timeout(timeout_ms: u64) -> bool
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ request_timeout_ms: {timeout_ms}, .. }}).build()?.serve(); \
+                client.import_tasks(/* an endless stream */).is_err() // and not too early";
+        /// Opens `limit` connections and closes them, in each round. Returns the number served.
+        fn reconnect(limit: u8, rounds: u8) -> usize
+            => "GrpcServerBuilder::new(GrpcServerConfig {{ max_concurrent_connections: {limit}, .. }}).build()?.serve(); \
+                client.create_task(..) // connections served in {rounds} rounds of {limit} at once";
         /// Returns whether a stalled call fails, and not before its timeout.
         fn timeout(timeout_ms: u64) -> bool
             => "GrpcServerBuilder::new(GrpcServerConfig {{ request_timeout_ms: {timeout_ms}, .. }}).build()?.serve(); \
@@ -415,6 +465,10 @@ runner::protocol! {
         /// Shuts down during an import, or during a creation if imports do not work.
         fn shutdown() -> Shutdown => "spawn(server.serve_with_shutdown(shutdown)); \
                 client.import_tasks(/* 4 tasks, and `shutdown` completes before the last */) \
+                // number of IDs; if `import_tasks` fails, `create_task` is called instead";
+        /// Like `shutdown`, but `seconds` pass on tokio's clock before the call goes on.
+        fn slow_shutdown(seconds: u64) -> Shutdown => "spawn(server.serve_with_shutdown(shutdown)); \
+                client.import_tasks(/* 4 tasks, and `shutdown` completes {seconds} s before the last */) \
                 // number of IDs; if `import_tasks` fails, `create_task` is called instead";
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
         fn limit_connections(limit: u8) -> Vec<Admitted>

@@ -3,24 +3,52 @@
 use super::tasks::titled;
 use super::{Authenticate, Client, await_response, client, from_tonic, lock, start_built};
 use ex08::{AuthError, AuthInterceptor, Claims, GrpcServerBuilder, GrpcServerConfig, Interceptor, TokenValidator};
-use ex08_protocol::{Code, Validity};
+use ex08_protocol::{Code, Validity, bearer_token};
 use std::sync::{Arc, Mutex};
 use tonic::Request;
 
 /// A Unix time that is far in the future, whether it is read as seconds or milliseconds.
 const FAR_FUTURE: i64 = 4_000_000_000_000;
 
-/// Gives the result that the script has set, whatever the token.
-struct Validator(Arc<Mutex<Validity>>);
+/// What the validator answers during one request.
+pub(super) struct Ruling {
+    /// The token of the request. `None` stands for every token, if the header's form is open.
+    token: Option<String>,
+    validity: Validity,
+}
+
+impl Ruling {
+    pub(super) fn new(header: Option<&str>, validity: Validity) -> Self {
+        let token = header.and_then(bearer_token).map(str::to_owned);
+        Self { token, validity }
+    }
+
+    fn validity_of(&self, token: &str) -> Validity {
+        // The validator may be given the whole header.
+        let token = token.strip_prefix("Bearer ").unwrap_or(token);
+        let is_sent_token = self.token.as_deref().is_none_or(|sent| sent == token);
+        if is_sent_token {
+            self.validity
+        } else {
+            Validity::Invalid
+        }
+    }
+}
+
+/// Follows the ruling that the script has set.
+struct Validator(Arc<Mutex<Ruling>>);
 
 impl TokenValidator for Validator {
     fn validate(&self, token: &str) -> Result<Claims, AuthError> {
-        match *lock(&self.0) {
-            Validity::Valid => Ok(Claims {
-                subject: token.to_owned(),
-                roles: vec!["admin".into(), "user".into()],
-                expires_at: FAR_FUTURE,
-            }),
+        let claims = |roles| Claims {
+            subject: token.to_owned(),
+            roles,
+            expires_at: FAR_FUTURE,
+        };
+
+        match lock(&self.0).validity_of(token) {
+            Validity::Valid => Ok(claims(vec!["admin".into(), "user".into()])),
+            Validity::ValidWithoutRoles => Ok(claims(Vec::new())),
             Validity::Invalid => Err(AuthError::InvalidToken("unknown token".into())),
             Validity::Expired => Err(AuthError::TokenExpired),
             Validity::Insufficient => Err(AuthError::InsufficientPermissions),
@@ -39,10 +67,10 @@ fn with_header<T>(message: T, header: Option<String>) -> Request<T> {
     request
 }
 
-/// Creates an `AuthInterceptor` whose validator follows `validity`. Returns a function that passes
+/// Creates an `AuthInterceptor` whose validator follows `ruling`. Returns a function that passes
 /// one request to that interceptor.
-pub(super) fn new_interceptor(validity: &Arc<Mutex<Validity>>) -> Authenticate {
-    let interceptor = AuthInterceptor::new(Arc::new(Validator(Arc::clone(validity))));
+pub(super) fn new_interceptor(ruling: &Arc<Mutex<Ruling>>) -> Authenticate {
+    let interceptor = AuthInterceptor::new(Arc::new(Validator(Arc::clone(ruling))));
     Box::new(move |header| intercept(&interceptor, header))
 }
 
@@ -55,9 +83,9 @@ fn intercept(interceptor: &AuthInterceptor, header: Option<String>) -> Code {
     }
 }
 
-/// Starts a server with an `AuthInterceptor` whose validator follows `validity`. Returns a client.
-pub(super) async fn start_server(config: GrpcServerConfig, validity: &Arc<Mutex<Validity>>) -> Client {
-    let interceptor = AuthInterceptor::new(Arc::new(Validator(Arc::clone(validity))));
+/// Starts a server with an `AuthInterceptor` whose validator follows `ruling`. Returns a client.
+pub(super) async fn start_server(config: GrpcServerConfig, ruling: &Arc<Mutex<Ruling>>) -> Client {
+    let interceptor = AuthInterceptor::new(Arc::new(Validator(Arc::clone(ruling))));
     let builder = GrpcServerBuilder::new(config.clone()).with_interceptor(interceptor);
     client(start_built(builder, &config).await)
 }

@@ -31,6 +31,7 @@ pub(super) async fn run_calls(calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
     let mut watchers = Vec::new();
 
     for (index, call) in calls.into_iter().enumerate() {
+        let may_notify = matches!(call, HealthCall::Set(..));
         match call {
             HealthCall::Set(name, health) => service.set_status(&name, to_api(health)).await,
             HealthCall::Get(name) => results[index].push(from_api(service.get_status(&name).await)),
@@ -39,7 +40,7 @@ pub(super) async fn run_calls(calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
         }
 
         // Watchers keep up, so that a channel of any capacity suffices.
-        for (index, watcher) in &mut watchers {
+        for (index, watcher) in watchers.iter_mut().filter(|(start, _)| may_notify || *start == index) {
             results[*index].extend(drain(watcher).await);
         }
     }

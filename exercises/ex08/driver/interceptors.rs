@@ -1,6 +1,6 @@
 //! Calls through a chain of interceptors that record what they see.
 
-use super::tasks::{call, create_any, list_or_empty};
+use super::tasks::{call, create_any, get, list_or_empty};
 use super::{client, code, config, lock, start_built, status_number};
 use ex08::{GrpcServerBuilder, Interceptor};
 use ex08_protocol::{ChainCall, Method, State};
@@ -82,7 +82,9 @@ pub(super) async fn chain(method: Method, count: u8, rejecter: Option<u8>) -> Ch
     let result = call(&mut client, method, &id, true).await;
     let log = std::mem::take(&mut *lock(&shared_log));
 
-    let tasks = list_or_empty(client).await;
+    // If `ListTasks` does not work, `GetTask` still shows a change.
+    let mut tasks = list_or_empty(client.clone()).await;
+    tasks.extend(get(client, id.clone()).await);
     let pending = status_number(State::Pending);
     let tasks_changed = tasks.iter().any(|task| task.id != id || task.status != pending);
     let code = code(&result);

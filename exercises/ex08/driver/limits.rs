@@ -2,12 +2,14 @@
 
 use super::slow_creation::create_around;
 use super::tasks::{create, create_any, titled};
-use super::{Client, await_response, channel, client, code, config, start, wait_for, wait_until_listening};
+use super::{Client, await_response, channel, client, code, config, skip_time, start, wait_for, wait_until_listening};
 use ex08::GrpcServerBuilder;
+use ex08::proto::ListTasksRequest;
 use ex08_protocol::{Admitted, Code, SHUTDOWN_ITEMS, Shutdown};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
+use tokio_stream::StreamExt;
 use tokio_stream::wrappers::ReceiverStream;
 
 /// How long to watch for a forbidden event. A slow host cannot fail a correct server.
@@ -22,6 +24,48 @@ pub(super) async fn message(limit: u32, size: u32) -> bool {
     let mut request = titled("x".into());
     request.description = "x".repeat(size as usize);
     create(client, request).await.is_ok()
+}
+
+/// Like [`message`], but imports three such tasks. The response is small.
+pub(super) async fn imported_messages(limit: u32, size: u32) -> bool {
+    let mut config = config();
+    config.max_message_size = limit as usize;
+    let mut client = client(start(config).await);
+
+    let mut request = titled("x".into());
+    request.description = "x".repeat(size as usize);
+    let requests = tokio_stream::iter(vec![request; 3]);
+    await_response(client.import_tasks(requests)).await.is_ok()
+}
+
+/// Stalls an import while tokio's clock moves past `timeout_ms`. Returns whether the import fails,
+/// and not before three quarters of that time.
+pub(super) async fn long_timeout(timeout_ms: u64) -> bool {
+    let mut config = config();
+    config.request_timeout_ms = timeout_ms;
+    let client = client(start(config).await);
+    let timeout = Duration::from_millis(timeout_ms);
+
+    let mut importer = client.clone();
+    let import_start = tokio::time::Instant::now();
+    let import = runner::task::spawn(async move {
+        let requests = tokio_stream::once(titled("a".into())).chain(tokio_stream::pending());
+        let has_failed = importer.import_tasks(requests).await.is_err();
+        has_failed && import_start.elapsed() >= timeout * 3 / 4
+    });
+
+    // A response to a later call on the same connection shows that the server has caught up.
+    let catch_up = async || {
+        for _ in 0..2 {
+            let _ = wait_for(client.clone().list_tasks(ListTasksRequest {})).await;
+        }
+    };
+    catch_up().await;
+    skip_time(timeout * 2 / 3).await;
+    catch_up().await;
+    skip_time(timeout / 2).await;
+
+    matches!(wait_for(import).await, Some(Ok(true)))
 }
 
 /// Stalls an import. Returns whether the import fails, and not long before `timeout_ms`.
@@ -40,9 +84,9 @@ pub(super) async fn timeout(timeout_ms: u64) -> bool {
     code(&result).is_error() && !is_early
 }
 
-/// Shuts a server down during an import, or during a creation if imports do not work. A server may
-/// end its endless streams at shutdown.
-pub(super) async fn shutdown() -> Shutdown {
+/// Shuts a server down during an import, or during a creation if imports do not work. The call goes
+/// on after `delay` on tokio's clock. A server may end its endless streams at shutdown.
+pub(super) async fn shutdown(delay: Duration) -> Shutdown {
     let config = config();
     let server = GrpcServerBuilder::new(config.clone())
         .build()
@@ -59,7 +103,9 @@ pub(super) async fn shutdown() -> Shutdown {
     let mut returned_early = false;
     let shut_down = async {
         let _ = stop.send(());
-        tokio::time::sleep(OBSERVATION).await;
+        tokio::time::sleep(OBSERVATION / 2).await;
+        skip_time(delay).await;
+        tokio::time::sleep(OBSERVATION / 2).await;
         returned_early = serving.is_finished();
     };
     let items_served = if can_import(client.clone()).await {
@@ -124,6 +170,26 @@ pub(super) async fn limit_connections(limit: u8) -> Vec<Admitted> {
         open.pop();
     }
     rounds
+}
+
+/// Opens `limit` connections and closes them, in each of the `rounds`. Returns the number of
+/// connections that were served.
+pub(super) async fn reconnect(limit: u8, rounds: u8) -> usize {
+    let mut config = config();
+    config.max_concurrent_connections = usize::from(limit);
+    let address = start(config).await;
+
+    let mut served = 0;
+    for _ in 0..rounds {
+        let mut open = Vec::new();
+        for count in 1..=limit {
+            if wait_for(open_connections(address, count, &mut open)).await.is_none() {
+                return served;
+            }
+            served += 1;
+        }
+    }
+    served
 }
 
 /// Adds served connections to `open` until there are `count`. A refused connection is tried again,

@@ -6,6 +6,7 @@ use ex08::{ClientError, GrpcClient, GrpcClientConfig, RetryPolicy};
 use ex08_protocol::{Code, Outcome, Policy, RetriedCall};
 use runner::errors::*;
 use runner::{std_hooks, trace};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -17,15 +18,9 @@ const DAY_MS: u64 = 86_400_000;
 /// Makes the same call several `times` through one client. Attempts fail with `codes`, then succeed.
 pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
     let (_listeners, endpoints) = listen(1);
-    let client = match GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await {
+    let client = match connect(retrying_config(&policy, endpoints)).await {
         Ok(client) => client,
-        Err(error) => {
-            return vec![RetriedCall {
-                outcome: Outcome::OtherError(AnyError(&error).variant()),
-                attempts: 0,
-                waits_ms: Vec::new(),
-            }];
-        }
+        Err(failed_call) => return vec![failed_call],
     };
 
     // The runner must know of the pause, so that a wait in a loop of `yield_now` ends.
@@ -38,6 +33,62 @@ pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<Re
     tokio::time::resume();
 
     calls
+}
+
+/// Like [`retry`], but makes two calls at once.
+pub(super) async fn retry_concurrently(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
+    let (_listeners, endpoints) = listen(1);
+    let client = match connect(retrying_config(&policy, endpoints)).await {
+        Ok(client) => client,
+        Err(failed_call) => return vec![failed_call],
+    };
+
+    tokio::time::pause();
+    let _paused = std_hooks::set_clock_paused(true);
+    let (first, second) = tokio::join!(timed_call(&client, codes.clone()), timed_call(&client, codes));
+    tokio::time::resume();
+
+    vec![first, second]
+}
+
+/// Returns whether a call succeeds whose first attempts fail at once with `Unavailable`. After these
+/// `failures`, each attempt takes `duration_ms`.
+pub(super) async fn slow_attempt(timeout_ms: u64, failures: usize, duration_ms: u64) -> bool {
+    let (_listeners, endpoints) = listen(1);
+    let mut config = client_config(endpoints);
+    config.request_timeout_ms = timeout_ms;
+    config.retry_policy.initial_backoff_ms = 1;
+    let Ok(client) = connect(config).await else {
+        return false;
+    };
+
+    let attempts = Arc::new(AtomicUsize::new(0));
+    let attempt = move |request: u32| {
+        let is_slow = attempts.fetch_add(1, Ordering::SeqCst) >= failures;
+        async move {
+            if !is_slow {
+                return respond(request, Code::Unavailable).await;
+            }
+            tokio::time::sleep(Duration::from_millis(duration_ms)).await;
+            respond(request, Code::Ok).await
+        }
+    };
+
+    tokio::time::pause();
+    let _paused = std_hooks::set_clock_paused(true);
+    let result = client.call_with_retry(0, attempt).await;
+    tokio::time::resume();
+
+    result.is_ok()
+}
+
+/// Connects a client. A failure is returned as a call without attempts.
+async fn connect(config: GrpcClientConfig) -> Result<GrpcClient<()>, RetriedCall> {
+    GrpcClient::connect(config).await.map_err(|error| RetriedCall {
+        outcome: Outcome::OtherError(AnyError(&error).variant()),
+        attempts: 0,
+        waits_ms: Vec::new(),
+    })
 }
 
 /// Returns the configuration of a client with this `policy`.

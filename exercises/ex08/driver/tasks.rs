@@ -5,8 +5,9 @@ use super::{Client, UNKNOWN_ID, await_response, status_number, wait_for};
 use ex08::proto::{
     CreateTaskRequest, GetTaskRequest, ImportSummary, ListTasksRequest, Task, TaskEvent, TaskUpdate, WatchTaskRequest,
 };
-use ex08_protocol::{Code, Method, State};
+use ex08_protocol::{Code, Method, State, imported_fields};
 use tokio::sync::mpsc;
+use tokio_stream::StreamExt;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::MetadataMap;
 use tonic::{Response, Status, Streaming};
@@ -63,14 +64,15 @@ async fn read_list(mut client: Client) -> Result<Vec<Task>, Status> {
     Ok(tasks)
 }
 
-/// Imports a task for each title. All have the same description and metadata.
+/// Imports a task for each title.
 pub(super) async fn import(mut client: Client, titles: Vec<String>) -> Result<ImportSummary, Code> {
     let mut requests = Vec::new();
     for title in titles {
+        let (description, metadata) = imported_fields(&title);
         requests.push(CreateTaskRequest {
             title,
-            description: "imported".into(),
-            metadata: [("k".into(), "v".into())].into(),
+            description,
+            metadata: metadata.into_iter().collect(),
         });
     }
 
@@ -127,6 +129,20 @@ pub(super) async fn update_at_once(mut client: Client, updates: Vec<TaskUpdate>)
         count += 1;
     }
     Ok(count)
+}
+
+/// Starts an import, and an update of the task `id` to `InProgress`. Their streams never end.
+pub(super) async fn hold_streams(mut client: Client, id: String) {
+    let requests = tokio_stream::once(titled("held".into())).chain(tokio_stream::pending());
+    let mut importer = client.clone();
+    runner::task::spawn(async move { importer.import_tasks(requests).await });
+
+    let updates = tokio_stream::once(update_message(id, State::InProgress)).chain(tokio_stream::pending());
+    if let Ok(response) = await_response(client.stream_updates(updates)).await {
+        let mut events = response.into_inner();
+        let _ = next_task(&mut events).await;
+        runner::task::spawn(async move { events.message().await });
+    }
 }
 
 /// Calls `method` on the task `id`, and returns the response's metadata. Unless `is_valid`, the

@@ -1,15 +1,17 @@
 //! Checks of `AuthInterceptor`, alone and in a server.
 
-use ex08_protocol::Validity::{Expired, Insufficient, Invalid, Valid};
-use ex08_protocol::{Code, Response, Script, Step, Validity, steps::*};
+use ex08_protocol::Validity::{Expired, Insufficient, Invalid, Valid, ValidWithoutRoles};
+use ex08_protocol::{Code, Response, Script, Step, Validity, bearer_token, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
+
+use crate::judge::corners::token_corners;
 
 /// The header of most requests, so that a cache of tokens is often hit.
 const USUAL_HEADER: &str = "Bearer x1";
 
 /// The constructor of the step `auth` or `authenticated_call`.
-type Request = fn(Option<String>, Validity) -> Step;
+pub(super) type Request = fn(Option<String>, Validity) -> Step;
 
 /// Generates scripts of `request`s. Each has the usual header, one of `other_headers`, or none.
 fn request_histories(request: Request, other_headers: &'static [&str]) -> impl Strategy<Value = Vec<Step>> {
@@ -32,10 +34,10 @@ pub fn auth_interceptor_returns_the_code_of_the_error(property: &mut PropertyRun
     let short_header_panics = [auth(Some("x1".into()), Invalid)];
     property
         .every(shrink::never(scripts), matches_reference)
-        .and_then(|| property.every(shrink::never([short_header_panics]), accepts_only_valid_tokens))
+        .and_then(|| property.every(shrink::never([short_header_panics]), accepts_exactly_valid_tokens))
 }
 
-/// R7: `AuthInterceptor::intercept_request` accepts only a token that the validator accepts now.
+/// R7: `AuthInterceptor::intercept_request` accepts exactly the tokens that the validator accepts now.
 pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     const OTHER_HEADERS: [&str; 10] = [
         "Bearer x2",
@@ -50,7 +52,10 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
         "NotBearer x1",
     ];
     let histories = request_histories(auth, &OTHER_HEADERS);
-    let verdict = property.cases(128).forall(histories, accepts_only_valid_tokens);
+    let verdict = property
+        .cases(128)
+        .forall(histories, accepts_exactly_valid_tokens)
+        .and_then(|| token_corners(property, auth, 1025));
 
     let valid_request = [auth(Some(USUAL_HEADER.into()), Valid)];
     let is_accepted = |response: &Response| *response == Response::auth(Code::Ok);
@@ -58,9 +63,9 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
     property.require_progress(verdict, progress)
 }
 
-/// R7: a server with `AuthInterceptor` serves a call only if its token is valid.
+/// R7: a server with `AuthInterceptor` serves a call exactly if its token is valid.
 pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = request_histories(authenticated_call, &[USUAL_HEADER, "Bearer x2"]);
+    let histories = request_histories(authenticated_call, &[USUAL_HEADER, "Bearer X2"]);
 
     let health_drops_the_interceptors = vec![call_without_token(true, false)];
     let reflection_drops_the_interceptors = vec![call_without_token(false, true)];
@@ -73,8 +78,9 @@ pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<S
 
     let verdict = property
         .cases(4)
-        .forall(histories, accepts_only_valid_tokens)
-        .and_then(|| property.every(shrink::never(with_other_services), accepts_only_valid_tokens));
+        .forall(histories, accepts_exactly_valid_tokens)
+        .and_then(|| property.every(shrink::never(with_other_services), accepts_exactly_valid_tokens))
+        .and_then(|| token_corners(property, authenticated_call, 17));
 
     let valid_call = [authenticated_call(Some(USUAL_HEADER.into()), Valid)];
     let is_served = |response: &Response| *response == Response::authenticated_call(true);
@@ -82,24 +88,28 @@ pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<S
     property.require_progress(verdict, progress)
 }
 
-/// Requires that a request is accepted only while the validator accepts its token. The form of the
-/// header is open.
-fn accepts_only_valid_tokens(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Requires that a request is accepted exactly while the validator accepts its token. A header that
+/// is not `Bearer <token>` may always be rejected.
+pub(super) fn accepts_exactly_valid_tokens(case: &Case<'_, Script>) -> Result<(), Violation> {
+    const ACCEPTED: &str = "the request is accepted";
+    const REJECTED: &str = "the request is rejected";
+
     for (at, step, response) in case.steps() {
         let is_accepted = matches!(
             response,
             Response::auth(Code::Ok) | Response::authenticated_call(true) | Response::call_without_token(true)
         );
-        let has_valid_token = match step {
-            Step::auth { header, validity } | Step::authenticated_call { header, validity } => {
-                header.is_some() && *validity == Valid
-            }
-            _ => false,
+        let valid_header = match step {
+            Step::auth { header, validity } | Step::authenticated_call { header, validity } => header
+                .as_deref()
+                .filter(|_| matches!(validity, Valid | ValidWithoutRoles)),
+            _ => None,
         };
-        ensure!(
-            has_valid_token || !is_accepted,
-            Violation::new(at, "the request is rejected", "the request is accepted")
-        );
+
+        let may_be_accepted = valid_header.is_some();
+        let must_be_accepted = valid_header.and_then(bearer_token).is_some();
+        ensure!(may_be_accepted || !is_accepted, Violation::new(at, REJECTED, ACCEPTED));
+        ensure!(is_accepted || !must_be_accepted, Violation::new(at, ACCEPTED, REJECTED));
     }
     Ok(())
 }

@@ -59,7 +59,7 @@ pub fn concurrent_health_changes_arrive_in_order(property: &mut PropertyRunner<S
 }
 
 /// Requires that each `Get` gives the last status set, and each `Watch` the later changes.
-fn reports_health(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub(super) fn reports_health(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((at, Step::health { calls }, Response::health(results))) = case.steps().next() else {
         return Ok(());
     };

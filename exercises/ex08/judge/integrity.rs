@@ -5,9 +5,10 @@ use ex08_protocol::{Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{after_creating, any_changes, any_create, any_title, task, titles};
+use crate::judge::corners::{field_corners, stream_corners};
+use crate::judge::generators::{after_creating, any_changes, any_create, any_title, task};
 use crate::judge::model::keeps_tasks;
-use crate::judge::{PAST_U8, T0, T1, T2, UNKNOWN_TASK};
+use crate::judge::{T0, T1, T2, UNKNOWN_TASK};
 
 /// After each history the server is left idle, and then each read and list is repeated.
 const IDLE_SERVER: Epilogue<Step> = Epilogue {
@@ -31,6 +32,8 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
 
     property
         .every(shrink::if_short(fixed_histories()), keeps_tasks)
+        .and_then(|| field_corners(property, keeps_tasks))
+        .and_then(|| stream_corners(property, keeps_tasks))
         .and_then(|| {
             property.epilogue(IDLE_SERVER).cases(10);
             property.forall(with_suffix(histories, &reads), keeps_tasks)
@@ -39,17 +42,6 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
 
 /// Returns histories that ten generated ones may miss.
 fn fixed_histories() -> Vec<Vec<Step>> {
-    let large_fields_are_cut = vec![create("é".repeat(1100), "d".repeat(70_000), Vec::new()), get(T0)];
-    let long_stream_is_cut = vec![
-        task("a"),
-        import(titles(PAST_U8)),
-        task("b"),
-        update_at_once((T1..PAST_U8).map(|slot| (slot, InProgress)).collect()),
-        get(T0),
-        get(T2),
-        get(PAST_U8),
-        list(),
-    ];
     let equal_titles_are_merged = vec![import(vec!["a".into(); 2]), import(vec!["a".into()]), list()];
 
     let equal_tasks_share_a_status = vec![
@@ -77,8 +69,6 @@ fn fixed_histories() -> Vec<Vec<Step>> {
         completion_drops_other_fields,
         equal_tasks_share_a_status,
         failed_stream_undoes_its_changes,
-        large_fields_are_cut,
-        long_stream_is_cut,
         equal_titles_are_merged,
     ]
 }

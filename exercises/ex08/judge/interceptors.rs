@@ -4,9 +4,10 @@ use ex08_protocol::{Code, Input, Method, Metrics, Response, Script, Step, steps:
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::corners::chain_corners;
 use crate::judge::each_alone;
 
-const METHODS: [Method; 6] = [
+pub(super) const METHODS: [Method; 6] = [
     Method::CreateTask,
     Method::GetTask,
     Method::ListTasks,
@@ -27,7 +28,7 @@ pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdi
 }
 
 /// Compares with the reference, except for the call's effect on the tasks.
-fn passes_the_chain_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub(super) fn passes_the_chain_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((_, _, actual), expected) in case.steps().zip(case.expected()) {
         if let (Response::chain(actual), Response::chain(expected)) = (actual, expected)
             && actual.saw_request == expected.saw_request
@@ -49,15 +50,15 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
         fixed_calls.push(method_skips_the_chain);
     }
     let only_interceptor_is_skipped = rejected_call(Method::CreateTask, 0, 0);
-    let long_chain_is_cut = rejected_call(Method::CreateTask, 32, 0);
-    fixed_calls.extend([only_interceptor_is_skipped, long_chain_is_cut]);
+    fixed_calls.push(only_interceptor_is_skipped);
 
     let generated_calls = (select(&METHODS), 0..3_u8, 0..3_u8)
         .prop_map(|(method, before, after)| vec![rejected_call(method, before, after)]);
 
     let verdict = property
         .every(each_alone(fixed_calls), fails_without_effect)
-        .and_then(|| property.cases(6).forall(generated_calls, fails_without_effect));
+        .and_then(|| property.cases(6).forall(generated_calls, fails_without_effect))
+        .and_then(|| chain_corners(property, fails_without_effect));
 
     let accepted_call = [chain(Method::CreateTask, 2, None)];
     let is_served = |response: &Response| matches!(response, Response::chain(call) if call.code == Code::Ok);
@@ -67,7 +68,7 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
 
 /// Returns a call of `method` that one interceptor rejects. The chain has this many accepting
 /// interceptors `before` and `after` the rejecting one.
-fn rejected_call(method: Method, before: u8, after: u8) -> Step {
+pub(super) fn rejected_call(method: Method, before: u8, after: u8) -> Step {
     chain(method, before + 1 + after, Some(before))
 }
 

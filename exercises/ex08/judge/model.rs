@@ -3,7 +3,7 @@
 //! The model follows the server's answers, so error codes do not matter.
 //! Only `CreateTask` and `GetTask` must succeed.
 
-use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView};
+use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView, imported_fields};
 use judge::{Case, Violation, ensure};
 use runner::Protocol;
 
@@ -176,9 +176,9 @@ impl Store {
 
     /// Stores the tasks of a successful import, with the fields that the driver gives them.
     fn add_imported(&mut self, titles: &[String]) {
-        let metadata = [("k".to_owned(), "v".to_owned())];
         for title in titles {
-            self.tasks.push(Task::pending(title, "imported", &metadata));
+            let (description, metadata) = imported_fields(title);
+            self.tasks.push(Task::pending(title, &description, &metadata));
         }
     }
 

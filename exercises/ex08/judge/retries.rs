@@ -11,14 +11,14 @@ use crate::judge::each_alone;
 /// A second call shows whether a client keeps the state of the first call.
 const TWICE: u8 = 2;
 /// With full jitter, so many waits are all below half of their backoff only once in 10^12.
-const SAMPLES: u8 = 40;
+pub(super) const SAMPLES: u8 = 40;
 /// The share of a backoff by which the longest of its waits may differ.
 const JITTER: f64 = 0.5;
 /// The margin of a wait, because timers and backoffs are rounded to milliseconds.
 const MARGIN_MS: f64 = 5.0;
 
 /// Returns a policy with the default backoff.
-fn policy(max_retries: u32, retryable_codes: &[Code]) -> Policy {
+pub(super) fn policy(max_retries: u32, retryable_codes: &[Code]) -> Policy {
     Policy {
         max_retries,
         initial_backoff_ms: 100,
@@ -47,7 +47,11 @@ pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyR
         fixed.extend(code_is_always_retried.map(|codes| retry(policy(3, &[NotFound]), codes, TWICE)));
     }
 
+    let listed_code_is_not_retried = retry(policy(16, &CODES[1..]), CODES[1..].to_vec(), TWICE);
+    fixed.push(listed_code_is_not_retried);
+
     property
+        .cases(128)
         .forall(any_call(), has_the_right_outcome)
         .and_then(|| property.every(each_alone(fixed), has_the_right_outcome))
 }
@@ -77,8 +81,13 @@ fn required_ending(policy: &Policy, codes: &[Code]) -> (usize, Vec<Outcome>) {
     (codes.len() + 1, vec![Outcome::Success])
 }
 
-fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some((at, Step::retry { policy, codes, .. }, Response::retry(calls))) = case.steps().next() else {
+pub(super) fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some((
+        at,
+        Step::retry { policy, codes, .. } | Step::retry_concurrently { policy, codes },
+        Response::retry(calls) | Response::retry_concurrently(calls),
+    )) = case.steps().next()
+    else {
         return Ok(());
     };
 
@@ -107,7 +116,7 @@ pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Scrip
         };
         vec![retry(policy, vec![Unavailable; RETRIES as usize], SAMPLES)]
     });
-    let verdict = property.cases(24).forall(calls, waits_as_configured);
+    let verdict = property.cases(16).forall(calls, waits_as_configured);
 
     let is_retried =
         |response: &Response| matches!(response, Response::retry(calls) if calls.iter().any(|call| call.attempts > 1));
@@ -116,7 +125,7 @@ pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Scrip
 }
 
 /// Compares the longest wait after each attempt with the backoff. Jitter may shorten other waits.
-fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub(super) fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((at, Step::retry { policy, .. }, Response::retry(calls))) = case.steps().next() else {
         return Ok(());
     };

@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{after_creating, any_title, task, titles};
 use crate::judge::model::CREATE_RULE;
-use crate::judge::{PAST_U8, T0, T1, T2, UNKNOWN_TASK, W0, W1};
+use crate::judge::{T0, T1, T2, UNKNOWN_TASK, W0, W1};
 
 /// R1: `get_task` returns the task that `create_task` has stored under the ID.
 pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -57,7 +57,7 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
 pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let changes = vec((T0..T2, select(vec![InProgress, Pending])), 1..5);
     let scripts = changes.prop_map(|mut changes| {
-        changes.extend([(T0, Completed), (T1, Failed)]);
+        changes.extend([(T1, Pending), (T1, Pending), (T0, Completed), (T1, Failed)]);
         vec![task("a"), task("b"), update(changes), get(T0)]
     });
     property.cases(4).forall(scripts, responds_as_the_reference)
@@ -71,9 +71,11 @@ pub fn finished_task_accepts_updates(property: &mut PropertyRunner<Script>) -> V
 
 /// R4: `stream_updates` answers each update of a long stream, even if the client does not wait.
 pub fn long_update_stream_loses_no_event(property: &mut PropertyRunner<Script>) -> Verdict {
-    let changes = [(T0, InProgress), (T0, Pending)].repeat(PAST_U8.into());
-    let script = vec![task("a"), update_at_once(changes)];
-    property.every(shrink::if_short([script]), responds_as_the_reference)
+    let stream_is_cut = |count| {
+        let changes = [(T0, InProgress), (T0, Pending)].into_iter().cycle().take(count);
+        vec![task("a"), update_at_once(changes.collect())]
+    };
+    property.sizes(1025, stream_is_cut, responds_as_the_reference)
 }
 
 /// R5: the first event of `watch_task` holds the watched task.
@@ -114,7 +116,7 @@ pub fn watch_streams_the_final_status(property: &mut PropertyRunner<Script>) -> 
 
 /// Compares with the reference. A wrong `create_task` has its own rule, because most scripts only
 /// prepare their tasks with that method.
-fn responds_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub(super) fn responds_as_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
     matches_reference(case).map_err(|violation| match case.steps().nth(violation.step) {
         Some((_, Step::create { .. }, _)) => violation.rule(CREATE_RULE),
         _ => violation,

@@ -7,9 +7,10 @@ use ex08_protocol::{Code, Events, Response, Script, Slot, State, Step, steps::*}
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::corners::watch_corners;
 use crate::judge::generators::{after_creating, task, titles};
 use crate::judge::model::keeps_tasks;
-use crate::judge::{PAST_U8, T0, T1, W0, W1};
+use crate::judge::{T0, T1, W0, W1};
 
 /// More changes than the HTTP/2 window and a channel of 10,000 hold together.
 const LONG_LAG: u16 = 13_000;
@@ -20,14 +21,7 @@ const WATCHERS: u8 = 4;
 pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let only_the_last_change_is_kept = watched_changes(1, 2);
     let watchers_share_the_events = watched_changes(3, 9);
-    let number_of_watchers_is_limited = watched_changes(40, 2);
-    let small_buffer_overflows = watched_changes(1, PAST_U8);
-    let of_one_task = [
-        only_the_last_change_is_kept,
-        watchers_share_the_events,
-        number_of_watchers_is_limited,
-        small_buffer_overflows,
-    ];
+    let of_one_task = [only_the_last_change_is_kept, watchers_share_the_events];
 
     let imported_task_has_no_channel = vec![
         import(titles(1)),
@@ -53,7 +47,9 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
         .every(shrink::if_short(of_one_task), skips_no_change)
         .and_then(|| property.every(shrink::never(unusual_tasks), skips_no_change))
         .and_then(|| check_generated_watches(property))
-        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change));
+        .and_then(|| property.sizes(257, |changes| watched_changes(1, changes), skips_no_change))
+        .and_then(|| watch_corners(property, skips_no_change))
+        .and_then(|| property.burst(257, LONG_LAG, |count| vec![lag(count)], skips_no_change));
 
     let has_event = |response: &Response| matches!(response, Response::events(events) if !events.tasks.is_empty());
     let progress = Progress::new(&watched_changes(1, 1), "no update reaches the watcher", has_event);
@@ -62,7 +58,7 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// Returns a script in which `watchers` watch a task during a number of `changes`. One more watcher
 /// leaves before the changes.
-fn watched_changes(watchers: u8, changes: u16) -> Vec<Step> {
+pub(super) fn watched_changes(watchers: u8, changes: u16) -> Vec<Step> {
     let leaving_watcher = watchers;
     let alternating = [(T0, InProgress), (T0, Pending)].into_iter().cycle();
 
@@ -110,7 +106,7 @@ struct Watch<'a> {
 
 /// Requires that each watcher reads the statuses of its task in order, up to an error. Nothing is
 /// required after an update that was not fully answered.
-fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub(super) fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut watches: BTreeMap<u8, Watch<'_>> = BTreeMap::new();
 
     for (at, step, response) in case.steps() {

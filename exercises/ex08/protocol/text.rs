@@ -25,6 +25,9 @@ pub(crate) fn setup(script: &[Step]) -> Vec<String> {
         Some(Step::metrics { .. } | Step::abandon_watch { .. }) => {
             "builder.with_interceptor(MetricsInterceptor::new(collector)).build()?.serve();"
         }
+        Some(Step::observe { .. } | Step::observe_headers { .. }) => {
+            "builder.with_interceptor(LoggingInterceptor::new()).with_interceptor(MetricsInterceptor::new(collector));"
+        }
         Some(Step::health { .. } | Step::race_health { .. }) => "let health = HealthCheckService::new();",
         _ => return Vec::new(),
     };
@@ -92,7 +95,12 @@ pub(crate) fn chain(count: u8, rejecter: Option<u8>, hook: &str) -> String {
 }
 
 pub(crate) fn measured_calls(calls: &[(Method, Input)]) -> String {
-    let mut code = "client.create_task(..); ".to_owned();
+    let calls = self::calls(calls);
+    format!("client.create_task(..); {calls}collector // with the calls of `completed` on a later interceptor")
+}
+
+pub(crate) fn calls(calls: &[(Method, Input)]) -> String {
+    let mut code = String::new();
     for (method, input) in calls {
         let takes_an_id = matches!(method, Method::GetTask | Method::StreamUpdates | Method::WatchTask);
         let request = match input {
@@ -102,18 +110,22 @@ pub(crate) fn measured_calls(calls: &[(Method, Input)]) -> String {
         };
         code += &format!("client.{method:?}({request}); ");
     }
-    code + "collector // with the calls of `completed` on a later interceptor"
+    code
 }
 
 pub(crate) fn retry(policy: &Policy, codes: &[Code], times: u8) -> String {
+    let setup = retry_setup(policy, codes);
+    format!("{setup} client.call_with_retry(request, call) // {times} times, each time with a new `call`")
+}
+
+pub(crate) fn retry_setup(policy: &Policy, codes: &[Code]) -> String {
     let failures = match codes {
         [first, _, _, ..] if codes.iter().all(|code| code == first) => format!("[{first:?}; {}]", codes.len()),
         _ => format!("{codes:?}"),
     };
     format!(
         "let retry_policy = {policy:?}; \
-         let call = /* fails with {failures}, then succeeds */; \
-         client.call_with_retry(request, call) // {times} times, each time with a new `call`"
+         let call = /* fails with {failures}, then succeeds */;"
     )
 }
 
@@ -187,6 +199,7 @@ impl Debug for Validity {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Valid => "Ok(_)",
+            Self::ValidWithoutRoles => "Ok(Claims { roles: vec![], .. })",
             Self::Invalid => "Err(InvalidToken(_))",
             Self::Expired => "Err(TokenExpired)",
             Self::Insufficient => "Err(InsufficientPermissions)",
