@@ -7,9 +7,12 @@ mod systems;
 mod vocabulary;
 
 use ex20::{DistributedSystem, FailureDetector, NetworkSimulator, PartialFailureHandler};
-use ex20_protocol::{Attempt, CONTENT, Delivery, Failure, Fundamentals, Node, RetryLog, State, Tally, Timed};
+use ex20_protocol::{
+    Attempt, CONTENT, DEFAULT_TIMEOUT_MS, Delivery, Failure, Fundamentals, Node, RetryLog, State, Tally, Timed,
+};
 use runner::aio::{Flavor, Runtime};
 use std::rc::Rc;
+use std::time::Duration;
 
 /// The values of the network's public fields.
 #[derive(Clone, Copy, Default)]
@@ -26,6 +29,9 @@ pub struct Driver {
     runtime: Runtime,
     settings: Settings,
     network: Option<Rc<NetworkSimulator>>,
+    detector: Option<FailureDetector>,
+    /// The timeout that the script has given to the detector.
+    detector_timeout: Duration,
     handler: Option<PartialFailureHandler>,
     system: Option<DistributedSystem>,
 }
@@ -36,6 +42,8 @@ impl Default for Driver {
             runtime: Runtime::new(Flavor::Paused),
             settings: Settings::default(),
             network: None,
+            detector: None,
+            detector_timeout: Duration::from_millis(DEFAULT_TIMEOUT_MS),
             handler: None,
             system: None,
         }
@@ -69,6 +77,18 @@ impl Fundamentals for Driver {
         messages::latencies(self, times)
     }
 
+    fn latencies_together(&mut self, times: u16) -> Vec<u64> {
+        messages::latencies_together(self, times)
+    }
+
+    fn send_three_sizes(&mut self) -> u32 {
+        messages::send_three_sizes(self)
+    }
+
+    fn send_borrowed(&mut self, text: String) -> Option<String> {
+        messages::send_borrowed(self, &text)
+    }
+
     fn send_opaque(&mut self, text: String) -> Option<String> {
         messages::send_opaque(self, text)
     }
@@ -90,8 +110,32 @@ impl Fundamentals for Driver {
         detectors::ask(&FailureDetector::new(timeout_ms), node, silence)
     }
 
-    fn ask_new_ms(&mut self, timeout_ms: u64, silence_ms: u64) -> Option<bool> {
-        detectors::ask_near_limit(&FailureDetector::new(timeout_ms), timeout_ms, silence_ms)
+    fn ask_new_fields(&mut self, timeout_ms: u64) -> (u64, u64, u32) {
+        let detector = FailureDetector::new(timeout_ms);
+        (
+            detector.timeout.as_millis() as u64,
+            detector.heartbeat_interval.as_millis() as u64,
+            detector.suspicion_threshold,
+        )
+    }
+
+    fn new_detector(&mut self, timeout_ms: u64) {
+        self.detector = Some(FailureDetector::new(timeout_ms));
+        self.detector_timeout = Duration::from_millis(timeout_ms);
+    }
+
+    fn set_detector(&mut self, timeout_us: u64, interval_us: u64) {
+        let timeout = Duration::from_micros(timeout_us);
+        self.detector_timeout = timeout;
+
+        let detector = detectors::current(self);
+        detector.timeout = timeout;
+        detector.heartbeat_interval = Duration::from_micros(interval_us);
+    }
+
+    fn ask(&mut self, node: String, silence_us: i64) -> Option<bool> {
+        let limit = self.detector_timeout;
+        detectors::ask_near_limit(detectors::current(self), limit, &node, silence_us)
     }
 
     fn retry(&mut self, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {

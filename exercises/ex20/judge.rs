@@ -4,6 +4,7 @@
 //! correct count once in 10^12. Each fixed script is named after the mistake that it catches.
 //! `notes.md` lists the designs that must pass.
 
+mod corners;
 mod deadlines;
 mod detector;
 mod injection;

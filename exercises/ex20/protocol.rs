@@ -13,8 +13,8 @@ pub type Node = u16;
 /// The content of a message that is sent on its own.
 pub const CONTENT: u32 = 7;
 
-/// The time around a detector's timeout in which either answer is accepted.
-pub const MARGIN_MS: u64 = 20;
+/// The timeout of a detector that a script uses without creating it, in milliseconds.
+pub const DEFAULT_TIMEOUT_MS: u64 = 1000;
 
 /// Returns the ID of a node, such as `n2`.
 pub fn name(node: Node) -> String {
@@ -304,6 +304,12 @@ runner::protocol! {
         fn traffic(times: u16) -> Tally => "for i in 0..{times} {{ network.send_message(i).await }}";
         /// Sends `times` messages and returns the latencies of the messages that arrive.
         fn latencies(times: u16) -> Vec<u64> => "for i in 0..{times} {{ network.send_message(i).await }} /* ms taken by each Ok */";
+        /// Like `latencies`, for concurrent messages. A changed message counts as lost.
+        fn latencies_together(times: u16) -> Vec<u64> => "join_all((0..{times}).map(|i| network.send_message(i))).await /* ms taken by each Ok */";
+        /// Sends an empty, a small and a large message. Returns the number that arrive unchanged.
+        fn send_three_sizes() -> u32 => "[network.send_message(()), network.send_message(1_u8), network.send_message([1_u8; 9000])] /* number of Ok */";
+        /// Sends a message that borrows its text, and that cannot go to another thread.
+        fn send_borrowed(text: String) -> Option<String> => "network.send_message(Rc::new({text:?})).await.ok()";
         /// Sends a message of a type that can neither be copied nor compared.
         fn send_opaque(text: String) -> Option<String> => "network.send_message({text:?} /* in a type without traits */).await.ok()";
         /// Sends four messages concurrently.
@@ -315,8 +321,18 @@ runner::protocol! {
 
         /// Asks a new detector about a node that has been silent. Times are in hours.
         fn ask_new(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).{}", render_query(*node, *silence)) };
-        /// Like `ask_new`, in milliseconds. Returns `None` if the host was too slow to tell.
-        fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "Some(FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await)";
+        /// Returns the timeout and the interval of a new detector in milliseconds, and its threshold.
+        fn ask_new_fields(timeout_ms: u64) -> (u64, u64, u32) => "let d = FailureDetector::new({timeout_ms}); (d.timeout.as_millis(), d.heartbeat_interval.as_millis(), d.suspicion_threshold)";
+        /// Creates the script's detector.
+        fn new_detector(timeout_ms: u64) => "let mut detector = FailureDetector::new({timeout_ms});";
+        /// Sets the timeout and the interval of the script's detector.
+        fn set_detector(timeout_us: u64, interval_us: u64) => "detector.timeout = Duration::from_micros({timeout_us}); detector.heartbeat_interval = Duration::from_micros({interval_us});";
+        /// Asks the script's detector about a node. A negative silence is a heartbeat in the future.
+        /// Returns `None` if the host was too slow to tell.
+        fn ask(node: String, silence_us: i64) -> Option<bool> => {
+            let sign = if *silence_us < 0 { '+' } else { '-' };
+            format!("Some(detector.is_node_alive({node:?}, Instant::now() {sign} Duration::from_micros({})).await)", silence_us.unsigned_abs())
+        };
 
         /// Retries an operation that follows `attempts` and then repeats the last attempt.
         fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} let f = /* returns {attempts:?} in turn, then repeats the last */; handler.with_retry(f).await", render_handler(*count, *base_ms)) };
@@ -342,6 +358,7 @@ runner::protocol! {
 /// The objects that a script may use without creating them.
 const DEFAULTS: &[&str] = &[
     "let mut network = NetworkSimulator::reliable();",
+    "let mut detector = FailureDetector::new(1000);",
     "let mut handler = PartialFailureHandler::new();",
     "let mut system = DistributedSystem { nodes: vec![], network: NetworkSimulator::reliable() };",
 ];

@@ -138,6 +138,53 @@ pub(super) fn latencies(driver: &mut Driver, times: u16) -> Vec<u64> {
     })
 }
 
+/// Sends `times` messages at once, each in a task of its own. Returns the latency of each message
+/// that arrives unchanged, in milliseconds.
+pub(super) fn latencies_together(driver: &mut Driver, times: u16) -> Vec<u64> {
+    let network = network(driver);
+    driver.runtime.block_on(async {
+        let local = tokio::task::LocalSet::new();
+        let before = start_timing();
+
+        let mut tasks = Vec::new();
+        for number in 0..u32::from(times) {
+            let network = Rc::clone(&network);
+            tasks.push(local.spawn_local(async move {
+                let has_arrived = network.send_message(number).await.ok() == Some(number);
+                has_arrived.then(|| elapsed_ms(before))
+            }));
+        }
+
+        let mut latencies = Vec::new();
+        for task in tasks {
+            match local.run_until(task).await {
+                Ok(latency) => latencies.extend(latency),
+                Err(error) => std::panic::resume_unwind(error.into_panic()),
+            }
+        }
+        latencies
+    })
+}
+
+pub(super) fn send_three_sizes(driver: &mut Driver) -> u32 {
+    /// More bytes than a packet holds.
+    const LARGE: [u8; 9000] = [1; 9000];
+
+    let network = network(driver);
+    driver.runtime.block_on(async {
+        let empty = network.send_message(()).await.is_ok();
+        let small = network.send_message(1_u8).await.ok() == Some(1);
+        let large = network.send_message(LARGE).await.ok() == Some(LARGE);
+        u32::from(empty) + u32::from(small) + u32::from(large)
+    })
+}
+
+pub(super) fn send_borrowed(driver: &mut Driver, text: &str) -> Option<String> {
+    let network = network(driver);
+    let arrived = driver.runtime.block_on(network.send_message(Rc::new(text)));
+    arrived.ok().map(|message| message.to_string())
+}
+
 /// A message that implements no traits.
 struct Opaque(String);
 

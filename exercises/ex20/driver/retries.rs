@@ -14,10 +14,12 @@ use tokio::time::{Instant, sleep, timeout};
 /// A call in progress.
 type Call<T, E> = Pin<Box<dyn Future<Output = Result<T, E>> + Send>>;
 
-/// The time allowed per backoff, which exceeds the longest valid backoff.
+/// The time allowed per backoff, beyond twice its length.
 const TIME_PER_BACKOFF: Duration = Duration::from_secs(120);
 /// The most calls for which the time limit makes room.
 const MAX_AWAITED_CALLS: u32 = 2000;
+/// The longest time allowed for all backoffs. tokio's timers end at 2^36 ms.
+const MAX_BACKOFFS_MS: u64 = 1 << 35;
 
 /// An operation that follows a list of attempts, and records the times of its calls.
 struct Operation {
@@ -61,11 +63,14 @@ impl Operation {
         })
     }
 
-    /// Returns a time within which a correct handler with this `retry_count` has returned.
-    fn time_limit(&self, retry_count: u32) -> Duration {
+    /// Returns a time within which a correct handler with these settings has returned.
+    fn time_limit(&self, retry_count: u32, base_ms: u64) -> Duration {
         let longest_call_ms = self.attempts.iter().map(|attempt| attempt.takes_ms).max().unwrap_or(0);
         let time_per_call = TIME_PER_BACKOFF + Duration::from_millis(longest_call_ms.into());
-        time_per_call * (retry_count.min(MAX_AWAITED_CALLS) + 1)
+        let calls = time_per_call * (retry_count.min(MAX_AWAITED_CALLS) + 1);
+
+        let backoffs_ms = base_ms.saturating_mul(2_u64.saturating_pow(retry_count));
+        calls + Duration::from_millis(backoffs_ms.saturating_mul(2).min(MAX_BACKOFFS_MS))
     }
 
     /// Returns the log of a retry that has just returned `answer`, or has just been abandoned.
@@ -91,7 +96,7 @@ fn take_handler(driver: &mut Driver, count: u32, base_ms: u64) -> PartialFailure
 /// Lets `handler` retry an operation that follows `attempts`, until the time limit at the latest.
 async fn observe(handler: &PartialFailureHandler, attempts: Vec<Attempt>) -> RetryLog {
     let operation = Operation::new(attempts);
-    let time_limit = operation.time_limit(handler.retry_count);
+    let time_limit = operation.time_limit(handler.retry_count, handler.backoff_base_ms);
 
     let retried = Arc::clone(&operation);
     let answer = timeout(time_limit, handler.with_retry(move || retried.call())).await;

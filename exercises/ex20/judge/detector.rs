@@ -1,7 +1,8 @@
 //! The checks of the failure detector.
 
-use ex20_protocol::{MARGIN_MS, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex20_protocol::{DEFAULT_TIMEOUT_MS, Response, Script, Step, steps::*};
+use judge::generators::{Alphabet, boundary_values, texts};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// R6: `is_node_alive` is true before the timeout given to `new`, and false afterwards.
@@ -18,35 +19,107 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
 
 /// R6: `is_node_alive` follows a timeout of milliseconds, and a silence of many days.
 pub fn silence_is_neither_rounded_nor_wrapped(property: &mut PropertyRunner<Script>) -> Verdict {
-    // These scripts are not shrunk, which would leave margins too small for the real clock.
-    let times_are_rounded = [300, 900, 1500, 2000, 70_000].map(|timeout_ms| {
-        let silences = [
-            0,
-            timeout_ms / 2,
-            timeout_ms - 5 * MARGIN_MS,
-            timeout_ms + MARGIN_MS,
-            10 * timeout_ms,
-            u64::from(u32::MAX) + MARGIN_MS,
-        ];
-        silences.map(|silence_ms| ask_new_ms(timeout_ms, silence_ms))
-    });
-
-    property.every(shrink::never(times_are_rounded), follows_the_timeout)
+    let timeouts_ms = boundary_values(0..=(1 << 32) + 1);
+    let scripts = timeouts_ms.into_iter().map(times_are_rounded);
+    property.corners(|property| property.every(scripts, follows_the_timeout))
 }
 
-/// Checks each answer of a detector, except at the very instant of the timeout.
+/// Returns a script that asks about silences on both sides of `timeout_ms`, less than 1 ms away.
+fn times_are_rounded(timeout_ms: i64) -> Vec<Step> {
+    const WRAPPING_SILENCES_US: [i64; 3] = [1 << 32, 1000 << 16, 1000 << 32];
+
+    let timeout_us = timeout_ms * 1000;
+    let mut silences_us = vec![
+        0,
+        timeout_us / 2,
+        (timeout_us - 900).max(0),
+        timeout_us,
+        timeout_us + 300,
+        10 * timeout_us,
+    ];
+    silences_us.extend(WRAPPING_SILENCES_US);
+
+    let mut script = vec![new_detector(timeout_ms.unsigned_abs())];
+    script.extend(silences_us.into_iter().map(|silence_us| ask("n0".into(), silence_us)));
+    script
+}
+
+/// R6: `new` derives the fields from any timeout, and each answer depends only on `timeout` and the
+/// given heartbeat.
+pub fn detector_handles_unusual_settings_and_queries(property: &mut PropertyRunner<Script>) -> Verdict {
+    const HOUR_US: i64 = 3_600_000_000;
+    let hourly = || new_detector(3_600_000);
+    let query = |silence_us| ask("n0".into(), silence_us);
+
+    let fields_are_rounded = Vec::from_iter(boundary_values(0..=(1 << 53) + 1).into_iter().map(ask_new_fields));
+
+    let mut names_matter = vec![hourly()];
+    for name in texts(Alphabet::Any, 257).into_iter().chain([String::new()]) {
+        names_matter.extend([ask(name.clone(), 0), ask(name, 2 * HOUR_US)]);
+    }
+
+    let mut suspicion_is_remembered = vec![hourly()];
+    suspicion_is_remembered.extend(vec![query(2 * HOUR_US); 33]);
+    suspicion_is_remembered.extend([query(0), query(2 * HOUR_US), query(HOUR_US / 2)]);
+
+    let future_heartbeat_is_dead = vec![hourly(), query(-1000), query(-2 * HOUR_US)];
+    let raised_timeout_is_ignored = vec![
+        new_detector(300),
+        set_detector(HOUR_US.unsigned_abs(), 100_000),
+        query(HOUR_US / 2),
+        query(2 * HOUR_US),
+    ];
+    let lowered_timeout_is_ignored = vec![hourly(), set_detector(1500, 500), query(0), query(1600)];
+    let scripts = [
+        names_matter,
+        suspicion_is_remembered,
+        future_heartbeat_is_dead,
+        raised_timeout_is_ignored,
+        lowered_timeout_is_ignored,
+    ];
+
+    property.corners(|property| {
+        property
+            .every([fields_are_rounded], matches_reference)
+            .and_then(|| property.every(scripts, follows_the_timeout))
+    })
+}
+
+/// Checks each answer of a detector.
 fn follows_the_timeout(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut current_timeout_us = i128::from(DEFAULT_TIMEOUT_MS) * 1000;
+    let mut unanswered = None;
+
     for (at, step, response) in case.steps() {
         let (expected, is_alive) = match (step, response) {
             (Step::ask_new { timeout, silence, .. }, Response::ask_new(is_alive)) if silence != timeout => {
                 (silence < timeout, *is_alive)
             }
-            (Step::ask_new_ms { timeout_ms, silence_ms }, Response::ask_new_ms(Some(is_alive))) => {
-                (silence_ms < timeout_ms, *is_alive)
+            (Step::ask { silence_us, .. }, Response::ask(Some(is_alive))) => {
+                (i128::from(*silence_us) < current_timeout_us, *is_alive)
+            }
+            (_, Response::ask(None)) => {
+                unanswered = Some(at);
+                continue;
+            }
+            (Step::new_detector { timeout_ms }, _) => {
+                current_timeout_us = i128::from(*timeout_ms) * 1000;
+                continue;
+            }
+            (Step::set_detector { timeout_us, .. }, _) => {
+                current_timeout_us = i128::from(*timeout_us);
+                continue;
             }
             _ => continue,
         };
         ensure!(is_alive == expected, Violation::wrong_value(at, expected, is_alive));
     }
-    Ok(())
+
+    match unanswered {
+        Some(at) => Err(Violation::undecided(
+            at,
+            "the timeout passed during each query, so the check could not judge the answer",
+        )),
+        None => Ok(()),
+    }
 }

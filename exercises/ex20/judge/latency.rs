@@ -9,14 +9,18 @@ use proptest::{collection::vec, prelude::*};
 /// Enough latencies that each of two equally likely values appears.
 const FEW_SAMPLES: u16 = 100;
 /// Enough latencies for a rough test of their quartiles.
-const SAMPLES: u16 = 300;
+pub const SAMPLES: u16 = 300;
 /// The width of the narrowest range whose quartiles are not distorted by rounding.
 const MIN_QUARTILE_WIDTH_MS: u64 = 400;
 
 /// Checks that every latency is between the bounds, and that a plausible number of messages arrive.
-fn is_within_bounds(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn is_within_bounds(case: &Case<'_, Script>) -> Result<(), Violation> {
     for seen in observations(case) {
-        let (Step::latencies { times }, Response::latencies(latencies)) = (seen.step, seen.response) else {
+        let (
+            Step::latencies { times } | Step::latencies_together { times },
+            Response::latencies(latencies) | Response::latencies_together(latencies),
+        ) = (seen.step, seen.response)
+        else {
             continue;
         };
 
@@ -39,9 +43,9 @@ fn is_within_bounds(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Checks that latencies cover the range between the bounds evenly.
-fn is_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn is_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
     for seen in observations(case) {
-        let Response::latencies(latencies) = seen.response else {
+        let (Response::latencies(latencies) | Response::latencies_together(latencies)) = seen.response else {
             continue;
         };
 

@@ -1,5 +1,6 @@
 //! The critical checks of the network. They judge only messages whose fate is certain.
 
+use crate::judge::corners::{MANY, unusual_messages};
 use crate::judge::network_model::{
     CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, affects_a_message, lossless, observations,
 };
@@ -8,8 +9,10 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::cell::Cell;
 
-/// A latency that exceeds any usual timeout.
-const LONG_LATENCY_MS: u64 = 70_000;
+/// A latency that exceeds any usual timeout, and 32 bits.
+const LONG_LATENCY_MS: u64 = (1 << 32) + 1;
+/// A latency for which a thread can sleep.
+const QUICK_LATENCY_MS: u64 = 65;
 /// The longest latency of the other scripts.
 const MAX_LATENCY_MS: u64 = 20;
 
@@ -31,12 +34,23 @@ pub fn network_without_faults_delivers_every_message(property: &mut PropertyRunn
         .cases(8)
         .forall(phases(Just(NO_FAULTS)), follows_certain_rates)
         .and_then(|| property.every([rare_message_is_lost], follows_certain_rates))
+        .and_then(|| check_corners(property, &[NO_FAULTS]))
         .and_then(|| check_long_latency(property));
     property.require_progress(verdict, affects_a_message())
 }
 
+/// Helper: checks unusual messages and latencies, and many concurrent messages, at each of `all_rates`.
+fn check_corners(property: &mut PropertyRunner<Script>, all_rates: &[Rates]) -> Verdict {
+    let scripts = all_rates.iter().copied().map(unusual_messages);
+    let queue_overflows = |count| vec![all_rates[0].with_latency(1, 2), latencies_together(count)];
+
+    property
+        .corners(|property| property.every(scripts, follows_certain_rates))
+        .and_then(|| property.sizes(MANY, queue_overflows, follows_certain_rates))
+}
+
 /// Helper: checks that a message with a long latency arrives. A submission that ignores tokio's
-/// clock passes, because that submission may block its thread for the whole latency.
+/// clock gets only short latencies, because that submission may block its thread for each.
 fn check_long_latency(property: &mut PropertyRunner<Script>) -> Verdict {
     let ignores_the_clock = Cell::new(false);
     let short_latency = vec![lossless(MAX_LATENCY_MS - 1, MAX_LATENCY_MS), latencies(1)];
@@ -45,24 +59,34 @@ fn check_long_latency(property: &mut PropertyRunner<Script>) -> Verdict {
         ignores_the_clock.set(case.steps().any(|(_, _, response)| *response == took_no_time));
         Ok(())
     });
-    if ignores_the_clock.get() {
-        return verdict;
-    }
+    let longest_ms = if ignores_the_clock.get() {
+        QUICK_LATENCY_MS
+    } else {
+        LONG_LATENCY_MS
+    };
 
-    let slow_message_times_out = [lossless(LONG_LATENCY_MS, LONG_LATENCY_MS + 1), traffic(1)];
-    verdict.and_then(|| property.burst(&slow_message_times_out, follows_certain_rates))
+    let slow_message_times_out = |latency_ms| vec![lossless(latency_ms, latency_ms + 1), traffic(1)];
+    verdict.and_then(|| {
+        property.burst(
+            QUICK_LATENCY_MS,
+            longest_ms,
+            slow_message_times_out,
+            follows_certain_rates,
+        )
+    })
 }
 
 /// Checks that no message arrives under the `blocking` rates, and that messages arrive again
 /// afterwards.
 fn check_blocking_rates(property: &mut PropertyRunner<Script>, blocking: Vec<Rates>) -> Verdict {
     let fixed = rare_message_escapes(&blocking);
-    let rates = prop_oneof![Just(NO_FAULTS), select(blocking)];
+    let rates = prop_oneof![Just(NO_FAULTS), select(blocking.clone())];
 
     property
         .cases(16)
         .forall(phases(rates), follows_certain_rates)
         .and_then(|| property.every(fixed, follows_certain_rates))
+        .and_then(|| check_corners(property, &blocking))
 }
 
 /// Generates phases that each give the network new settings, and send a few messages.
@@ -91,13 +115,17 @@ fn rare_message_escapes(blocking: &[Rates]) -> Vec<Vec<Step>> {
 
 /// Checks that no message arrives while its loss is certain, and that none is lost while both rates
 /// are 0.
-fn follows_certain_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn follows_certain_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
     for seen in observations(case) {
-        let Response::traffic(tally) = seen.response else {
-            continue;
+        let (arrived, sent) = match (seen.step, seen.response) {
+            (Step::traffic { times }, Response::traffic(tally)) => (tally.arrived + tally.changed, u32::from(*times)),
+            (Step::latencies_together { times }, Response::latencies_together(all)) => {
+                (all.len() as u32, u32::from(*times))
+            }
+            (_, Response::send_three_sizes(arrived)) => (*arrived, 3),
+            _ => continue,
         };
-        let arrived = tally.arrived + tally.changed;
-        let failed = tally.lost + tally.partitioned + tally.other;
+        let failed = sent - arrived;
 
         let expected = match seen.network.rates.arrival() {
             0.0 if arrived > 0 => "no message arrives",

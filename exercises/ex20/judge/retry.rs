@@ -5,12 +5,15 @@ use crate::judge::retry_model::{
     makes_the_right_number_of_calls, returns_the_last_result,
 };
 use crate::judge::retry_scripts::{
-    DEFAULT_BACKOFF, INSTANT, NO_BACKOFF, OVER_A_MINUTE, Pace, Plan, SECOND, SHORT_BACKOFF, check_failing_operations,
-    failing_plan, failure, retries_once, succeeding_plan, success, unusual_failing_retries,
+    DEFAULT_BACKOFF, INSTANT, OVER_A_MINUTE, Pace, Plan, SECOND, SHORT_BACKOFF, check_failing_operations, failing_plan,
+    failure, retries_once, succeeding_plan, success, unusual_failing_retries,
 };
 use ex20_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
+
+/// With full jitter, so many delays are all below half of their backoff only once in 10^12.
+pub const SAMPLES: usize = 40;
 
 /// Generates a history of retries on one handler: fast and slow, alone and two at once.
 fn histories() -> impl Strategy<Value = Vec<Step>> {
@@ -64,19 +67,11 @@ pub fn retry_returns_the_last_error(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R7: `with_retry` calls a failing operation `retry_count` times.
 pub fn retry_makes_retry_count_attempts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let zero_backoff_panics = vec![retry(3, NO_BACKOFF, vec![failure(INSTANT)])];
-    let count_is_limited = vec![retry(12, SHORT_BACKOFF, vec![failure(INSTANT)])];
-    let fixed = [zero_backoff_panics, count_is_limited];
-
     check_failing_operations(property, makes_the_right_number_of_calls)
-        .and_then(|| property.every(fixed, each_retry(makes_the_right_number_of_calls)))
 }
 
 /// R8: after the n-th failure, `with_retry` waits about `backoff_base_ms × 2^(n-1)`.
 pub fn backoff_doubles_after_each_failure(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// With full jitter, so many delays are all below half of their backoff only once in 10^12.
-    const SAMPLES: usize = 40;
-
     let delays_grow_at_another_rate = retry(8, SHORT_BACKOFF, vec![failure(INSTANT)]);
     let call_counts_as_delay = retry(6, DEFAULT_BACKOFF, vec![failure(SECOND)]);
     let retries = [delays_grow_at_another_rate, call_counts_as_delay];

@@ -30,7 +30,7 @@ pub fn failure(takes_ms: u32) -> Attempt {
 }
 
 /// Returns `count` attempts that fail with distinct errors, each after `takes_ms`.
-fn failures(count: u32, takes_ms: u32) -> Vec<Attempt> {
+pub fn failures(count: u32, takes_ms: u32) -> Vec<Attempt> {
     let answers = (1..=count).map(Err);
     answers.map(|answer| Attempt { takes_ms, answer }).collect()
 }
