@@ -21,15 +21,15 @@ use std::time::Duration;
 
 use ex13::{MemStorage, RaftNode, Request};
 use ex13_protocol::{
-    AppliedState, Contents, History, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record, Reply, Slot,
-    StoredVote, TimedAction, valid_voters,
+    AppliedState, Contents, Crowd, History, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record, Reply,
+    Slot, StoredVote, TimedAction, valid_voters,
 };
 use openraft::Config;
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
 
-use replies::{set_request, traced, write_once};
+use replies::{read_once, set_request, traced, write_once};
 
 /// The time limit of an operation: about twenty election timeouts.
 const TIMEOUT: Duration = Duration::from_secs(6);
@@ -46,6 +46,8 @@ pub struct Driver {
     positions: LogPositions,
     machines: machines::Machines,
     snapshot_interval: u8,
+    /// The IDs of the nodes 1, 2 and so on, if they are not these numbers.
+    ids: Vec<u64>,
     cluster: Option<cluster::Cluster>,
     // Declared last because the other fields may need it while they are dropped.
     runtime: Runtime,
@@ -58,6 +60,7 @@ impl Default for Driver {
             positions: LogPositions::default(),
             machines: machines::Machines::default(),
             snapshot_interval: NO_SNAPSHOTS,
+            ids: Vec::new(),
             cluster: None,
             runtime: Runtime::new(Flavor::Paused),
         }
@@ -80,11 +83,11 @@ impl Node for Driver {
         log::append(self, term, node, ops)
     }
 
-    fn truncate(&mut self, count: u8) -> bool {
+    fn truncate(&mut self, count: u16) -> bool {
         log::truncate(self, count)
     }
 
-    fn purge(&mut self, count: u8) -> bool {
+    fn purge(&mut self, count: u16) -> bool {
         log::purge(self, count)
     }
 
@@ -94,6 +97,14 @@ impl Node for Driver {
 
     fn read(&mut self, from: u64, to: u64) -> Vec<Record> {
         log::read(self, from, to)
+    }
+
+    fn read_before(&mut self, from: Option<u64>, to: u64) -> Vec<Record> {
+        log::read_before(self, from, to)
+    }
+
+    fn append_to_log(&mut self, term: u64, ops: Vec<Op>) -> Vec<Record> {
+        log::append_to_log(self, term, ops)
     }
 
     fn read_with_reader(&mut self, from: u64) -> Vec<Record> {
@@ -149,17 +160,40 @@ impl Node for Driver {
         self.snapshot_interval = interval;
     }
 
+    fn use_ids(&mut self, ids: Vec<u64>) {
+        self.ids = ids;
+    }
+
     fn start_cluster(&mut self, size: u8) {
         self.cluster = None;
-        let starting = cluster::Cluster::start_cluster(size, self.snapshot_interval);
+        let starting = cluster::Cluster::start_cluster(size, self.snapshot_interval, self.ids.clone());
         self.cluster = Some(self.runtime.block_on(starting));
     }
 
-    fn lone(&mut self, id: u8, extra_ms: u16) -> bool {
+    fn lone(&mut self, id: u16, extra_ms: u16) -> bool {
         self.runtime.block_on(async {
             let node = replies::set_up("new", RaftNode::new(id.into(), Config::default())).await;
             tokio::time::sleep(Duration::from_millis(500 + u64::from(extra_ms))).await;
             write_once(&node, set_request("a", vec![1]), None).await.is_success()
+        })
+    }
+
+    fn lone_pair(&mut self) -> Vec<Reply> {
+        self.runtime.block_on(async {
+            let mut nodes = Vec::new();
+            for id in [1, 2] {
+                nodes.push(replies::set_up("new", RaftNode::new(id, Config::default())).await);
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+
+            for (id, node) in (1..).zip(&nodes) {
+                write_once(node, set_request("a", vec![id]), None).await;
+            }
+            let mut replies = Vec::new();
+            for node in &nodes {
+                replies.push(read_once(node, "a", None).await);
+            }
+            replies
         })
     }
 
@@ -184,6 +218,24 @@ impl Node for Driver {
 
     fn fill(&mut self, count: u8) -> u8 {
         self.in_cluster(async |cluster| cluster.fill(count).await)
+    }
+
+    fn crowd(&mut self, clients: u16) -> Crowd {
+        self.in_cluster(async |cluster| cluster.crowd(clients).await)
+    }
+
+    fn cut_off(&mut self, node: u8) {
+        trace::note("a node is isolated");
+        self.in_cluster(async |cluster| cluster.cut_off(node).await);
+    }
+
+    fn restore(&mut self, node: u8) {
+        trace::note("the absent node returns");
+        self.in_cluster(async |cluster| cluster.restore(node).await);
+    }
+
+    fn receivers(&mut self) -> Vec<u64> {
+        self.in_cluster(async |cluster| cluster.receivers().await)
     }
 
     fn isolate(&mut self, node: u8) -> bool {
@@ -247,6 +299,11 @@ impl Node for Driver {
         self.in_cluster(async |cluster| cluster.change_voters(valid_voters(&voters)).await)
     }
 
+    fn change_exactly(&mut self, nodes: Vec<u8>) -> Reply {
+        trace::note("the voters change");
+        self.in_cluster(async |cluster| cluster.change_exactly(nodes).await)
+    }
+
     fn change_at_follower(&mut self) -> Reply {
         self.in_cluster(async |cluster| cluster.change_at_follower().await)
     }
@@ -257,6 +314,14 @@ impl Node for Driver {
 
     fn node_metrics(&mut self) -> Vec<Metrics> {
         self.in_cluster(async |cluster| cluster.node_metrics().await)
+    }
+
+    fn new_node_metrics(&mut self, id: u64) -> Metrics {
+        self.runtime.block_on(metrics::of_new_node(id))
+    }
+
+    fn voters_match_log(&mut self) -> bool {
+        self.in_cluster(async |cluster| cluster.voters_match_log().await)
     }
 
     fn isolated_metrics(&mut self) -> Option<Metrics> {

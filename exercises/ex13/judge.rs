@@ -9,6 +9,7 @@
 mod clients;
 mod compaction;
 mod concurrency;
+mod corners;
 mod failover;
 mod generators;
 mod in_cluster;
@@ -31,12 +32,13 @@ judge::main!(crate::driver::Driver);
 /// The number of generated scripts in a check that starts no node, and is therefore quick.
 const QUICK_CASES: u32 = 48;
 
-/// More entries or keys than a batch of 1,024 holds.
-const MANY: usize = 1100;
 /// The length of a key that a `u8` cannot count.
 const LONG_KEY: usize = 300;
 /// The length of a value that a `u16` cannot count.
 const LONG_VALUE: usize = 66_000;
+
+/// The property by which a helper judges its scripts.
+type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
 /// Requires that every response of `case` satisfies `is_right`. `expected` describes a right
 /// response to the student.

@@ -2,7 +2,7 @@
 //!
 //! A script has one storage, numbered state machines and one cluster. Log positions are relative to
 //! the ends of the log, so that shrunk scripts stay valid. At most one node of a cluster is *away*
-//! (isolated or stopped), so a majority can always answer clients.
+//! (isolated or stopped), so a majority can always answer clients. Only `cut_off` isolates more.
 
 use runner::aio::Call;
 use runner::errors::ErrorVariant;
@@ -21,7 +21,7 @@ pub type Slot = u8;
 pub const LEADER: u8 = 0;
 /// The snapshot interval of a cluster that takes no snapshots.
 pub const NO_SNAPSHOTS: u8 = 0;
-/// The nodes of a cluster have IDs from 1 to this number.
+/// The nodes of a generated cluster have IDs from 1 to this number.
 pub const MAX_NODES: u8 = 5;
 /// A node that was removed from the voters comes back as a new node, whose ID is this much higher.
 pub const ID_STEP: u64 = 10;
@@ -185,6 +185,15 @@ pub struct Metrics {
     pub current_leader: Option<u64>,
 }
 
+/// The outcome of concurrent writes to distinct keys, and of concurrent reads of these keys.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Crowd {
+    /// The number of clients whose write or read has failed.
+    pub refused: u16,
+    /// The number of acknowledged writes that a successful read does not show.
+    pub lost: u16,
+}
+
 /// A delayed action of a concurrent task.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedAction {
@@ -278,7 +287,7 @@ impl LogPositions {
     }
 
     /// Removes the last `count` entries. Returns the ID of the first removed entry, if any.
-    pub fn truncate(&mut self, count: u8) -> Option<EntryId> {
+    pub fn truncate(&mut self, count: u16) -> Option<EntryId> {
         let kept = self.ids.len().saturating_sub(usize::from(count));
         let first_removed = self.ids.get(kept).copied();
         self.ids.truncate(kept);
@@ -286,7 +295,7 @@ impl LogPositions {
     }
 
     /// Purges the first `count` entries. Returns the ID of the last removed entry, if any.
-    pub fn purge(&mut self, count: u8) -> Option<EntryId> {
+    pub fn purge(&mut self, count: u16) -> Option<EntryId> {
         let count = usize::from(count).min(self.ids.len());
         let last_removed = self.ids.drain(..count).next_back()?;
         self.purged = Some(last_removed);
@@ -348,13 +357,20 @@ runner::protocol! {
         /// Appends entries.
         fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "storage.append({ops:?}, ..).await.is_ok() /* from node {node}, term {term} or later */";
         /// Removes the last `count` entries.
-        fn truncate(count: u8) -> bool => "storage.truncate(/* entries to drop from the end: {count} */).await.is_ok()";
+        fn truncate(count: u16) -> bool => "storage.truncate(/* entries to drop from the end: {count} */).await.is_ok()";
         /// Purges the first `count` entries.
-        fn purge(count: u8) -> bool => "storage.purge(/* drops the first {count} entries */).await.is_ok()";
+        fn purge(count: u16) -> bool => "storage.purge(/* drops the first {count} entries */).await.is_ok()";
         /// The ends of the log.
         fn ends() -> LogEnds => "storage.get_log_state().await";
         /// Reads entries.
         fn read(from: u64, to: u64) -> Vec<Record> => { format!("storage.try_get_log_entries({from}..={}).await", to.max(from)) };
+        /// Reads a range that excludes its end, and that may have no start.
+        fn read_before(from: Option<u64>, to: u64) -> Vec<Record> => {
+            let from = from.map(|from| from.min(*to).to_string()).unwrap_or_default();
+            format!("storage.try_get_log_entries({from}..{to}).await")
+        };
+        /// Appends entries of the crate's own type, and reads them back. All have the proposer 0.
+        fn append_to_log(term: u64, ops: Vec<Op>) -> Vec<Record> => "storage.append_to_log({ops:?} /* term {term} or later */).await?; storage.try_get_log_entries(/* these entries */).await";
         /// Reads entries through the reader that replication uses.
         fn read_with_reader(from: u64) -> Vec<Record> => "storage.get_log_reader().await.try_get_log_entries({from}..).await";
         /// Saves a vote.
@@ -384,10 +400,14 @@ runner::protocol! {
         /// Makes the nodes of later clusters take a snapshot every `interval` entries, unless that is
         /// [`NO_SNAPSHOTS`]. openraft then builds and sends snapshots, and purges, in the background.
         fn set_snapshot_policy(interval: u8) => { format!("config.snapshot_policy = {};", snapshot_policy(*interval)) };
+        /// Gives the nodes 1, 2 and so on of later clusters these IDs.
+        fn use_ids(ids: Vec<u64>) => "// From here on, the nodes 1, 2, ... have the IDs {ids:?}.";
         /// Starts a cluster of nodes 1 to `size`. By default, the nodes take no snapshots.
         fn start_cluster(size: u8) => "for id in 1..={size} {{ RaftNode::start(id, config, &router, ..).await? }}; n1.initialize((1..={size}).collect()).await?;";
         /// Creates a node with `new`, and returns whether a write succeeds after 500 ms and `extra_ms`.
-        fn lone(id: u8, extra_ms: u16) -> bool => { format!("let node = RaftNode::new({id}, Config::default()).await?; sleep({} ms).await; node.client_write(Set(\"a\", [1])).await.is_ok()", 500 + u32::from(*extra_ms)) };
+        fn lone(id: u16, extra_ms: u16) -> bool => { format!("let node = RaftNode::new({id}, Config::default()).await?; sleep({} ms).await; node.client_write(Set(\"a\", [1])).await.is_ok()", 500 + u32::from(*extra_ms)) };
+        /// Creates two nodes with `new`, writes `a` at each, and reads `a` at each.
+        fn lone_pair() -> Vec<Reply> => "let nodes = [1, 2].map(|id| RaftNode::new(id, Config::default())); sleep(500 ms).await; nodes.map(|node| node.client_write(Set(\"a\", [id]))); nodes.map(|node| node.client_read(\"a\"))";
 
         /// A client writes, at the leader.
         fn set(key: String, value: Vec<u8>) -> Reply => "leader.client_write(Set({key:?}, {value:?})).await";
@@ -397,6 +417,14 @@ runner::protocol! {
         fn get(key: String) -> Reply => "leader.client_read({key:?}).await";
         /// Writes to ten keys in turn and returns the number of acknowledged writes.
         fn fill(count: u8) -> u8 => "for i in 0..{count} {{ leader.client_write(Set(\"k{{i % 10}}\", [i])).await? }}";
+        /// Makes concurrent writes to distinct keys, and then concurrent reads of these keys.
+        fn crowd(clients: u16) -> Crowd => "join_all((0..{clients}).map(|i| leader.client_write(Set(\"c{{i}}\", i)))).await; join_all((0..{clients}).map(|i| leader.client_read(\"c{{i}}\"))).await";
+        /// Isolates a node, and ends no other isolation.
+        fn cut_off(node: u8) => "router.isolate(n{node});";
+        /// Reconnects a node, even if the node is not isolated.
+        fn restore(node: u8) => "router.reconnect(n{node});";
+        /// Writes at the leader. Returns the IDs of the voters whose logs then have that write.
+        fn receivers() -> Vec<u64> => "leader.client_write(..).await /* the nodes whose logs then have this write */";
         /// Isolates a node or the [`LEADER`], and waits until the others have a leader.
         fn isolate(node: u8) -> bool => { format!("router.isolate({}) /* it alone; do the others have a leader? */", node_name(*node)) };
         /// Stops a node or the [`LEADER`], and waits until the others have a leader.
@@ -419,12 +447,19 @@ runner::protocol! {
         fn get_at_follower(key: String) -> Reply => "follower.client_read({key:?}).await";
         /// Changes the voters, and isolates the nodes that were removed.
         fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?}).await /* ID + {ID_STEP} if once removed */", valid_voters(voters)) };
+        /// Like `change`, but keeps the order and the repetitions of `nodes`, and takes back a removed
+        /// node under its ID. Repeats a refused request.
+        fn change_exactly(nodes: Vec<u8>) -> Reply => "leader.change_membership(vec!{nodes:?}).await /* repeated if refused */";
         /// Asks a node that follows to change the voters to the nodes there are.
         fn change_at_follower() -> Reply => "follower.change_membership(members).await";
         /// Whether each node's log was purged.
         fn purged() -> Vec<bool> => "storages.map(|s| s.get_log_state().await?.last_purged_log_id.is_some())";
         /// Returns the metrics of the reachable nodes once the cluster is idle.
         fn node_metrics() -> Vec<Metrics> => "nodes.map(|node| node.metrics()) /* once the cluster is idle */";
+        /// Returns the metrics of a node that belongs to no cluster.
+        fn new_node_metrics(id: u64) -> Metrics => "RaftNode::start({id}, ..).await?.metrics()";
+        /// Whether the leader's metrics give the voters of the last membership in its log.
+        fn voters_match_log() -> bool => "leader.metrics().membership == /* the voters of the last membership in its log */";
         /// Returns the metrics of the isolated node after three seconds.
         fn isolated_metrics() -> Option<Metrics> => "sleep(3 s); isolated.metrics()";
         /// Runs tasks at the same time, in a cluster of three of their own.

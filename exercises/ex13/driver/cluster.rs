@@ -1,12 +1,13 @@
-//! A cluster of up to five nodes, of which at most one is *away*: isolated or stopped. The other
-//! members are *present*.
+//! A cluster, of whose nodes at most one is *away*: isolated or stopped. A script may *cut off* further
+//! nodes. The other members are *present*.
 
 use std::sync::Arc;
 
 use ex13::{MemStorage, RaftNode, Router};
-use ex13_protocol::{MAX_NODES, NO_SNAPSHOTS};
+use ex13_protocol::NO_SNAPSHOTS;
 use openraft::{Config, SnapshotPolicy};
-use runner::collections::VecMap;
+use runner::collections::{VecMap, VecSet};
+use runner::sorting::sort;
 
 use super::replies::set_up;
 
@@ -21,6 +22,8 @@ const ELECTION_TIMEOUTS: [u64; 5] = [260, 290, 230, 275, 245];
 pub(super) struct Cluster {
     pub(super) router: Router,
     config: Config,
+    /// The IDs of the nodes 1, 2 and so on. A further node has its number as its ID.
+    ids: Vec<u64>,
     /// The nodes that run.
     pub(super) nodes: VecMap<u64, Arc<RaftNode>>,
     /// The storage of each node that was ever started.
@@ -30,6 +33,8 @@ pub(super) struct Cluster {
     /// The IDs of the former voters.
     pub(super) removed: Vec<u64>,
     pub(super) away: Option<Away>,
+    /// The IDs of the nodes that are cut off.
+    pub(super) cut: VecSet<u64>,
     /// The handle of the node that is stopped.
     pub(super) stopped: Option<Arc<RaftNode>>,
     /// False if the storages named no leader after the first election.
@@ -70,35 +75,47 @@ fn config(snapshot_interval: u8) -> Config {
 
 impl Cluster {
     /// Starts nodes 1 to `size`, forms a cluster of them, and waits for the first election.
-    pub(super) async fn start_cluster(size: u8, snapshot_interval: u8) -> Self {
-        let last_id = u64::from(size.clamp(1, MAX_NODES));
+    pub(super) async fn start_cluster(size: u8, snapshot_interval: u8, ids: Vec<u64>) -> Self {
         let mut cluster = Self {
             router: Router::new(),
             config: config(snapshot_interval),
+            ids,
             nodes: VecMap::new(),
             storages: VecMap::new(),
-            members: (1..=last_id).collect(),
+            members: Vec::new(),
             removed: Vec::new(),
             away: None,
+            cut: VecSet::new(),
             stopped: None,
             stores_leader: true,
         };
-        for id in 1..=last_id {
+        for node in 1..=size.max(1) {
+            let id = cluster.id_of(node);
+            cluster.members.push(id);
             cluster.start_node(id).await;
         }
 
-        let initializing = cluster.nodes[&1].initialize(cluster.members.clone());
+        let initializing = cluster.nodes[&cluster.id_of(1)].initialize(cluster.members.clone());
         set_up("initialize", initializing).await;
+        sort(&mut cluster.members);
 
         cluster.stores_leader = cluster.settle().await.is_some();
         cluster
+    }
+
+    /// Returns the ID of the node with the number `node`.
+    pub(super) fn id_of(&self, node: u8) -> u64 {
+        let id = usize::from(node).checked_sub(1).and_then(|index| self.ids.get(index));
+        id.copied().unwrap_or(node.into())
     }
 
     /// Starts a node on the storage that the node had before, or else on an empty storage.
     pub(super) async fn start_node(&mut self, id: u64) {
         #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
         let storage = self.storages.entry(id).or_insert_with(MemStorage::new).clone();
-        let starting = RaftNode::start(id, with_fixed_timeout(&self.config, id), &self.router, storage);
+        let position = self.ids.iter().position(|other| *other == id);
+        let number = position.map_or(id, |index| index as u64 + 1);
+        let starting = RaftNode::start(id, with_fixed_timeout(&self.config, number), &self.router, storage);
         let node = set_up("start", starting).await;
         self.nodes.insert(id, Arc::new(node));
     }
@@ -110,9 +127,10 @@ impl Cluster {
         }
     }
 
-    /// Returns the IDs of the members that are not away.
+    /// Returns the IDs of the members that are present.
     pub(super) fn present_ids(&self) -> Vec<u64> {
         let mut ids = self.members.clone();
+        ids.retain(|id| !self.cut.contains(id));
         if let Some(Away::Isolated(away) | Away::Stopped(away)) = self.away {
             ids.retain(|id| *id != away);
         }

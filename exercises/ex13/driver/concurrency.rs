@@ -119,7 +119,7 @@ async fn run_program(cluster: Rc<SharedCluster>, program: usize, actions: Vec<Ti
 
 /// Starts a new cluster, and runs each of the `programs` in a task of its own. Returns the history.
 pub(super) fn together(driver: &mut Driver, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
-    let starting = Cluster::start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS);
+    let starting = Cluster::start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS, Vec::new());
     let cluster = Rc::new(SharedCluster {
         cluster: driver.runtime.block_on(starting),
         isolated: Cell::new(None),

@@ -36,7 +36,7 @@ impl Cluster {
         self.bring_back().await;
         let leader = self.settle().await?;
 
-        let id = if node == LEADER { leader } else { node.into() };
+        let id = if node == LEADER { leader } else { self.id_of(node) };
         let may_fail = self.members.contains(&id) && self.members.len() >= MIN_FAULT_TOLERANT_SIZE;
         may_fail.then_some(id)
     }
@@ -50,6 +50,22 @@ impl Cluster {
         self.router.isolate(id);
         self.away = Some(Away::Isolated(id));
         self.settle().await.is_some()
+    }
+
+    /// Isolates `node`, whichever other nodes are isolated, and lets the cluster settle.
+    pub(super) async fn cut_off(&mut self, node: u8) {
+        let id = self.id_of(node);
+        self.router.isolate(id);
+        self.cut.insert(id);
+        self.settle().await;
+    }
+
+    /// Reconnects `node`, and lets the cluster settle.
+    pub(super) async fn restore(&mut self, node: u8) {
+        let id = self.id_of(node);
+        self.router.reconnect(id);
+        self.cut.remove(&id);
+        self.settle().await;
     }
 
     /// Stops `node` if the cluster can spare it. Returns whether the others then have a leader.

@@ -3,6 +3,8 @@
 //! A change returns whether it has succeeded. openraft never makes an empty change, and a storage
 //! may assert that, so an empty change succeeds without a call.
 
+use std::ops::Bound;
+
 use ex13_protocol::{LogEnds, Op, Record, StoredVote};
 use openraft::Vote;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
@@ -26,7 +28,7 @@ pub(super) fn append(driver: &mut Driver, term: u64, node: u64, ops: Vec<Op>) ->
 }
 
 /// Removes the last `count` entries.
-pub(super) fn truncate(driver: &mut Driver, count: u8) -> bool {
+pub(super) fn truncate(driver: &mut Driver, count: u16) -> bool {
     let Some(first_removed) = driver.positions.truncate(count) else {
         return true;
     };
@@ -35,7 +37,7 @@ pub(super) fn truncate(driver: &mut Driver, count: u8) -> bool {
 }
 
 /// Purges the first `count` entries.
-pub(super) fn purge(driver: &mut Driver, count: u8) -> bool {
+pub(super) fn purge(driver: &mut Driver, count: u16) -> bool {
     let Some(last_purged) = driver.positions.purge(count) else {
         return true;
     };
@@ -65,6 +67,41 @@ pub(super) fn read(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     let reading = RaftLogReader::try_get_log_entries(&mut driver.storage, from..=to.max(from));
     let entries = driver.runtime.block_on(reading).expect("`try_get_log_entries` fails");
     entries.into_iter().map(from_openraft_entry).collect()
+}
+
+/// Reads `from..to`, or `..to`. A reversed range becomes `to..to`.
+pub(super) fn read_before(driver: &mut Driver, from: Option<u64>, to: u64) -> Vec<Record> {
+    let start = from.map_or(Bound::Unbounded, |from| Bound::Included(from.min(to)));
+    let reading = RaftLogReader::try_get_log_entries(&mut driver.storage, (start, Bound::Excluded(to)));
+    let entries = driver.runtime.block_on(reading).expect("`try_get_log_entries` fails");
+    entries.into_iter().map(from_openraft_entry).collect()
+}
+
+/// Appends `ops` through `append_to_log`, and reads them back. The crate's `LogId` has no proposer,
+/// so the records name node 0 whichever node the conversion chooses.
+pub(super) fn append_to_log(driver: &mut Driver, term: u64, ops: Vec<Op>) -> Vec<Record> {
+    let records = driver.positions.append(term, 0, ops);
+    let Some(first_index) = records.first().map(|record| record.id.index) else {
+        return Vec::new();
+    };
+
+    let mut entries = Vec::new();
+    for record in records {
+        let log_id = ex13::LogId {
+            term: record.id.term,
+            index: record.id.index,
+        };
+        let payload = to_openraft_entry(record).payload;
+        entries.push(ex13::Entry { log_id, payload });
+    }
+    let appended = driver.runtime.block_on(driver.storage.append_to_log(entries));
+    assert!(appended.is_ok(), "`append_to_log` fails");
+
+    let mut stored = read_with_reader(driver, first_index);
+    for record in &mut stored {
+        record.id.node = 0;
+    }
+    stored
 }
 
 /// Reads `from..` through a new log reader, as replication does.

@@ -1,6 +1,7 @@
 //! Changes the voters of a cluster.
 
 use ex13_protocol::{ID_STEP, Reply, UNREACHABLE};
+use runner::sorting::sort;
 
 use super::cluster::Cluster;
 use super::replies::await_reply;
@@ -29,6 +30,37 @@ impl Cluster {
         }
 
         let reply = self.change_at_leader(voters.clone()).await;
+        self.finish_change(voters, reply).await
+    }
+
+    /// Like [`Self::change_voters`], but passes `nodes` on as they are, and takes back removed
+    /// nodes. Such a node may depose the leader, so a refused request is repeated.
+    pub(super) async fn change_exactly(&mut self, nodes: Vec<u8>) -> Reply {
+        self.bring_back().await;
+
+        let ids = Vec::from_iter(nodes.into_iter().map(|node| self.id_of(node)));
+        for id in &ids {
+            if self.removed.contains(id) {
+                self.removed.retain(|removed| removed != id);
+                self.router.reconnect(*id);
+            }
+            if !self.nodes.contains_key(id) {
+                self.start_node(*id).await;
+            }
+        }
+
+        let reply = self
+            .retry_at_leader(async |_| self.change_at_leader(ids.clone()).await)
+            .await;
+
+        let mut voters = ids;
+        sort(&mut voters);
+        voters.dedup();
+        self.finish_change(voters, reply).await
+    }
+
+    /// Records the new `voters` and isolates the removed nodes, if `reply` is a success. Returns `reply`.
+    async fn finish_change(&mut self, voters: Vec<u64>, reply: Reply) -> Reply {
         if reply == Reply::Ok {
             let old_voters = std::mem::replace(&mut self.members, voters);
             for id in old_voters {

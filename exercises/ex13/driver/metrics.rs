@@ -1,13 +1,15 @@
 //! Inspects the metrics and the storages of a cluster's nodes.
 
-use ex13::{MemStorage, RaftNode, RaftState};
+use ex13::{MemStorage, RaftNode, RaftState, Router};
 use ex13_protocol::{Metrics, Role};
-use openraft::storage::RaftLogStorage;
+use openraft::storage::{RaftLogReader, RaftLogStorage};
+use openraft::{Config, EntryPayload};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use tokio::time::{Instant, sleep};
 
 use super::cluster::Cluster;
+use super::replies::set_up;
 use super::{IDLE_TIME, POLL_INTERVAL, TIMEOUT};
 
 /// Returns the metrics of `node`, with the results of `is_leader` and `current_leader`.
@@ -33,6 +35,18 @@ fn read_metrics(node: &RaftNode) -> Metrics {
         is_leader: node.is_leader(),
         current_leader: node.current_leader(),
     }
+}
+
+/// Starts a node that belongs to no cluster, and returns its metrics.
+pub(super) async fn of_new_node(id: u64) -> Metrics {
+    let router = Router::new();
+    let node = set_up(
+        "start",
+        RaftNode::start(id, Config::default(), &router, MemStorage::new()),
+    )
+    .await;
+    sleep(POLL_INTERVAL).await;
+    read_metrics(&node)
 }
 
 /// Returns whether any entry of the log was purged.
@@ -85,6 +99,25 @@ impl Cluster {
         let mut voters = self.nodes[&leader].metrics().membership;
         sort(&mut voters);
         voters
+    }
+
+    /// Returns whether the leader's metrics give the voters of the last membership in its log.
+    pub(super) async fn voters_match_log(&self) -> bool {
+        let reported = self.reported_voters().await;
+        let Some(leader) = self.settle().await else {
+            return false;
+        };
+
+        let mut storage = self.storages[&leader].clone();
+        let entries = RaftLogReader::try_get_log_entries(&mut storage, 0..).await;
+
+        let mut voters = Vec::new();
+        for entry in entries.expect("`try_get_log_entries` fails") {
+            if let EntryPayload::Membership(membership) = entry.payload {
+                voters = membership.voter_ids().collect();
+            }
+        }
+        reported == voters
     }
 
     /// Waits for a while until every member has purged its log. Returns which members have.

@@ -1,16 +1,17 @@
 //! Checks of one client's reads and writes in a cluster.
 
 use ex13_protocol::{LEADER, Reply, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::check_each_response;
 use crate::judge::concurrency::check_concurrent_deletions;
+use crate::judge::corners::request_corners;
 use crate::judge::generators::{
     any_key, any_write, binary_value, ending_with, get_a, leader_request, read_keys, related_keys, set_a,
 };
 use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
-use crate::judge::{LONG_VALUE, check_each_response};
 
 /// A node that follows after the first election, because node 1 initializes the cluster.
 const FOLLOWER: u8 = 2;
@@ -72,16 +73,13 @@ pub fn deleted_keys_stay_deleted(property: &mut PropertyRunner<Script>) -> Verdi
 /// R3, R2: a cluster keeps similar keys apart, and keeps empty and very long values.
 pub fn unusual_keys_and_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let empty_value_is_absent = vec![set_a(1), set("a".into(), Vec::new()), get_a()];
-    let long_value_is_not_replicated = [
-        start_cluster(3),
-        set("a".into(), vec![7; LONG_VALUE]),
-        isolate(LEADER),
-        get_a(),
-    ];
 
     property
-        .every_in_cluster(vec![related_keys_are_confused(), empty_value_is_absent], keeps_data)
-        .and_then(|| property.every(shrink::never([long_value_is_not_replicated]), keeps_data))
+        .every_in_cluster(
+            vec![keys_are_confused(related_keys()), empty_value_is_absent],
+            keeps_data,
+        )
+        .and_then(|| request_corners(property, keeps_data))
 }
 
 /// Generates scripts in which a node leaves, misses some requests, and is then asked for every key.
@@ -112,14 +110,14 @@ fn absent_node_reads_its_map(node: u8) -> Vec<Step> {
 }
 
 /// Returns a script that gives similar keys different values, deletes one key, and reads all.
-fn related_keys_are_confused() -> Vec<Step> {
+pub fn keys_are_confused(keys: Vec<String>) -> Vec<Step> {
     let mut script = Vec::new();
-    for (tag, key) in (0..).zip(related_keys()) {
+    for (tag, key) in (0..).zip(keys.clone()) {
         script.push(set(key, binary_value(tag)));
     }
 
     script.push(delete("a".into()));
-    script.extend(related_keys().into_iter().map(get));
+    script.extend(keys.into_iter().map(get));
     script
 }
 
@@ -145,7 +143,7 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
 }
 
 /// Requires that a follower names the leader, unless the follower has the request carried out.
-fn redirects_or_forwards(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn redirects_or_forwards(case: &Case<'_, Script>) -> Result<(), Violation> {
     check_each_response(
         case,
         "Err(NotLeader(Some(leader))), or success",

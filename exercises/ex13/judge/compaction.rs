@@ -1,13 +1,13 @@
 //! Checks of log compaction and snapshot transfer in clusters.
 
-use ex13_protocol::{FILLED_KEYS, Response, Script, Step, filled_key, steps::*};
+use ex13_protocol::{FILLED_KEYS, Reply, Response, Script, Step, filled_key, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::check_each_response;
 use crate::judge::generators::{ending_with, leader_request, read_keys};
 use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
+use crate::judge::{Property, check_each_response};
 
 /// The number of entries between snapshots.
 const SNAPSHOT_INTERVAL: u8 = 8;
@@ -27,12 +27,16 @@ fn many_writes_and_a_deletion() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Runs `histories`, and requires that every key can then be read with its last value.
-fn check_all_keys_after(property: &mut PropertyRunner<Script>, histories: impl Strategy<Value = Vec<Step>>) -> Verdict {
+fn check_all_keys_after(
+    property: &mut PropertyRunner<Script>,
+    histories: impl Strategy<Value = Vec<Step>>,
+    holds: Property,
+) -> Verdict {
     let mut reads: Vec<Step> = (0..FILLED_KEYS).map(filled_key).map(get).collect();
     reads.extend(read_keys(get));
 
     let scripts = ending_with(histories, reads);
-    let verdict = property.cases(6).forall_in_cluster(scripts, keeps_data);
+    let verdict = property.cases(6).forall_in_cluster(scripts, holds);
     property.require_progress(verdict, serves_requests())
 }
 
@@ -83,7 +87,16 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
         script.extend([change(vec![1, new_node]), change(vec![new_node])]);
         script
     });
-    check_all_keys_after(property, histories)
+    check_all_keys_after(property, histories, changes_voters_and_keeps_data)
+}
+
+/// Requires that each change succeeds. After a refusal, the reads would not reach the new node.
+fn changes_voters_and_keeps_data(case: &Case<'_, Script>) -> Result<(), Violation> {
+    keeps_data(case)?;
+    check_each_response(case, "Ok(())", |response| match response {
+        Response::change(reply) => *reply == Reply::Ok,
+        _ => true,
+    })
 }
 
 /// R7, R8: a node that missed purged entries gets all writes and deletions through
@@ -107,7 +120,7 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
         script.push(change(vec![lagging_node]));
         script
     });
-    check_all_keys_after(property, histories)
+    check_all_keys_after(property, histories, keeps_data)
 }
 
 /// R12: a cluster with purged logs keeps its data when all nodes restart.
@@ -121,5 +134,5 @@ pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<S
         script.push(reboot());
         script
     });
-    check_all_keys_after(property, histories)
+    check_all_keys_after(property, histories, keeps_data)
 }

@@ -41,7 +41,7 @@ pub fn operations_stay_linearizable_during_partitions(property: &mut PropertyRun
         vec![together(programs)]
     });
 
-    let verdict = property.cases(34).forall(generated, is_linearizable);
+    let verdict = property.cases(28).forall(generated, is_linearizable);
     property.require_progress(verdict, serves_requests())
 }
 

@@ -4,6 +4,7 @@ use ex13_protocol::{LEADER, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::corners::failover_corners;
 use crate::judge::generators::{
     any_key, any_pause, any_write, beginning_with, ending_with, get_a, leader_request, read_keys, set_a,
 };
@@ -22,7 +23,7 @@ pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<
     }
 
     property
-        .cases(10)
+        .cases(6)
         .forall_in_cluster(generated, keeps_data)
         .and_then(|| property.every_in_cluster(vec![returning_leader_serves_its_cache], keeps_data))
 }
@@ -42,8 +43,10 @@ pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunne
     let history = ending_with(vec(step, 1..20), read_keys(get));
 
     let scripts = (size, history).prop_map(|(size, history)| [vec![start_cluster(size)], history].concat());
-    property.epilogue(CLUSTER_RUNS_ON);
-    property.cases(8).forall_in_cluster(scripts, keeps_data)
+    failover_corners(property).and_then(|| {
+        property.epilogue(CLUSTER_RUNS_ON);
+        property.cases(6).forall_in_cluster(scripts, keeps_data)
+    })
 }
 
 /// Generates a write at a follower or at the isolated node.

@@ -4,8 +4,6 @@ use ex13_protocol::{MAX_NODES, Op, Step, steps::*};
 use judge::generators::related_names;
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::LONG_KEY;
-
 /// The keys of generated requests. They are few, so that requests conflict.
 pub const KEYS: [&str; 3] = ["a", "b", "c"];
 
@@ -78,16 +76,9 @@ pub fn read_keys(read: fn(String) -> Step) -> Vec<Step> {
     KEYS.iter().map(|key| read(key.to_string())).collect()
 }
 
-/// Returns distinct keys that an inexact comparison or a text encoding would confuse.
+/// Returns distinct keys that an inexact comparison would confuse.
 pub fn related_keys() -> Vec<String> {
-    let hard_to_encode = ["", "/a", "a/", "a=b", "a:b,c", "a\n\"", "a\0", "é", "è", "__a"];
-    let long_prefix = "k".repeat(LONG_KEY);
-
-    let mut keys = related_names("a");
-    keys.extend(hard_to_encode.map(String::from));
-    keys.push(format!("{long_prefix}1"));
-    keys.push(format!("{long_prefix}2"));
-    keys
+    related_names("a")
 }
 
 /// Returns a value that is not UTF-8 and contains common separators. `tag` tells values apart.

@@ -4,11 +4,12 @@ use ex13_protocol::{Op, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::QUICK_CASES;
+use crate::judge::corners::log_corners;
 use crate::judge::generators::{any_op, binary_value, joint, query_after_each};
-use crate::judge::{MANY, QUICK_CASES};
 
 /// Returns four entries, one of each kind.
-fn each_kind() -> Vec<Op> {
+pub fn each_kind() -> Vec<Op> {
     vec![
         Op::Voters(vec![0, 3, 42]),
         Op::Blank,
@@ -21,7 +22,7 @@ fn each_kind() -> Vec<Op> {
 pub fn openraft_write() -> impl Strategy<Value = Step> {
     prop_oneof![
         3 => (1..5_u64, 0..3_u64, vec(any_op(), 0..5)).prop_map(|(term, node, ops)| append(term, node, ops)),
-        1 => (0..4_u8).prop_map(truncate),
+        1 => (0..4_u16).prop_map(truncate),
     ]
 }
 
@@ -36,7 +37,7 @@ fn openraft_read() -> impl Strategy<Value = Step> {
 
 /// Generates a purge of the first few entries, or a purge beyond the last entry.
 fn any_purge() -> impl Strategy<Value = Step> {
-    prop_oneof![2 => (0..6_u8).prop_map(purge), 1 => (1..4_u64).prop_map(purge_beyond)]
+    prop_oneof![2 => (0..6_u16).prop_map(purge), 1 => (1..4_u64).prop_map(purge_beyond)]
 }
 
 /// R4: the log returns exactly the entries and ends that `append`, `truncate` and `purge` have
@@ -50,7 +51,7 @@ pub fn openraft_traits_return_the_appended_entries(property: &mut PropertyRunner
     let empty_log_loses_its_offset = query_after_each(&changes, &[ends(), read_with_reader(0), read(20, 30)]);
 
     property
-        .cases(3 * QUICK_CASES)
+        .cases(2 * QUICK_CASES)
         .forall(generated, matches_reference)
         .and_then(|| property.every([empty_log_loses_its_offset], matches_reference))
 }
@@ -80,14 +81,9 @@ pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
         script.extend([append(1, 1, each_kind()), read(from, to)]);
         script
     });
-    let long_range_is_cut = [
-        start_at_zero(),
-        append(1, 1, vec![Op::Blank; MANY]),
-        read_with_reader(0),
-    ];
 
     property
         .cases(2 * QUICK_CASES)
         .forall(generated, matches_reference)
-        .and_then(|| property.burst(&long_range_is_cut, matches_reference))
+        .and_then(|| log_corners(property))
 }

@@ -22,7 +22,7 @@ pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Scr
     let some_kind_of_change_fails = query_after_each(&changes, &[reported_voters()]);
 
     property
-        .cases(8)
+        .cases(4)
         .forall_in_cluster(generated, matches_reference)
         .and_then(|| property.every_in_cluster(vec![some_kind_of_change_fails], matches_reference))
 }

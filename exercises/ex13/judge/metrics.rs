@@ -49,7 +49,7 @@ fn idle_nodes_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Checks the metrics of an idle cluster.
-fn check_idle_cluster(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violation> {
+pub fn check_idle_cluster(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violation> {
     let ids: Vec<u64> = nodes.iter().map(|node| node.id).collect();
     ensure!(
         ids == voters,

@@ -3,9 +3,11 @@
 
 mod machine;
 mod store;
+mod voters;
 
 pub use machine::keeps_state;
 pub use store::keeps_data;
+pub use voters::reaches_the_connected_voters;
 
 use crate::judge::{LONG_KEY, LONG_VALUE};
 

@@ -10,14 +10,14 @@ use crate::judge::model::keeps_state;
 use crate::judge::state_machine::{
     SOURCE, TARGET, any_machine, apply_batch, read_related_keys, similar_memberships, write_related_keys,
 };
-use crate::judge::{LONG_VALUE, MANY, QUICK_CASES, check_each_response};
+use crate::judge::{QUICK_CASES, check_each_response};
 
 /// The machine that gets a snapshot from another machine's storage.
 const THIRD_MACHINE: Slot = 2;
 /// The slot of a snapshot that was just built.
 const BUILT: Slot = 0;
 /// The slot of a snapshot that `get_current_snapshot` has returned.
-const FETCHED: Slot = 1;
+pub const FETCHED: Slot = 1;
 
 /// Reads every generated key on both machines.
 fn read_both_machines() -> Vec<Step> {
@@ -33,7 +33,7 @@ fn other_machine(machine: Slot) -> Slot {
 }
 
 /// Returns a script that runs `change`, and then sends a snapshot from [`SOURCE`] to [`TARGET`].
-fn transfer_after(change: Step) -> Vec<Step> {
+pub fn transfer_after(change: Step) -> Vec<Step> {
     vec![
         change,
         build_snapshot(SOURCE, BUILT),
@@ -116,16 +116,10 @@ pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<S
         stored_snapshot_changes(TARGET),
     ];
 
-    let long_write = Op::Set("a".into(), vec![7; LONG_VALUE]);
-    let mut long_value_is_cut = transfer_after(apply(SOURCE, vec![long_write]));
-    long_value_is_cut.push(value(TARGET, "a".into()));
-
     property
         .cases(QUICK_CASES)
         .forall(generated, keeps_state)
         .and_then(|| property.every(fixed, keeps_state))
-        .and_then(|| property.burst(&large_map_is_cut(), keeps_state))
-        .and_then(|| property.every(shrink::never([long_value_is_cut]), keeps_state))
 }
 
 /// Returns a script in which `holder` applies an entry after its snapshot, and then sends the
@@ -141,20 +135,6 @@ fn stored_snapshot_changes(holder: Slot) -> Vec<Step> {
         applied_state(THIRD_MACHINE),
     ]);
     script.extend(read_related_keys(THIRD_MACHINE));
-    script
-}
-
-/// Returns a script that transfers a snapshot of very many keys, and reads a sample of the keys.
-fn large_map_is_cut() -> Vec<Step> {
-    const SAMPLING_INTERVAL: usize = 47;
-
-    let keys: Vec<String> = (0..MANY).map(|number| format!("k{number}")).collect();
-    let writes = keys.iter().map(|key| set_op(key, 1)).collect();
-
-    let mut script = transfer_after(apply(SOURCE, writes));
-    for key in keys.into_iter().step_by(SAMPLING_INTERVAL) {
-        script.push(value(TARGET, key));
-    }
     script
 }
 

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 
 use ex13_protocol::{Op, Reply, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
+use crate::judge::QUICK_CASES;
+use crate::judge::corners::machine_corners;
 use crate::judge::generators::{any_key, any_op, binary_value, joint, ordinary_op, related_keys};
 use crate::judge::model::keeps_state;
-use crate::judge::{MANY, QUICK_CASES};
 
 /// The machine that applies entries in fixed scripts.
 pub const SOURCE: Slot = 0;
@@ -52,7 +53,7 @@ pub fn similar_memberships() -> Vec<Op> {
 
 /// Compares the responses of all steps but `apply` with the reference's. The statement leaves the
 /// responses to some entries open.
-fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
     let reference_responses = case.expected();
     for (at, step, response) in case.steps() {
         let is_compared = !matches!(step, Step::apply { .. });
@@ -81,22 +82,19 @@ pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>
         .cases(QUICK_CASES)
         .forall(vec(step, 1..16), keeps_state)
         .and_then(|| property.every([related_keys_are_confused, empty_value_is_absent], keeps_state))
+        .and_then(|| machine_corners(property, keeps_state))
 }
 
 /// R6: `apply` returns one response for each entry, and `Ok` for a `Set` of a new key.
 pub fn apply_returns_one_response_per_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(apply_batch(any_op()), 1..12);
-    let long_batch_is_cut = [apply(SOURCE, vec![Op::Delete("a".into()); MANY])];
 
-    property
-        .cases(QUICK_CASES)
-        .forall(generated, responds_to_each_entry)
-        .and_then(|| property.every(shrink::never([long_batch_is_cut]), responds_to_each_entry))
+    property.cases(QUICK_CASES).forall(generated, responds_to_each_entry)
 }
 
 /// Checks the number of responses to each batch, and the response to the first `Set` of each key.
 /// The other responses are unspecified.
-fn responds_to_each_entry(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn responds_to_each_entry(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut written_keys = BTreeSet::new();
     for (at, step, response) in case.steps() {
         let (Step::apply { machine, ops }, Response::apply(replies)) = (step, response) else {

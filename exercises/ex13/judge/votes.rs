@@ -5,6 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::QUICK_CASES;
+use crate::judge::corners::vote_corners;
 use crate::judge::log::openraft_write;
 
 /// The most votes that a script saves between changes of the log.
@@ -18,7 +19,7 @@ fn any_vote(terms: impl Strategy<Value = u64>) -> impl Strategy<Value = StoredVo
 /// R5: `read_vote` returns the last vote given to `save_vote`, whatever happens to the log.
 pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let votes = vec(any_vote(1..4_u64), 1..=MAX_VOTES);
-    let log_change = prop_oneof![3 => openraft_write(), 1 => (1..6_u8).prop_map(purge)];
+    let log_change = prop_oneof![3 => openraft_write(), 1 => (1..6_u16).prop_map(purge)];
 
     let scripts = (votes, vec(log_change, MAX_VOTES)).prop_map(|(mut votes, log_changes)| {
         votes.sort_unstable();
@@ -29,7 +30,10 @@ pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) ->
         }
         script
     });
-    property.cases(2 * QUICK_CASES).forall(scripts, keeps_vote)
+    property
+        .cases(QUICK_CASES)
+        .forall(scripts, keeps_vote)
+        .and_then(|| vote_corners(property, keeps_vote))
 }
 
 /// Requires that the last saved vote is read back. The vote may lose its `committed` flag, but not

@@ -20,6 +20,7 @@ pub fn keeps_data(case: &Case<'_, Script>) -> Result<(), Violation> {
             .map_err(|violation| violation.rule(SERVICE_RULE))?;
         store.check_read(at, step, response)?;
         check_isolated_write(at, response)?;
+        check_crowd(at, response)?;
         store.record_write(step, response);
     }
     Ok(())
@@ -125,6 +126,17 @@ fn not_served(at: usize, reply: &Reply) -> Violation {
         _ => format!("{reply:?}"),
     };
     Violation::new(at, "success, because a majority is reachable", actual)
+}
+
+/// Requires that the reads of a crowd of clients show their acknowledged writes.
+fn check_crowd(at: usize, response: &Response) -> Result<(), Violation> {
+    if let Response::crowd(crowd) = response {
+        ensure!(
+            crowd.lost == 0,
+            Violation::new(at, "each acknowledged write is read back", Script::show(response))
+        );
+    }
+    Ok(())
 }
 
 /// Requires that `response` is not the acknowledgement of a write by an isolated node.
