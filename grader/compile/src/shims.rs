@@ -123,17 +123,18 @@ fn plan_one<'a>(shim: &Shim, items: &[(&'a str, &Item)], files: &Files) -> Vec<E
 /// Replaces `field!(NAME: TYPE)` in the `code` of a method by a field of its `owner`, a struct in
 /// `text`. If no field fits, the result does not compile.
 fn find_field(code: &str, owner: &Item, text: &str) -> String {
-    let Some((before, rest)) = code.split_once("field!(") else {
+    // The code has a space between any two tokens.
+    let Some((before, rest)) = code.split_once("field ! (") else {
         return code.to_owned();
     };
     let (arguments, after) = rest.split_once(')').unwrap_or_default();
-    let (usual_name, type_name) = arguments.split_once(':').unwrap_or_default();
+    let (usual_name, type_name) = arguments.split_once(" : ").unwrap_or_default();
 
     let mut fitting = Vec::new();
     for field in &owner.fields {
         let written_type = &text[field.type_start..field.bytes.end];
         let mut words = written_type.split(|it: char| !it.is_alphanumeric() && it != '_');
-        if words.any(|word| word == type_name.trim()) {
+        if words.any(|word| word == type_name) {
             fitting.push(field.name.as_str());
         }
     }

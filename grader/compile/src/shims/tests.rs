@@ -77,9 +77,9 @@ fn a_renamed_field_is_found_by_its_type() {
         "impl Ring { fn first(&self) { field!(peers: Peer)[0] } }",
     );
     for (fields, expected) in [
-        ("ids: Vec<PeerId>, members: Vec<Peer>", "self.members[0]"),
-        ("spare: Peer, peers: Vec<Peer>", "self.peers[0]"),
-        ("spare: Peer, members: Vec<Peer>", "self.peers[0]"),
+        ("ids: Vec<PeerId>, members: Vec<Peer>", "self.members [0]"),
+        ("spare: Peer, peers: Vec<Peer>", "self.peers [0]"),
+        ("spare: Peer, members: Vec<Peer>", "self.peers [0]"),
     ] {
         let files = Files::from([("lib.rs".to_owned(), format!("struct Ring {{ {fields} }}"))]);
 
