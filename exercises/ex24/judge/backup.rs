@@ -7,7 +7,9 @@ use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
 use crate::judge::backup_model::{Rule, obeys};
-use crate::judge::corners::{check_honest_corners, check_hostile_corners, commits_each_request, executes_each_request};
+use crate::judge::corners::{
+    check_execution_corners, check_honest_corners, check_hostile_corners, commits_each_request, executes_each_request,
+};
 use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
 
 /// R4: `on_pre_prepare` returns the backup's own `Prepare` for the same view, number and digest.
@@ -41,7 +43,7 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
     let verdict = property.require_progress(Verdict::Passed, executes(first));
     verdict
         .and_then(|| check_honest_runs(property, first, executes_each_proposal))
-        .and_then(|| check_honest_corners(property, first, executes_each_request))
+        .and_then(|| check_execution_corners(property, first, executes_each_request))
 }
 
 /// R4: `on_pre_prepare` accepts only proposals of the backup's view, and one request per number.

@@ -60,7 +60,7 @@ pub fn backup_handles_large_groups_and_any_order(property: &mut PropertyRunner<S
     let mut hostile = early_votes(first);
     hostile.push(numbers_are_confused(first));
 
-    check_honest_corners(property, first, is_right).and_then(|| {
+    check_execution_corners(property, first, is_right).and_then(|| {
         property.corners(|property| {
             property
                 .every(shrink::never([stranger_counts.concat()]), is_right)
@@ -75,15 +75,52 @@ pub fn check_honest_corners(
     first: Proposal,
     predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
+    check_honest_corners_after(property, &[], first, predicate)
+}
+
+/// Like [`check_honest_corners`], for a `predicate` that demands executions.
+///
+/// A stored script may be replayed on a backup with another first sequence number, which rightly
+/// executes nothing. So each script starts with a *control*, one plain request in a backup of its
+/// own, and is judged only if that request is executed.
+pub fn check_execution_corners(
+    property: &mut PropertyRunner<Script>,
+    first: Proposal,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let control = serve_many(first.seq, 1);
+    let start = [control.clone(), FOUR.create(BACKUP)];
+    let holds_after_control = |case: &Case<'_, Script>| match case.steps().next() {
+        Some((_, _, Response::serve_many(served))) if served.executed == 0 => Ok(()),
+        _ => predicate(case),
+    };
+
+    // Without the first part, a backup that executes nothing would pass unjudged.
+    property
+        .corners(|property| property.every(shrink::never([[control]]), executes_each_request))
+        .and_then(|| check_honest_corners_after(property, &start, first, holds_after_control))
+}
+
+/// Like [`check_honest_corners`], with the steps `start` before each run.
+fn check_honest_corners_after(
+    property: &mut PropertyRunner<Script>,
+    start: &[Step],
+    first: Proposal,
+    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let after_start = |run: Vec<Step>| [start, &run].concat();
+
     // Every honest vote is needed, so the scripts are not shrunk.
-    let scripts = shrink::never(honest_runs(first));
-    let with_faults = |faults: u16| large_group(Group { faults: faults as u8 }, first);
+    let scripts = shrink::never(honest_runs(first).into_iter().map(after_start));
+    let with_faults = |faults: u16| after_start(large_group(Group { faults: faults as u8 }, first));
+    let with_pending = |count| after_start(many_pending(first, count));
+    let with_history = |count| after_start(long_history(first, count));
 
     property
         .corners(|property| property.every(scripts, &predicate))
         .and_then(|| property.burst(QUICK, MOST_FAULTS, with_faults, &predicate))
-        .and_then(|| property.burst(QUICK, MOST_PENDING, |count| many_pending(first, count), &predicate))
-        .and_then(|| property.burst(QUICK, LONGEST, |count| long_history(first, count), &predicate))
+        .and_then(|| property.burst(QUICK, MOST_PENDING, with_pending, &predicate))
+        .and_then(|| property.burst(QUICK, LONGEST, with_history, &predicate))
 }
 
 /// Like [`check_honest_corners`], and with messages for distant views and numbers.
@@ -269,6 +306,7 @@ fn proposals(case: &Case<'_, Script>) -> Vec<Proposal> {
                 });
             }
             Step::serve_many { seq, count } => served = seq..seq + u64::from(count),
+            Step::new_replica { .. } => served = 0..0,
             _ => {}
         }
     }

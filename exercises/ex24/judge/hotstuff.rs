@@ -16,6 +16,9 @@ const GENESIS: RequestId = 0;
 const NODE: RequestId = 1;
 const RIVAL: RequestId = 2;
 
+/// The most views in which a replica locks the same node again before a rival is proposed.
+const MOST_RENEWALS: u64 = 17;
+
 /// A reading of the points that the course text leaves open.
 #[derive(Clone, Copy)]
 struct Convention {
@@ -287,6 +290,11 @@ pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Ve
     let view = convention.first_view;
     let locking = |node| convention.until(Phase::Decide, view, node);
 
+    let many_views = |count: u64| -> Vec<Step> {
+        let later = (1..=count).flat_map(|index| convention.later_view(view + index, NODE));
+        locking(NODE).into_iter().chain(later).collect()
+    };
+
     // A replica need not follow a leader into a view that skips others.
     let distant_view = convention.until(Phase::Commit, view + 3, NODE);
     let follows_any_view = property.every(shrink::never([distant_view]), votes_in_each_phase) == Verdict::Passed;
@@ -302,6 +310,12 @@ pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Ve
         valid.push(convention.changing_locks(view));
         let old_certificate_unlocks = convention.justified_proposal(view + 3, NODE, view);
         refused.push([convention.changing_locks(view), vec![old_certificate_unlocks]].concat());
+    }
+
+    // Each vote on `Commit` renews the lock, so the certificate is one view too old.
+    for count in boundary_values(1..=MOST_RENEWALS) {
+        let lock_keeps_its_old_view = convention.justified_proposal(view + count + 1, RIVAL, view + count - 1);
+        refused.push([many_views(count), vec![lock_keeps_its_old_view]].concat());
     }
 
     // The hash of `GENESIS` has only zeros, like a field that was never set.
@@ -332,10 +346,6 @@ pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Ve
     let next = convention.justified_proposal(view + 1, NODE, view);
     let recovering = unjustified.map(|message| [locking(NODE), vec![message, next.clone()]].concat());
 
-    let many_views = |count: u64| {
-        let later = (1..=count).flat_map(|index| convention.later_view(view + index, NODE));
-        locking(NODE).into_iter().chain(later).collect()
-    };
     let old_votes_are_forgotten = |count: u64| {
         let mut script = Vec::from_iter((0..=count).map(|index| proposal(view + index, NODE)));
         script.push(proposal(view, RIVAL));
