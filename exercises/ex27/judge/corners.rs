@@ -337,9 +337,11 @@ pub fn manager_handles_unusual_snapshots(property: &mut PropertyRunner<Script>) 
         numbers_are_cut.extend([install_at(newer, newer), install_at(older, older)].concat());
     }
 
+    // Each state must also outlast an older snapshot that arrives late.
     let mut state_is_changed = Vec::new();
-    for (index, (value, len)) in (1..).zip(unusual_bytes()) {
+    for (index, (value, len)) in (2..).step_by(2).zip(unusual_bytes()) {
         state_is_changed.extend(install(Entry::new(Position::new(index, 1), value, len)));
+        state_is_changed.extend(install_at(index - 1, 1));
     }
 
     let term_decides = [install_at(2, 2), install_at(1, 3), install_at(3, 1)].concat();
@@ -351,11 +353,16 @@ pub fn manager_handles_unusual_snapshots(property: &mut PropertyRunner<Script>) 
     ]
     .concat();
 
+    let commit_two_entries = Request::of_term(1).with_commands(&[1; 2], 1).committing(2).step();
+    let own_empty_state_is_replaced =
+        [vec![commit_two_entries, create_snapshot(SLOT, 0, 0)], install_at(1, 1)].concat();
+    let with_own_snapshot = shrink::never([own_snapshot_is_ignored, own_empty_state_is_replaced]);
+
     let agrees = agrees_on(&[Aspect::KeptSnapshot]);
     property.corners(|property| {
         property
             .every([numbers_are_cut, state_is_changed, term_decides], agrees)
-            .and_then(|| property.every(shrink::never([own_snapshot_is_ignored]), agrees))
+            .and_then(|| property.every(with_own_snapshot, agrees))
     })
 }
 
