@@ -85,6 +85,13 @@ pub fn check_order_of_sizes(property: &mut PropertyRunner<Script>, queries: Quer
     let stops_early = |nodes| {
         let mut script = diverging(Size::with_nodes(nodes), "n9", "z", &of_both);
 
+        // The clocks are concurrent with as many nodes and events: in known nodes, then in new nodes.
+        for (node, other_node) in [("n9", "z"), ("x", "y")] {
+            script.extend([tick(FIRST, node.into()), tick(SECOND, other_node.into())]);
+            script.extend_from_slice(&of_both);
+            script.extend([tick(FIRST, other_node.into()), tick(SECOND, node.into())]);
+        }
+
         // One clock has more nodes, and the other clock has fewer events, and then more.
         for ticks in [1, u32::from(nodes) * 2] {
             script.push(Size::with_ticks(ticks).add_to(THIRD));
