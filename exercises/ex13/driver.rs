@@ -243,6 +243,11 @@ impl Node for Driver {
         self.in_cluster(async |cluster| cluster.isolate(node).await)
     }
 
+    fn strand_leader(&mut self) -> bool {
+        trace::note("a node is isolated");
+        self.in_cluster(async |cluster| cluster.strand_leader().await)
+    }
+
     fn stop(&mut self, node: u8) -> bool {
         trace::note("a node stops");
         self.in_cluster(async |cluster| cluster.stop(node).await)

@@ -427,6 +427,8 @@ runner::protocol! {
         fn receivers() -> Vec<u64> => "leader.client_write(..).await /* the nodes whose logs then have this write */";
         /// Isolates a node or the [`LEADER`], and waits until the others have a leader.
         fn isolate(node: u8) -> bool => { format!("router.isolate({}) /* it alone; do the others have a leader? */", node_name(*node)) };
+        /// Isolates all voters, and at once reconnects all but the leader. Then waits like `isolate`.
+        fn strand_leader() -> bool => "for id in voters {{ router.isolate(id) }} for id in followers {{ router.reconnect(id) }} /* do the followers have a leader? */";
         /// Stops a node or the [`LEADER`], and waits until the others have a leader.
         fn stop(node: u8) -> bool => { format!("{}.shutdown().await /* it alone; do the others have a leader? */", node_name(*node)) };
         /// Brings the node that is away back and waits until it follows.

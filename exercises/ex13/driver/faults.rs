@@ -52,6 +52,24 @@ impl Cluster {
         self.settle().await.is_some()
     }
 
+    /// Isolates all members, and reconnects all but the leader. Returns whether these then have a leader.
+    ///
+    /// No time passes in between, so a link that a reconnection opens by mistake keeps the leader in office.
+    pub(super) async fn strand_leader(&mut self) -> bool {
+        let Some(leader) = self.prepare_fault(LEADER).await else {
+            return false;
+        };
+        self.away = Some(Away::Isolated(leader));
+
+        for &id in &self.members {
+            self.router.isolate(id);
+        }
+        for id in self.present_ids() {
+            self.router.reconnect(id);
+        }
+        self.settle().await.is_some()
+    }
+
     /// Isolates `node`, whichever other nodes are isolated, and lets the cluster settle.
     pub(super) async fn cut_off(&mut self, node: u8) {
         let id = self.id_of(node);

@@ -301,7 +301,7 @@ pub fn cluster_recovers_from_repeated_and_overlapping_faults(property: &mut Prop
         .and_then(|| failover_corners(property))
 }
 
-/// Helper: checks failovers with unusual IDs, in a large cluster, many times, and after a long absence.
+/// Helper: checks failovers with unusual IDs and sizes, and isolations that repeat, overlap or last long.
 pub fn failover_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     let failovers = |size, rounds| {
         let mut script = vec![start_cluster(size), set_a(0)];
@@ -316,6 +316,13 @@ pub fn failover_corners(property: &mut PropertyRunner<Script>) -> Verdict {
         vec![get_isolated("a".into())],
     ]
     .concat();
+    let reconnection_ends_another_isolation = vec![
+        start_cluster(3),
+        set_a(1),
+        strand_leader(),
+        set_isolated("a".into(), vec![2]),
+        get_a(),
+    ];
     let router_gives_up_on_failovers = failovers(3, 17);
     let large_cluster_is_cut = vec![start_cluster(17), set_a(1), get_a()];
     let pair_does_not_serve = vec![start_cluster(2), set_a(1), get_a()];
@@ -334,6 +341,7 @@ pub fn failover_corners(property: &mut PropertyRunner<Script>) -> Verdict {
 
     let scripts = [
         ids_are_cut,
+        reconnection_ends_another_isolation,
         router_gives_up_on_failovers,
         large_cluster_is_cut,
         pair_does_not_serve,
