@@ -10,19 +10,22 @@ use crate::judge::corners::{EXTREME_IDS, LONGEST_VALUE, MANY, long_bytes, many_i
 use crate::judge::lookup_scripts::{receding_ring, ring};
 use crate::judge::lookups::{check_each_lookup, finds_the_closest, misses_no_close_node};
 use crate::judge::metric::fixed_key;
-use crate::judge::network::{FARTHEST, Model, SIZE, introduce, ranked, require_ids};
+use crate::judge::network::{FARTHEST, Model, Read, SIZE, introduce, ranked, require_ids};
 use crate::judge::puts::is_replicated;
 use crate::judge::reads::{finds_the_stored_value, gets_the_last_value, gets_the_last_value_or_none};
 
 type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
-/// The most nodes on the path of a lookup, which R8 limits to 100 requests.
-const LONGEST_PATH: u16 = 65;
+/// The most nodes on the path of a lookup, with the caller. R8 lets a lookup stop at 100 requests.
+const LONGEST_PATH: u16 = 90;
+
+/// The most keys that one node stores on another.
+const KEYS: u16 = 65;
 
 /// The sizes of networks in which a node has one other node, or about as many as store a value.
 const THRESHOLD_SIZES: [u16; 4] = [2, K as u16, K as u16 + 1, K as u16 + 2];
 
-/// The most failures of `bootstrap`, and of the `Store`s of one `put`.
+/// The most failures in a row: of `bootstrap`, of requests to one node, and of the `Store`s of one `put`.
 const FAILURES: usize = 17;
 
 /// The last of the nodes whose IDs differ only in their last byte.
@@ -111,7 +114,8 @@ fn path_among_the_dead() -> (Vec<Step>, Id, Vec<u16>) {
 }
 
 /// Returns a script in which the node closest to the fixed key dies and returns many times. `call`
-/// makes a step from the number of a caller and of the outage. It runs during and after each outage.
+/// makes a step from the number of a caller and of the outage. It runs during and after each outage,
+/// and many times during the last one.
 fn repeated_outages(call: impl Fn(u16, u8) -> Step) -> Vec<Step> {
     const NODES: u16 = 6;
     /// Code that gives up often does so after 3 or 5 failures.
@@ -120,7 +124,12 @@ fn repeated_outages(call: impl Fn(u16, u8) -> Step) -> Vec<Step> {
     let nodes = ranked(0..NODES, &fixed_key());
     let mut script = vec![network(NODES)];
     for outage in 0..RETURNS {
-        script.extend([kill(nodes[0]), call(nodes[1], outage)]);
+        // A response may reset a count of failures, so short outages never reach its limit.
+        let is_last = outage + 1 == RETURNS;
+        let failures = if is_last { FAILURES } else { 1 };
+
+        script.push(kill(nodes[0]));
+        script.extend(vec![call(nodes[1], outage); failures]);
         script.extend([revive(nodes[0]), idle(), call(nodes[1], outage)]);
     }
     script
@@ -333,7 +342,8 @@ pub fn put_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     property.corners(|property| property.every(shrink::never(scripts), is_replicated))
 }
 
-/// Helper: checks that `get` finds long values, many values, and values at the end of long paths.
+/// Helper: checks that `get` finds long values, many values, values at the end of long paths, and
+/// values on a node that has returned.
 pub fn get_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     let [lowest, highest] = EXTREME_IDS;
 
@@ -347,11 +357,11 @@ pub fn get_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     }
     let mut keys_are_forgotten = vec![network(2)];
     keys_are_forgotten.extend(
-        many_ids(LONGEST_PATH)
+        many_ids(KEYS)
             .chain([lowest])
             .map(|key| put(0, key, key.0[..2].to_vec())),
     );
-    keys_are_forgotten.extend(many_ids(LONGEST_PATH).chain([lowest]).map(|key| get(1, key)));
+    keys_are_forgotten.extend(many_ids(KEYS).chain([lowest]).map(|key| get(1, key)));
 
     let read_along = |mut script: Vec<Step>, key, path: &[u16]| {
         script.push(handle(
@@ -376,6 +386,35 @@ pub fn get_corners(property: &mut PropertyRunner<Script>) -> Verdict {
             property
                 .every(shrink::never(scripts), gets_the_last_value)
                 .and_then(|| property.every(shrink::never([failures_are_limited]), finds_the_stored_value))
+                .and_then(|| check_returned_holder(property))
         })
         .and_then(|| property.sizes(LONGEST_PATH, rounds_are_limited, finds_the_stored_value))
+}
+
+/// Helper: checks that `get` finds a value whose only holder is back after many failed requests.
+fn check_returned_holder(property: &mut PropertyRunner<Script>) -> Verdict {
+    const READER: u16 = 0;
+    const HOLDER: u16 = 1;
+    const WRITER: u16 = 2;
+
+    let key = fixed_key();
+    let store = handle(HOLDER, node_id(WRITER), Message::Store(key, vec![7]));
+
+    let mut failed_node_is_banned = vec![network(3), store, kill(HOLDER)];
+    failed_node_is_banned.extend(vec![get(READER, key); FAILURES]);
+    failed_node_is_banned.extend([revive(HOLDER), idle(), get(READER, key)]);
+
+    property.every(shrink::never([failed_node_is_banned]), |case| {
+        let expected: Read = Ok(Some(vec![7]));
+        let mut network = Model::default();
+        for (at, step, response) in case.steps() {
+            network.apply(step, response);
+            if let Response::get(actual) = response
+                && network.is_live(HOLDER)
+            {
+                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
+            }
+        }
+        Ok(())
+    })
 }
