@@ -167,6 +167,15 @@ pub fn timeout_corners(property: &mut PropertyRunner<Script>) -> Verdict {
         scenarios.push(multiplier_is_cut.then([silence(P2), report(P2, Suspect, 0), pass(8)]));
     }
 
+    // In whole seconds, these intervals are 0. The multiplier keeps the real clock from ending the suspicion.
+    for interval in [50, 995] {
+        let interval_is_cut = Scenario::configured(2, |config| {
+            config.interval = interval;
+            config.suspicion = 1 << 16;
+        });
+        scenarios.push(interval_is_cut.then([silence(P2), report(P2, Suspect, 0), pass(8)]));
+    }
+
     // The retention is 5.9 s, then just over 256 intervals, and then just over 2^32 ms.
     for (interval, retention, rounds) in [(100, 59, 57), (INTERVAL, 257, 70), (1 << 20, 4097, 8)] {
         let retention_is_cut = Scenario::configured(3, |config| {
