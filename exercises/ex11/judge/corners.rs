@@ -249,7 +249,7 @@ pub fn check_large_clusters(property: &mut PropertyRunner<Script>, kind: Kind, r
         .and_then(|| property.sizes(MOST_NODES, large_cluster, obeys(rule)))
 }
 
-/// Helper: checks `rule` with calls and partitions that repeat.
+/// Helper: checks `rule` with calls that repeat, and with partitions that repeat or overlap.
 pub fn check_repeated_calls(property: &mut PropertyRunner<Script>, kind: Kind, rule: Rule) -> Verdict {
     let system = || match kind {
         Kind::CP => simulate(kind, 3, 2, 2),
@@ -291,6 +291,24 @@ pub fn check_repeated_calls(property: &mut PropertyRunner<Script>, kind: Kind, r
     known_value_is_skipped.extend([1, 2, 1].map(|value| write(3, x(), vec![value])));
     known_value_is_skipped.push(heal());
     scripts.push(known_value_is_skipped);
+
+    // Each key is written only once, so that no later write repairs it.
+    for later_faults in [
+        vec![partition(vec![1])],
+        vec![partition(vec![3])],
+        vec![heal(), partition(vec![3])],
+        Vec::from_iter((1..=3).cycle().take(MOST_PARTITIONS).map(|node| partition(vec![node]))),
+    ] {
+        let mut earlier_writes_are_forgotten = vec![
+            partition(vec![1]),
+            write(1, "y".into(), vec![1]),
+            write(3, "z".into(), vec![2]),
+        ];
+        earlier_writes_are_forgotten.extend(later_faults);
+        earlier_writes_are_forgotten.extend([write(2, x(), vec![3]), heal()]);
+        earlier_writes_are_forgotten.extend([look_up(kind, 3, "y".into()), look_up(kind, 1, "z".into())]);
+        scripts.push(earlier_writes_are_forgotten);
+    }
 
     let isolation = Outage {
         begin: vec![partition(vec![1])],
