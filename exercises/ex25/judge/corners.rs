@@ -15,6 +15,8 @@ use crate::judge::scenarios::{MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, single};
 
 /// The most participants. The rules take quadratic time.
 const MOST_PARTICIPANTS: usize = 257;
+/// The size of a group that exceeds common sizes of a batch.
+const LARGE_GROUP: usize = 65;
 /// The most transactions in a row that have the same fault.
 const MOST_TRANSACTIONS: usize = 65;
 /// The most times that a fault comes back in a schedule of overlapping faults.
@@ -133,6 +135,17 @@ fn group_of(size: usize, others: Behavior, last: Behavior) -> Vec<Behavior> {
     group
 }
 
+/// Returns `group`, with `first` in place of its first participant.
+fn led_by(first: Behavior, mut group: Vec<Behavior>) -> Vec<Behavior> {
+    group[0] = first;
+    group
+}
+
+/// Returns a scenario in which only the `first` participant of a large group is faulty.
+fn early_fault_ends_the_phase(first: Behavior) -> Scenario {
+    single(MAX_TIMEOUT_MS, led_by(first, vec![Behavior::INSTANT; LARGE_GROUP]))
+}
+
 /// Returns a scenario of two participants for each of `behaviors`, first in front and then behind.
 fn in_each_place(behaviors: &[Behavior]) -> Vec<Scenario> {
     let scenario = |behavior: &Behavior| Scenario {
@@ -166,11 +179,16 @@ pub fn agreement_corners(property: &mut PropertyRunner<Script>, protocol: Protoc
         voting(Vote::Silent, 0),
         deciding(Ack::Fails(MAX_FAULTS)),
     ]));
+    scenarios.extend(
+        [pre_committing(Ack::Fails(MAX_FAULTS)), deciding(Ack::Late(MAX_FAULTS))].map(early_fault_ends_the_phase),
+    );
 
+    // A retry hides a single failure, so the first participant fails more often.
+    let failing = deciding(Ack::Fails(MAX_FAULTS));
     let last_participants_are_skipped = |size| {
         vec![
             group_of(size, Behavior::INSTANT, pre_committing(Ack::Prompt)),
-            vec![deciding(Ack::Fails(1)); size],
+            led_by(failing, vec![deciding(Ack::Fails(1)); size]),
         ]
     };
     let coordinator_gives_up = |count| {
@@ -208,11 +226,13 @@ pub fn refusal_corners(property: &mut PropertyRunner<Script>, protocol: Protocol
         scenarios.push(single(timeout_ms, vec![Behavior::INSTANT, voting(Vote::Silent, 0)]));
     }
     scenarios.extend(overlapping_faults([voting(Vote::Silent, 0), voting(Vote::Fails, 0)]));
+    scenarios.extend([refusing, pre_committing(Ack::Fails(MAX_FAULTS))].map(early_fault_ends_the_phase));
 
+    let failing = deciding(Ack::Fails(MAX_FAULTS));
     let last_vote_is_lost = |size| {
         vec![
             group_of(size, Behavior::INSTANT, voting(Vote::Silent, 0)),
-            group_of(size, deciding(Ack::Fails(1)), refusing),
+            led_by(failing, group_of(size, deciding(Ack::Fails(1)), refusing)),
         ]
     };
     let faulty_participant_is_dropped = |count| vec![vec![Behavior::INSTANT, voting(Vote::Silent, 0)]; count];
