@@ -1,19 +1,33 @@
 //! The check of faults that overlap, return, end exactly on time, or have many targets.
 //!
-//! All faults strike pair 0. A *story* is a list of stages, and says after each stage whether the
+//! A *story* is a list of stages whose faults strike pair 0, and says after each stage whether the
 //! pair must be affected.
+//!
+//! A runner may also check its invariants in the middle of a stage. So a *marker*, which is a brief
+//! fault on another pair, tells which observations follow a stage.
 
 use std::time::Duration;
 
-use ex10_protocol::{AffectedPair, Fault, Injection, Kind, Plan, Response, Script, Symptom, Target, WATCH, steps::*};
+use ex10_protocol::{
+    AffectedPair, Fault, Injection, Kind, Pair, Plan, Response, Script, Symptom, Target, WATCH, steps::*,
+};
 use judge::generators::{RELATED_IDS, sizes};
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 
-use crate::judge::comparison::{check_each, finds_rare_outcomes, is_subsequence};
+use crate::judge::comparison::{check_each, finds_rare_outcomes};
 use crate::judge::plans::{check_invariant, loss, wait_minutes};
 use crate::judge::{CERTAIN, Case, EXTREME_RATES};
 
 const HOUR: Duration = Duration::from_hours(1);
+
+/// The ID of each marker, which no story uses.
+const MARKER_ID: u32 = 9999;
+/// The pairs that markers strike in turn, so that consecutive stages look different.
+const MARKED_PAIRS: [Pair; 2] = [1, 2];
+
+/// The times that a partition of a single node must show its symptom before overlaps are judged. A
+/// design may choose the other side at random.
+const PROBES: usize = 8;
 
 /// Each kind of fault, with its symptom.
 const FAULTS: [(Fault, Symptom); 6] = [
@@ -39,22 +53,31 @@ pub fn faults_handle_overlaps_and_boundary_durations(property: &mut PropertyRunn
         );
         for (fault, symptom) in FAULTS {
             for story in stories(fault) {
-                verdict = verdict.and_then(|| check_story(property, symptom, &story));
+                verdict = verdict.and_then(|| check_story(property, fault, symptom, &story));
+            }
+
+            // A node has only one skew, so the effect of two such faults is open.
+            if !matches!(fault, Fault::ClockSkew(_)) {
+                verdict = verdict.and_then(|| check_overlaps(property, fault, symptom));
             }
         }
 
         let (fault, symptom) = FAULTS[0];
         verdict
-            .and_then(|| check_story(property, symptom, &many_faults_are_mishandled(fault)))
-            .and_then(|| check_story(property, symptom, &duration_is_cut(fault)))
+            .and_then(|| check_story(property, fault, symptom, &many_faults_are_mishandled(fault)))
+            .and_then(|| check_story(property, fault, symptom, &duration_is_cut(fault)))
     })
 }
 
 /// Returns the step that injects `fault` into both nodes of pair 0.
 fn inject(fault: Fault, id: u32, duration: Option<Duration>) -> Plan {
+    inject_into(Target::BothOfPair(0), fault, id, duration)
+}
+
+fn inject_into(target: Target, fault: Fault, id: u32, duration: Option<Duration>) -> Plan {
     Plan::InjectFault(Injection {
         fault,
-        target: Target::BothOfPair(0),
+        target,
         duration,
         ..loss(id)
     })
@@ -64,6 +87,44 @@ fn inject(fault: Fault, id: u32, duration: Option<Duration>) -> Plan {
 fn stories(fault: Fault) -> Vec<Story> {
     let lasting = |id| inject(fault, id, None);
     let timed = |id, duration| inject(fault, id, Some(duration));
+    let remove = Plan::RemoveFault;
+
+    let short_waits = Plan::Loop(4, vec![Plan::Wait(Duration::from_millis(750))]);
+    let fault_ends_late = vec![
+        (vec![timed(0, HOUR), wait_minutes(59)], true),
+        (vec![wait_minutes(1)], false),
+        (vec![timed(0, Duration::from_secs(3)), short_waits], false),
+        (vec![timed(0, Duration::ZERO), wait_minutes(1)], false),
+    ];
+
+    let old_deadline_ends_the_new_fault = vec![
+        (vec![timed(0, HOUR), remove(0), lasting(0), wait_minutes(120)], true),
+        (vec![remove(0)], false),
+    ];
+
+    let mut stories = vec![fault_ends_late, old_deadline_ends_the_new_fault];
+
+    // The sides of a partition with many targets are open.
+    if !matches!(fault, Fault::NetworkPartition(_)) {
+        let mut last_target_is_spared = Vec::new();
+        for others in [1, 257] {
+            let target = Target::OthersAndFirstPair(others);
+            let injection = Plan::InjectFault(Injection {
+                fault,
+                target,
+                ..loss(0)
+            });
+            last_target_is_spared.extend([(vec![injection], true), (vec![remove(0)], false)]);
+        }
+        stories.push(last_target_is_spared);
+    }
+    stories
+}
+
+/// Returns a story in which faults on the same `target` overlap, and end one by one.
+fn overlaps(fault: Fault, target: Target) -> Story {
+    let lasting = |id| inject_into(target, fault, id, None);
+    let timed = |id, duration| inject_into(target, fault, id, Some(duration));
     let remove = Plan::RemoveFault;
 
     let (short_id, long_id) = RELATED_IDS[0];
@@ -82,41 +143,27 @@ fn stories(fault: Fault) -> Vec<Story> {
         (vec![Plan::Loop(3, vec![wait_minutes(20)])], false),
     ];
 
-    let short_waits = Plan::Loop(4, vec![Plan::Wait(Duration::from_millis(750))]);
-    let fault_ends_late = vec![
-        (vec![timed(0, HOUR), wait_minutes(59)], true),
-        (vec![wait_minutes(1)], false),
-        (vec![timed(0, Duration::from_secs(3)), short_waits], false),
-        (vec![timed(0, Duration::ZERO), wait_minutes(1)], false),
-    ];
+    [removal_ends_the_other_fault, one_deadline_ends_all_faults].concat()
+}
 
-    let old_deadline_ends_the_new_fault = vec![
-        (vec![timed(0, HOUR), remove(0), lasting(0), wait_minutes(120)], true),
-        (vec![remove(0)], false),
-    ];
+/// Checks faults that overlap on both nodes of the pair, and on a single node.
+fn check_overlaps(property: &mut PropertyRunner<Script>, fault: Fault, symptom: Symptom) -> Verdict {
+    // A partition of a single node has no given other side, so its links may not be those watched.
+    let node = Target::FirstOfPair(0);
+    let probes = if matches!(fault, Fault::NetworkPartition(_)) {
+        PROBES
+    } else {
+        0
+    };
 
-    let mut stories = vec![fault_ends_late, old_deadline_ends_the_new_fault];
+    let probe = || inject_into(node, fault, 0, None);
+    let mut story = vec![(vec![probe()], true)];
+    story.extend((1..probes).map(|_| (vec![Plan::RemoveFault(0), probe()], true)));
+    story.push((vec![Plan::RemoveFault(0)], false));
+    story.extend(overlaps(fault, node));
 
-    // A node has only one skew, so the effect of two such faults is open.
-    if !matches!(fault, Fault::ClockSkew(_)) {
-        stories.extend([removal_ends_the_other_fault, one_deadline_ends_all_faults]);
-    }
-
-    // The sides of a partition with many targets are open.
-    if !matches!(fault, Fault::NetworkPartition(_)) {
-        let mut last_target_is_spared = Vec::new();
-        for others in [1, 257] {
-            let target = Target::OthersAndFirstPair(others);
-            let injection = Plan::InjectFault(Injection {
-                fault,
-                target,
-                ..loss(0)
-            });
-            last_target_is_spared.extend([(vec![injection], true), (vec![remove(0)], false)]);
-        }
-        stories.push(last_target_is_spared);
-    }
-    stories
+    check_story(property, fault, symptom, &overlaps(fault, Target::BothOfPair(0)))
+        .and_then(|| check_probed_story(property, fault, symptom, &story, probes))
 }
 
 /// Returns a story in which many faults are removed but the oldest, and then many end at once.
@@ -152,32 +199,60 @@ fn duration_is_cut(fault: Fault) -> Story {
     ]
 }
 
-/// Runs `story`, and looks for `symptom` after each stage.
-fn check_story(property: &mut PropertyRunner<Script>, symptom: Symptom, story: &Story) -> Verdict {
+/// Runs `story`, and looks for the `symptom` of its `fault` after each stage.
+fn check_story(property: &mut PropertyRunner<Script>, fault: Fault, symptom: Symptom, story: &Story) -> Verdict {
+    check_probed_story(property, fault, symptom, story, 0)
+}
+
+/// Like [`check_story`], but demands nothing unless the first `probes` stages all affect the pair.
+fn check_probed_story(
+    property: &mut PropertyRunner<Script>,
+    fault: Fault,
+    symptom: Symptom,
+    story: &Story,
+    probes: usize,
+) -> Verdict {
     /// An attempt may fail because the host has stalled while the clock followed real time.
     const ATTEMPTS: usize = 3;
 
     // The first wait leaves room for a negative skew.
     let mut plan = vec![wait_minutes(600)];
     let mut expected = Vec::new();
-    for (steps, is_affected) in story {
+    for ((steps, is_affected), marked_pair) in story.iter().zip(MARKED_PAIRS.into_iter().cycle()) {
+        let marker = Plan::InjectFault(Injection {
+            fault,
+            target: Target::BothOfPair(marked_pair),
+            ..loss(MARKER_ID)
+        });
         plan.extend(steps.iter().cloned());
-        plan.push(check_invariant(WATCH));
-        expected.push(Vec::from_iter(is_affected.then_some(AffectedPair(0))));
+        plan.extend([marker, check_invariant(WATCH), Plan::RemoveFault(MARKER_ID)]);
+
+        let mut pairs = Vec::from_iter(is_affected.then_some(AffectedPair(0)));
+        pairs.push(AffectedPair(marked_pair));
+        expected.push(pairs);
     }
 
     property.retry(vec![vec![run_watched(symptom, plan)]; ATTEMPTS], |case: &Case<'_>| {
         for (at, _, response) in case.steps() {
             if let Response::run_watched(observed) = response {
-                let follows_the_story = observed
-                    .as_ref()
-                    .is_ok_and(|observed| is_subsequence(&expected, observed));
+                let observed = observed.as_deref().map(after_each_stage);
+                let follows_the_story = observed.as_ref() == Ok(&expected);
+                let is_spared = |pairs: &Vec<AffectedPair>| !pairs.contains(&AffectedPair(0));
+                let is_open = observed.iter().flatten().take(probes).any(is_spared);
                 ensure!(
-                    follows_the_story,
+                    follows_the_story || is_open,
                     Violation::new(at, format!("Ok({expected:?})"), format!("{observed:?}"))
                 );
             }
         }
         Ok(())
     })
+}
+
+/// Returns the observations that show a marker, without repetitions.
+fn after_each_stage(observations: &[Vec<AffectedPair>]) -> Vec<Vec<AffectedPair>> {
+    let mut marked = observations.to_vec();
+    marked.retain(|pairs| pairs.iter().any(|pair| MARKED_PAIRS.contains(&pair.0)));
+    marked.dedup();
+    marked
 }
