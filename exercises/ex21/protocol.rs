@@ -35,6 +35,9 @@ pub enum Timing {
     TasksStartLate,
     /// A write of another key starts this many milliseconds earlier.
     OverlapsWrite(u64),
+    /// An equal write starts just before, and readers hold the `data` of all followers for at most
+    /// this many milliseconds.
+    RepeatsWrite(u64),
     /// Readers hold the `data` of some followers, at most until the write returns.
     SlowFollowers {
         /// One bit per follower, in the order in which the followers were added.

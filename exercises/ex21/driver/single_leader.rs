@@ -16,6 +16,9 @@ use tokio::time::{Instant, sleep, timeout};
 
 type Data = HashMap<String, VersionedValue>;
 
+/// The time from locking the followers to the first of two equal writes, and from that to the second.
+const REPEAT_DELAY: Duration = Duration::from_millis(1);
+
 /// The ID of a follower, and the lock that keeps writes from reaching that follower.
 type HeldLock<'a> = (&'a str, RwLockReadGuard<'a, Data>);
 
@@ -137,6 +140,15 @@ impl SingleLeader {
             return written;
         }
 
+        if let Timing::RepeatsWrite(_) = timing {
+            let earlier = async {
+                sleep(REPEAT_DELAY).await;
+                timeout(REFUSAL_TIMEOUT, self.write(key, value)).await
+            };
+            let (written, _) = run(runtime, async { tokio::join!(write, earlier) });
+            return written;
+        }
+
         if timing == Timing::TasksStartLate {
             // Tasks that are spawned outside `block_on` wait in tokio's global queue, which has a
             // lower priority than the local queue. Worker threads reorder tasks in the same way.
@@ -171,6 +183,12 @@ impl SingleLeader {
             }
             Timing::SlowLastFollowers { count, ms } => {
                 (self.lock_followers(|rank| rank + count >= followers).await, ms)
+            }
+            Timing::RepeatsWrite(ms) => {
+                let locks = self.lock_followers(|_| true).await;
+                sleep(2 * REPEAT_DELAY).await;
+                wait_for_next_timestamp();
+                (locks, ms)
             }
             Timing::Normal | Timing::TasksStartLate | Timing::OverlapsWrite(_) => (Vec::new(), 0),
         };

@@ -33,7 +33,8 @@ pub fn leader_handles_unusual_texts_and_many_elections(property: &mut PropertyRu
         .and_then(|| check_texts_and_elections(property, serves_requests))
 }
 
-/// R5: each mode keeps its promises with any texts, with many followers, and with many writes.
+/// R5: each mode keeps its promises with any texts, with many followers, and with many or repeated
+/// writes.
 pub fn modes_handle_many_followers_and_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let queue_overflows = |mode, keys, count| {
         let mut script = cluster(mode, [(0, 1), (1, 1), (2, 1)]);
@@ -58,6 +59,7 @@ pub fn modes_handle_many_followers_and_writes(property: &mut PropertyRunner<Scri
     let many_acks = |nodes: u8| large_cluster(SemiSynchronous(usize::from(nodes) - 2), nodes);
 
     let mut verdict = synchronous_sizes(property)
+        .and_then(|| check_repeated_writes(property, Synchronous))
         .and_then(|| property.sizes(u8::MAX, many_acks, serves_requests))
         .and_then(|| property.corners(|property| check_some_write_is_prompt(property, SemiSynchronous(0), &[0b111])))
         .and_then(|| {
@@ -66,6 +68,7 @@ pub fn modes_handle_many_followers_and_writes(property: &mut PropertyRunner<Scri
         });
     for mode in [SemiSynchronous(1), Asynchronous] {
         verdict = verdict
+            .and_then(|| check_repeated_writes(property, mode))
             .and_then(|| property.sizes(FEW, |nodes| large_cluster(mode, nodes), serves_requests))
             .and_then(|| {
                 property.burst(
@@ -97,6 +100,22 @@ pub fn synchronous_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
         .sizes(u8::MAX, |nodes| large_cluster(Synchronous, nodes), keeps_writes)
         .and_then(|| property.burst(QUICK, MANY, |count| many_writes(count, count), keeps_writes))
         .and_then(|| property.sizes(QUICK, |count| many_writes(1, count), keeps_writes))
+}
+
+/// Helper: checks that a write in `mode` is replicated although the leader already has its value.
+pub fn check_repeated_writes(property: &mut PropertyRunner<Script>, mode: Mode) -> Verdict {
+    /// A time after which a write may have given up, in milliseconds.
+    const OUTAGE_MS: u64 = 120_000;
+
+    let slow = |ms| Timing::SlowFollowers { mask: 0b11, ms };
+    let pending_write_confirms_its_twin = vec![put(0, 1, Timing::RepeatsWrite(SLOW_MS))];
+    let retry_is_skipped = vec![put(0, 1, slow(OUTAGE_MS)), put(0, 1, slow(SLOW_MS))];
+    let newcomer_is_skipped = vec![put(0, 1, Timing::Normal), add_node(3, 0), put(0, 1, Timing::Normal)];
+
+    let start = cluster(mode, [(0, 0), (1, 0), (2, 0)]);
+    let scripts = [pending_write_confirms_its_twin, retry_is_skipped, newcomer_is_skipped]
+        .map(|writes| [start.clone(), writes, vec![get(0), settled_copies(0)]].concat());
+    property.corners(|property| property.every(scripts, keeps_writes))
 }
 
 fn check_texts_and_elections(

@@ -6,7 +6,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
-use crate::judge::corners::{synchronous_corners, synchronous_sizes};
+use crate::judge::corners::{check_repeated_writes, synchronous_corners, synchronous_sizes};
 use crate::judge::races::check_concurrent_writes;
 use crate::judge::single_leader_model::*;
 use crate::judge::single_leader_scripts::*;
@@ -30,6 +30,7 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
             })
         })
         .and_then(|| synchronous_sizes(property))
+        .and_then(|| check_repeated_writes(property, Synchronous))
 }
 
 /// R3: when a semi-synchronous `write` succeeds, the leader and `min_acks` followers have the

@@ -107,7 +107,10 @@ pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Res
     let acks = model.required_acks();
 
     if !written.is_ok {
-        let is_hindered = matches!(timing, Timing::SlowFollowers { .. } | Timing::SlowLastFollowers { .. });
+        let is_hindered = matches!(
+            timing,
+            Timing::SlowFollowers { .. } | Timing::SlowLastFollowers { .. } | Timing::RepeatsWrite(_)
+        );
         let may_refuse = acks >= model.lags.len() || is_hindered;
         ensure!(
             may_refuse,

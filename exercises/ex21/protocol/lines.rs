@@ -26,6 +26,9 @@ pub fn put(key: u8, value: u16, timing: Timing) -> String {
         Timing::Normal | Timing::SlowFollowers { mask: 0, .. } => call,
         Timing::TasksStartLate => format!("{call} /* any tasks that it spawns start late */"),
         Timing::OverlapsWrite(ms) => format!("{call} /* {ms} ms after a write of another key starts */"),
+        Timing::RepeatsWrite(ms) => {
+            format!("{call} /* just after an equal write starts, with `data` locked for {ms} ms on all followers */")
+        }
         Timing::SlowFollowers { mask, ms } => {
             let bits = (0..u8::BITS).filter(|&bit| mask & (1_u8 << bit) != 0);
             let ranks = Vec::from_iter(bits.map(|bit| format!("#{}", bit + 1))).join(", ");
