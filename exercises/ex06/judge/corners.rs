@@ -34,6 +34,8 @@ type Property<'p> = &'p dyn Fn(&Case<'_>) -> Result<(), Violation>;
 const MOST_MEMBERS: Slot = 65;
 /// The most partitions of a topic whose messages are read.
 const MOST_PARTITIONS: u16 = 257;
+/// The most partitions of a topic whose messages time out together.
+const MOST_LATE_PARTITIONS: u8 = 33;
 /// The most times that a fault comes back.
 const MOST_FAULTS: usize = 17;
 
@@ -289,7 +291,8 @@ fn long_streams() -> [Vec<Step>; 2] {
     })
 }
 
-/// Helper: checks `holds` on long timeouts, on repeated timeouts, and on many messages that time out.
+/// Helper: checks `holds` on long timeouts, on repeated timeouts, and on many messages and partitions
+/// that time out together.
 pub fn timeout_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
     let mut scripts = Vec::new();
     for timeout_ms in long_durations_ms(DEFAULT_ACK_TIMEOUT_MS) {
@@ -308,7 +311,26 @@ pub fn timeout_corners(property: &mut PropertyRunner<Script>, holds: Property<'_
         )
     };
 
-    check_corners(property, &scripts, holds).and_then(|| property.sizes(SEVERAL, long_redelivery_is_cut, holds))
+    // Each partition has a message that has timed out, and a new message behind it.
+    let hold_all = [poll(ALICE, ALL), poll(ALICE, ALL)];
+    // A drain polls too few messages at once to reach a second partition.
+    let poll_late = [wait(), poll(ALICE, ALL), drain(GROUP)];
+
+    let mut only_one_topic_times_out = two_topics(1, &hold_all);
+    only_one_topic_times_out.extend([publish(TOPIC, None), publish(TOPIC_B, None)]);
+    only_one_topic_times_out.extend_from_slice(&poll_late);
+    scripts.push(configured(ack_timeout(BRIEF_MS), only_one_topic_times_out));
+
+    let only_some_partitions_time_out = |partitions: u8| {
+        let messages = Vec::from_iter((0..partitions).map(|key| publish(TOPIC, Some(key))));
+        let start = [create(TOPIC, partitions.into()), subscribe(ALICE, &[TOPIC])];
+        let script = [&start[..], &messages, &hold_all, &messages, &poll_late].concat();
+        configured(ack_timeout(BRIEF_MS), script)
+    };
+
+    check_corners(property, &scripts, holds)
+        .and_then(|| property.sizes(SEVERAL, long_redelivery_is_cut, holds))
+        .and_then(|| property.sizes(MOST_LATE_PARTITIONS, only_some_partitions_time_out, holds))
 }
 
 /// R11, R9: seeks and commits work with large offsets and partition numbers, and with any topic
