@@ -47,6 +47,18 @@ pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
         return Some(instant);
     }
 
+    // `31.01.2027` and `2027/01/31` have only one order in use.
+    let (date, time) = text.split_at(text.find(' ').unwrap_or(text.len()));
+    match date.split(['.', '/']).collect::<Vec<_>>()[..] {
+        [day, month, year] if date.contains('.') => {
+            return parse_day_first(&format!("{day}/{month}/{year}{time}"), zone);
+        }
+        [year, month, day] if year.len() == 4 => {
+            return parse_day_first(&format!("{day}/{month}/{year}{time}"), zone);
+        }
+        _ => {}
+    }
+
     let has_time_of_day = text.contains(':');
     let local_time = if has_time_of_day {
         text.parse().ok().or_else(|| parse_moodle_time(text))?
@@ -78,6 +90,13 @@ pub(crate) fn parse_day_first(text: &str, zone: &TimeZone) -> Option<Timestamp> 
         .iter()
         .find_map(|format| Time::strptime(format, time).ok())?;
     zone.to_timestamp(date.to_datetime(time)).ok()
+}
+
+/// Returns the first two numbers of a date such as `02/01/2027`, as they are written.
+pub(crate) fn split_day_and_month(text: &str) -> Option<[&str; 2]> {
+    let (first, rest) = text.split_once('/')?;
+    let (second, _) = rest.split_once('/')?;
+    (first.len() <= 2).then_some([first, second])
 }
 
 /// Parses a time in any form that a roster may have.
@@ -116,6 +135,8 @@ mod tests {
         let zone = TimeZone::fixed(jiff::tz::offset(1));
         for text in [
             "2026-12-05 21:00",
+            "2026/12/05 21:00",
+            "05.12.2026 21:00",
             "2026-12-05 12:00:00.000000000 -08:00",
             "2026-12-05 20:00:00.000000000 Z",
             "Saturday, 5 December 2026, 9:00 PM",

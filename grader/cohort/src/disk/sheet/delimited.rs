@@ -61,7 +61,7 @@ pub(super) fn read_rows(text: &str, delimiter: u8) -> Result<Vec<Row>, SheetErro
         {
             return Err(SheetError::UnclosedQuote { line });
         }
-        rows.extend(Row::new(line, record.iter()));
+        rows.extend(Row::new(line, record.iter().map(unwrap_text)));
         start = end;
     }
     Ok(rows)
@@ -72,6 +72,12 @@ pub(super) fn read_rows(text: &str, delimiter: u8) -> Result<Vec<Row>, SheetErro
 fn is_unclosed(cell: &str, source: &str, delimiter: u8) -> bool {
     let needs_quotes = cell.contains(['\n', char::from(delimiter)]);
     needs_quotes && !source.contains(&format!("\"{}\"", cell.replace('"', "\"\"")))
+}
+
+/// Returns `00123` for `="00123"`, with which programs keep Excel from reading a number.
+fn unwrap_text(cell: &str) -> &str {
+    let text = cell.strip_prefix("=\"").and_then(|it| it.strip_suffix('"'));
+    text.filter(|text| !text.contains('"')).unwrap_or(cell)
 }
 
 fn reader(text: &str, delimiter: u8) -> csv::Reader<&[u8]> {

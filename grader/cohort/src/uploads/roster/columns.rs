@@ -147,6 +147,17 @@ impl Columns {
         values
     }
 
+    /// Returns the cells of `line` that identify a student.
+    pub(super) fn identifying_cells<'a>(
+        &self,
+        line: &'a [String],
+    ) -> impl Iterator<Item = &'a String> {
+        let cells = self.meanings.iter().zip(line);
+        cells
+            .filter(|(meaning, _)| meaning.identifies())
+            .map(|(_, cell)| cell)
+    }
+
     /// Returns the last cell of `line` that has this meaning and is not blank, or an empty text. A
     /// column that the instructor appended thus overrides the column of the LMS.
     pub(super) fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {

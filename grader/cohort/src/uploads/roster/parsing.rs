@@ -14,7 +14,9 @@ use crate::{Platform, Student, StudentId};
 
 /// The values of Classroom 50's `role` column for people who are not graded.
 const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
-const TIME_COLUMNS: [Column; 4] = [
+/// A larger number is a date that a spreadsheet has saved as a number.
+const MAX_EXTENSION_DAYS: u16 = 999;
+pub(super) const TIME_COLUMNS: [Column; 4] = [
     Column::SubmittedAt,
     Column::Due,
     Column::MoodleSubmittedAt,
@@ -42,6 +44,11 @@ pub enum LineError {
          `2027-01-31 23:59`, or use French headings such as `nom`, under which the day comes first"
     )]
     AmbiguousDate { heading: String, text: String },
+    #[error(
+        "`{text}` in the column `{heading}` may start with the month, as an English spreadsheet \
+         writes it; write it like `2027-01-31 23:59` or `02/01/2027 23:59`, with the day first"
+    )]
+    UnpaddedDate { heading: String, text: String },
     #[error("invalid number of days `{text}` in the column `{heading}`; write it like `3`")]
     ExtensionDays { heading: String, text: String },
     #[error(
@@ -243,10 +250,15 @@ impl Cells<'_> {
         if text.is_empty() {
             return Ok(0);
         }
-        text.parse().map_err(|_| LineError::ExtensionDays {
-            heading: self.heading(Column::ExtensionDays),
-            text: text.to_owned(),
-        })
+
+        // A spreadsheet may show 3 as `3,00`. Three decimals could be a group of thousands.
+        let number = text.replace(',', ".").parse::<f64>().ok();
+        let days = number.and_then(|number| number.to_string().parse().ok());
+        days.filter(|days| *days <= MAX_EXTENSION_DAYS && !text.ends_with("000"))
+            .ok_or_else(|| LineError::ExtensionDays {
+                heading: self.heading(Column::ExtensionDays),
+                text: text.to_owned(),
+            })
     }
 
     fn moodle_status(&self) -> Result<Status, LineError> {

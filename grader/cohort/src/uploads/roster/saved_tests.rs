@@ -61,6 +61,8 @@ fn every_way_to_save_a_csv_file_gives_the_clean_roster() {
         }
     }
     assert_eq!(read(CLEAN.replace('é', "e\u{301}")), clean);
+    assert_eq!(read(CLEAN.replace("00123", "=\"00123\"")), clean);
+    assert_eq!(read(CLEAN.replace(",2,", ",\"2,00\",")), clean);
 }
 
 #[test]
@@ -92,6 +94,7 @@ fn an_unclosed_quote_is_refused_with_its_line() {
         "ada,\"Ada\nbob,\"Bob\"\n",
         "ada,\"Ada\nbob,\"Bob\n",
         "ada,\"Ada,3",
+        "ada,\"Ada,3\nbob,Bob\",2",
     ] {
         let error = refusal(format!(
             "id,name,extension_days\r\n\r\ncy,Cy\r\n\r\n{lines}"
@@ -158,6 +161,16 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
             "id,name\n1,Ada\n2,Bob\nTotal : 2,",
             "line 4: `Total : 2` looks like a title",
         ),
+        (
+            "id,name,prolongation\n1,Ada,2\nTotal,,2",
+            "`Total` looks like a title",
+        ),
+        (
+            "nom;rendu le\nAda;1/2/2027 18:00",
+            "may start with the month",
+        ),
+        ("id;prolongation\n1;1,5", "invalid number of days"),
+        ("id;prolongation\n1;46419", "invalid number of days"),
         ("id\0,\0name", "neither a workbook nor text"),
         ("PK\x03\x04", "cannot read it as a workbook"),
     ] {
