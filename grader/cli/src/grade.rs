@@ -34,7 +34,7 @@ const OUTPUT_HELP: &str = "Write the scorecard to this file, as JSON [default wi
 #[derive(Debug, Args)]
 #[command(mut_arg("output", |arg| arg.help(OUTPUT_HELP)))]
 pub struct GradeArgs {
-    /// The submission: a folder, .zip or .tar.gz with one or more exercises, or one .rs file
+    /// The submission: a folder or an archive with one or more exercises, or one .rs file
     #[arg(default_value = ".")]
     dir: PathBuf,
     #[command(flatten)]

@@ -126,7 +126,7 @@ impl<'a> Watch<'a> {
         let exercises = self.catalog.exercises();
         let known = &self.catalog.rules.exercises;
         let limits = LoadLimits::default();
-        Ok(load::read(
+        Ok(load::read_quickly(
             self.path, &exercises, known, self.named, &limits,
         )?)
     }

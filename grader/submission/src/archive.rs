@@ -3,6 +3,7 @@
 //! Only regular files and their parent directories are created, so no entry can redirect a later
 //! one out of the destination. Declared sizes, owners and permissions are not trusted.
 
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::error::Error;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, Write};
@@ -11,6 +12,7 @@ use std::path::{Component, Path, PathBuf};
 use flate2::bufread::MultiGzDecoder;
 use fs_err::{self as fs, File};
 use lzma_rust2::XzReader;
+use zip::result::ZipError;
 
 use super::is_host_fault;
 use moulinette_model::clutter;
@@ -113,8 +115,18 @@ pub fn extract_selection(
 
     let mut reader = BufReader::new(file);
     let mut extractor = Extractor::new(destination, selection, budget);
-    match Format::detect(reader.fill_buf()?) {
-        Some(Format::TarGz) => extractor.extract_tar(&mut MultiGzDecoder::new(reader))?,
+    let start = reader.fill_buf()?;
+    match Format::detect(start) {
+        Some(Format::TarGz) => {
+            // Old tar files have no magic number, so only a failure shows other contents.
+            let may_be_other = format::may_be_gzip_without_tar(start);
+            match extractor.extract_tar(&mut MultiGzDecoder::new(reader)) {
+                Err(ArchiveError::Damaged(_)) if may_be_other => {
+                    return Err(ArchiveError::Unsupported);
+                }
+                result => result?,
+            }
+        }
         Some(Format::TarXz) => {
             let allows_several_streams = true;
             let mut stream =
@@ -211,8 +223,13 @@ impl<'a> Extractor<'a> {
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
 
-            // A pax global header holds only metadata.
-            if !kind.is_dir() && !kind.is_pax_global_extensions() {
+            // tar stores a file with several names once. A pax global header holds only metadata.
+            if kind.is_hard_link()
+                && let Some(mut original) =
+                    self.open_extracted(entry.link_name().map_err(damaged)?, &name)
+            {
+                self.write(&name, true, &mut original)?;
+            } else if !kind.is_dir() && !kind.is_pax_global_extensions() {
                 self.write(&name, kind.is_file(), &mut entry)?;
             }
 
@@ -278,6 +295,14 @@ impl<'a> Extractor<'a> {
             }
             Err(error) => Err(ArchiveError::Host(error)),
         }
+    }
+
+    /// Opens the file that was extracted for the entry `original`, unless that is `copy` itself.
+    fn open_extracted(&self, original: Option<Cow<'_, Path>>, copy: &Path) -> Option<File> {
+        let original = to_safe_relative_path(&original?)?;
+        let path = self.destination.join(&original);
+        let is_other_file = path.is_file() && Some(original) != to_safe_relative_path(copy);
+        is_other_file.then(|| File::open(path).ok())?
     }
 
     /// Creates a file and the folders above it.
@@ -403,6 +428,15 @@ fn is_caused_by_name(error: &io::Error) -> bool {
 /// failure of the host to read the file, returns a host error instead.
 pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
     let error = error.into();
+
+    if let Some(ZipError::CompressionMethodNotSupported(_)) = error.downcast_ref() {
+        return ArchiveError::OtherFormat("zip (bzip2, LZMA, zstd)");
+    }
+    if let Some(sevenz_rust2::Error::UnsupportedCompressionMethod(method)) = error.downcast_ref()
+        && !method.contains("AES")
+    {
+        return ArchiveError::OtherFormat("7z (PPMd, bzip2, Deflate)");
+    }
 
     let mut next_cause = Some(&*error);
     while let Some(cause) = next_cause {

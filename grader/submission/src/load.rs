@@ -101,9 +101,38 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    // Find the folder of each exercise in the upload.
     let sought_exercises = locate::sought(course);
-    let layout = locate::locate(path, &sought_exercises, known, wanted)?;
+    let locate =
+        |wanted: &[ExerciseId]| locate::locate_copies(path, &sought_exercises, known, wanted);
+    read_located(&locate, course, wanted, limits)
+}
+
+/// Like [`read`], but opens the archives in `path` only if an exercise is missing. The sources are
+/// the same, and only the notes on further copies are lacking. This suits a read after each save.
+///
+/// # Errors
+///
+/// As for [`read`].
+pub fn read_quickly(
+    path: &Path,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    known: &[ExerciseId],
+    wanted: &[ExerciseId],
+    limits: &LoadLimits,
+) -> Result<Submission, LoadError> {
+    let sought_exercises = locate::sought(course);
+    let locate = |wanted: &[ExerciseId]| locate::locate(path, &sought_exercises, known, wanted);
+    read_located(&locate, course, wanted, limits)
+}
+
+/// Reads an upload in which `locate` finds the folders of the exercises that it is given.
+fn read_located(
+    locate: &dyn Fn(&[ExerciseId]) -> Result<Layout, LoadError>,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    wanted: &[ExerciseId],
+    limits: &LoadLimits,
+) -> Result<Submission, LoadError> {
+    let layout = locate(wanted)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
     // Usually this is the result. The upload is read again only if the course has exactly one
@@ -116,7 +145,7 @@ pub fn read(
     // The course has only one exercise, so loose files may be files of that exercise's starter.
     // Read the upload again as if the caller had asked for that exercise.
     let only_exercise: Vec<ExerciseId> = course.keys().cloned().collect();
-    let layout = locate::locate(path, &sought_exercises, known, &only_exercise)?;
+    let layout = locate(&only_exercise)?;
     let assumed = read_layout(&layout, course, limits)?;
 
     // Accept the second reading if the uploaded files were recognised as files of the starter.

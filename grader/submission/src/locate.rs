@@ -56,6 +56,8 @@ pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
 /// Finds the folders of the exercises of `course` in `upload`, or only of the `wanted` exercises if
 /// any are given. `known` lists further exercises, which are not graded, but whose folders must not
 /// be mistaken for a graded exercise.
+///
+/// The archives in `upload` are opened only if an exercise is missing.
 pub fn locate(
     upload: &Path,
     course: &Sought,
@@ -65,15 +67,14 @@ pub fn locate(
     find(upload, course, known, wanted, OpenArchives::IfNeeded)
 }
 
-/// Finds all exercises of `course` like [`locate`], but opens every archive, so that it finds every
-/// copy of an exercise.
+/// Like [`locate`], but opens every archive, so that it finds every copy of an exercise.
 pub(crate) fn locate_copies(
     upload: &Path,
     course: &Sought,
     known: &[ExerciseId],
+    wanted: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
-    let wanted: Vec<ExerciseId> = course.keys().cloned().collect();
-    find(upload, course, known, &wanted, OpenArchives::Always)
+    find(upload, course, known, wanted, OpenArchives::Always)
 }
 
 /// Returns an exercise and a list of its copies, if the copies show that `upload` holds several

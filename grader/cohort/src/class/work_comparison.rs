@@ -194,16 +194,17 @@ impl Files {
         self.texts == other.texts && self.may_have_files_of(other) && other.may_have_files_of(self)
     }
 
-    /// Returns whether each file that `other` has a digest of is here too, with that digest or with
-    /// none.
+    /// Returns whether each file that `other` has a digest of is here too: with that digest under any
+    /// path, or without a digest under the same path.
     fn may_have_files_of(&self, other: &Self) -> bool {
-        other
-            .digests
-            .iter()
-            .all(|(path, digest)| match self.digests.get(path) {
-                Some(own_digest) => own_digest == digest,
-                None => self.left_out.contains_key(path) || self.left_out.contains_key("..."),
-            })
+        let own_digests = BTreeSet::from_iter(self.digests.values());
+        let lacks_digest =
+            |path: &str| self.left_out.contains_key(path) && !self.digests.contains_key(path);
+
+        let mut files = other.digests.iter();
+        files.all(|(path, digest)| {
+            own_digests.contains(digest) || lacks_digest(path) || lacks_digest("...")
+        })
     }
 
     /// Adds the files of `set`, with `prefix` before each path.

@@ -5,7 +5,10 @@
 //! was read: for which exercises, with which starters, and by which release of moulinette. The
 //! digests in [`Work`] depend only on the files that the authors wrote.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+use serde::Serialize;
 
 use crate::disk::storage;
 use moulinette_model::ids::ExerciseId;
@@ -55,21 +58,24 @@ pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[Exercise
     digest_by_exercise(other_files, exercises, |files| &files.texts)
 }
 
-/// Like [`digest_other_texts`], for the files that are not stored, such as a PDF.
+/// Like [`digest_other_texts`], for the files that are not stored, such as a PDF. Their paths do not
+/// count, because a path has the name of the archive around the file.
 pub(crate) fn digest_unstored(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    digest_by_exercise(other_files, exercises, |files| &files.digests)
+    digest_by_exercise(other_files, exercises, |files| {
+        BTreeSet::from_iter(files.digests.values())
+    })
 }
 
-fn digest_by_exercise(
-    other_files: &OtherFiles,
+fn digest_by_exercise<'a, Contents: Serialize>(
+    other_files: &'a OtherFiles,
     exercises: &[ExerciseId],
-    contents_of: fn(&FileSet) -> &BTreeMap<String, String>,
+    contents_of: fn(&'a FileSet) -> Contents,
 ) -> OtherTexts {
-    let no_files = FileSet::default();
+    static NO_FILES: LazyLock<FileSet> = LazyLock::new(FileSet::default);
 
     let mut digests = OtherTexts::new();
     for id in exercises {
-        let own_files = other_files.exercises.get(id).unwrap_or(&no_files);
+        let own_files = other_files.exercises.get(id).unwrap_or(&NO_FILES);
         let bytes =
             serde_json::to_vec(&(contents_of(own_files), contents_of(&other_files.outside)));
         let digest = storage::digest(&bytes.expect("all keys are strings"));

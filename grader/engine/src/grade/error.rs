@@ -39,7 +39,10 @@ pub enum GradeError {
 /// Returns the text of [`GradeError::Empty`] in the current language.
 fn describe_empty(path: &Path, reasons: &[Message], names_exercise: bool) -> String {
     let mut lines = Vec::from_iter(reasons.iter().map(translate_stored));
-    if !names_exercise {
+    let has_unread_part = reasons
+        .iter()
+        .any(moulinette_submission::load::is_about_ungraded_work);
+    if !names_exercise && !has_unread_part {
         lines.push(tr!("submission-needs-name"));
     }
 

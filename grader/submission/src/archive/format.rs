@@ -99,7 +99,7 @@ pub fn starts_like_archive(name: &str, start: &[u8]) -> bool {
     match Format::detect(start) {
         Some(Format::Document) => false,
         // Many programs compress their documents with gzip.
-        Some(Format::TarGz) => has_name_of_archive || is_compressed_tar(start),
+        Some(Format::TarGz) => has_name_of_archive || !may_be_gzip_without_tar(start),
         Some(_) => true,
         None => has_name_of_archive,
     }
@@ -120,9 +120,11 @@ fn is_tar(start: &[u8]) -> bool {
         .is_some_and(|header| header.ends_with(b"ustar"))
 }
 
-fn is_compressed_tar(start: &[u8]) -> bool {
-    let mut header = [0; TAR_MAGIC_END];
-    GzDecoder::new(start).read_exact(&mut header).is_ok() && is_tar(&header)
+/// Returns whether the gzip file that begins with `start` is intact there, and has no tar header.
+pub(super) fn may_be_gzip_without_tar(start: &[u8]) -> bool {
+    let mut header = Vec::new();
+    let mut contents = GzDecoder::new(start).take(TAR_MAGIC_END as u64);
+    contents.read_to_end(&mut header).is_ok() && !is_tar(&header)
 }
 
 /// Returns whether the zip that begins with `start` is a document.

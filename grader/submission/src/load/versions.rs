@@ -62,7 +62,8 @@ pub fn read_versions(
     limits: &LoadLimits,
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
-    let layout = locate::locate_copies(path, &locate::sought(course), known)?;
+    let wanted = Vec::from_iter(course.keys().cloned());
+    let layout = locate::locate_copies(path, &locate::sought(course), known, &wanted)?;
     // An ordinary read takes only the best-matching folder of each exercise. Every submission of
     // the series starts from that result.
     let ordinary = read_layout(&layout, course, limits)?;

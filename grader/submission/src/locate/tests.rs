@@ -439,7 +439,7 @@ fn a_class_is_told_from_a_student_with_copies() {
             moulinette_host::permissions::write(&file, "fn f() {}").unwrap();
         }
 
-        let layout = locate_copies(&upload, &course, &[]).unwrap();
+        let layout = locate_copies(&upload, &course, &[], &[]).unwrap();
         let found = students::find(layout.with_code, &course, |_| true);
         assert_eq!(found.is_some(), is_class, "{crates}");
     }

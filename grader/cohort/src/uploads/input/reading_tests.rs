@@ -11,7 +11,7 @@ use proptest::sample::select;
 
 use super::tests::{attempts, code, exercise, open, work, zip};
 use super::*;
-use crate::uploads::work::digest_sources;
+use crate::uploads::work::{digest_sources, is_same};
 use moulinette_course::testing::case_count;
 
 type Files = Vec<(String, Vec<u8>)>;
@@ -277,4 +277,52 @@ fn a_revised_pdf_is_a_new_attempt() {
     };
 
     assert_eq!((count(b"\0draft"), count(b"\0final")), (1, 2));
+}
+
+#[test]
+fn a_pdf_in_a_renamed_archive_is_the_same_work() {
+    let upload = zip(&[
+        ("ex00/src/lib.rs", CODE.as_bytes()),
+        ("report.pdf", b"\0draft"),
+    ]);
+    let read = |name| read_latest(&open(&[(name, &upload)]).1);
+
+    let ids = Vec::from_iter(course().into_keys());
+    assert!(is_same(&read("ada/hw.zip"), &read("ada/hw-2.zip"), &ids));
+}
+
+#[test]
+fn a_file_with_two_names_in_a_tar_is_extracted_under_both() {
+    let mut tar = tar::Builder::new(Vec::new());
+    let mut header = tar::Header::new_gnu();
+    header.set_size(CODE.len() as u64);
+    tar.append_data(&mut header, "copy.txt", CODE.as_bytes())
+        .unwrap();
+    header.set_size(0);
+    header.set_entry_type(tar::EntryType::Link);
+    tar.append_link(&mut header, "ex00/src/lib.rs", "copy.txt")
+        .unwrap();
+
+    let (_, codes) = attempts(&[("ada.tar", &tar.into_inner().unwrap())]);
+
+    assert_eq!(codes, [CODE]);
+}
+
+#[test]
+fn grade_names_a_copy_in_an_archive_beside_the_graded_folder() {
+    let (dir, _) = open(&[
+        ("ada/ex00/src/lib.rs", b""),
+        ("ada/final.zip", &work("ex00", CODE)),
+    ]);
+
+    let graded = load::read(
+        &dir.path().join("ada"),
+        &course(),
+        &[],
+        &[],
+        &LoadLimits::default(),
+    );
+
+    let notes = Message::join(&graded.unwrap().notes, "\n").to_string();
+    assert!(notes.contains("final.zip/ex00"), "{notes}");
 }
