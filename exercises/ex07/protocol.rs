@@ -4,7 +4,7 @@
 //! Responses omit unspecified details. Attributes are limited to the keys that scripts use,
 //! exported spans are sorted by name, and a `tracestate` is a list of members.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 
 use runner::schedule::{Raced, Schedule};
@@ -12,69 +12,17 @@ use serde::{Deserialize, Serialize};
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
+    pub mod contents;
     mod responses;
 }
+
+pub use protocol::contents::{Attributes, Event, Kind, Status, Value};
 
 /// The number of a context, a carrier, a baggage, or a builder and its span.
 pub type Slot = u8;
 
 /// The ID of the parent of a [`FixedContext`] that has a parent.
 pub const FIXED_PARENT: u64 = 7;
-
-/// Attributes by key.
-pub type Attributes = BTreeMap<String, Value>;
-
-/// The value of an attribute.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub enum Value {
-    /// A text.
-    String(String),
-    /// A whole number.
-    Int(i64),
-    /// A number.
-    Float(f64),
-    /// A boolean.
-    Bool(bool),
-    /// Several texts.
-    StringArray(Vec<String>),
-    /// Several whole numbers.
-    IntArray(Vec<i64>),
-}
-
-/// The kind of a span.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Kind {
-    /// An operation within a service.
-    Internal,
-    /// Answers a request.
-    Server,
-    /// Makes a request.
-    Client,
-    /// Sends a message.
-    Producer,
-    /// Receives a message.
-    Consumer,
-}
-
-/// The status of a span.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Status {
-    /// No status was set.
-    Unset,
-    /// The operation succeeded.
-    Ok,
-    /// The operation failed.
-    Error(String),
-}
-
-/// An event of a span.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub struct Event {
-    /// The event's name.
-    pub name: String,
-    /// The event's attributes.
-    pub attributes: Attributes,
-}
 
 /// A trace ID as two halves, because steps cannot hold a `u128`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
