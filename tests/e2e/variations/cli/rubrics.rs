@@ -119,16 +119,16 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     let capped = Sample::named("ex00", "merge-forgets-local-tick");
     copy(&capped.directory(), &root.join("in/ada/ex00"));
 
-    // The cap turns 83 points into 49.98, which is rounded up to a pass out of 20.
+    // The cap turns 82 points into 49.98, which is rounded up to a pass out of 20.
     let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
     fs::write(
         root.join("r/ex00.toml"),
-        format!("critical_cap = 60.22\n{rubric}"),
+        format!("critical_cap = 60.95\n{rubric}"),
     )
     .unwrap();
 
     let shown = run(root, "rubric show ex00 --rubrics r").expect(0).stdout;
-    assert_contains_all(&shown, &["Marked out of 12.04 if"]);
+    assert_contains_all(&shown, &["Marked out of 12.19 if"]);
 
     let grade = "grade in/ada -e ex00 --rubrics r --fail-on-critical --format json --report gradescope=results.json";
     // The critical checks are withheld, so the gate has nothing to judge.
