@@ -65,7 +65,7 @@ impl fmt::Debug for Decoded {
 pub struct Accepted {
     /// The argument of `from_bytes`.
     pub read: Vec<u8>,
-    /// What `to_bytes` returns for the resulting clock.
+    /// The result of `to_bytes` for the resulting clock.
     pub written: Vec<u8>,
 }
 

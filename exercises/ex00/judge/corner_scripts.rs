@@ -105,7 +105,7 @@ pub fn check_order_of_sizes(property: &mut PropertyRunner<Script>, queries: Quer
         .and_then(|| property.burst(FEW_NODES, MANY_NODES, stops_early, holds))
 }
 
-/// What a script reads after a merge.
+/// The reading that a script takes after a merge.
 #[derive(Clone, Copy)]
 pub struct Reads {
     /// Reads a receiver that has merged a message about one node: `(receiver, message, node)`.

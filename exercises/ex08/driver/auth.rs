@@ -10,7 +10,7 @@ use tonic::Request;
 /// A Unix time that is far in the future, whether it is read as seconds or milliseconds.
 const FAR_FUTURE: i64 = 4_000_000_000_000;
 
-/// What the validator answers during one request.
+/// The validator's answer during one request.
 pub(super) struct Ruling {
     /// The token of the request. `None` stands for every token, if the header's form is open.
     token: Option<String>,

@@ -117,7 +117,7 @@ pub fn closest_handles_any_count_and_many_contacts(property: &mut PropertyRunner
     closest_corners(property, Demand::Exact).and_then(|| property.sizes(MANY, listing_is_cut, buckets_are_filled))
 }
 
-/// What a check demands of the result of `closest`.
+/// A check's demand on the result of `closest`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Demand {
     /// The result has the `count` nearest contacts, and no other.

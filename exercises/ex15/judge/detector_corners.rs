@@ -131,7 +131,7 @@ fn slowed_windows(samples: u16, slow_counts: &[u16]) -> Vec<Step> {
     script
 }
 
-/// What the checks expect of two detectors whose windows differ.
+/// The expected result for two detectors whose windows differ.
 const DIFFERENT_WINDOWS: &str = "different values, as the last `max_samples` intervals differ";
 
 /// The property that the two detectors of [`slowed_windows`] differ.

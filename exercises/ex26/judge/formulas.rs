@@ -59,7 +59,7 @@ impl Expected {
     }
 }
 
-/// What the steps of a script have set so far.
+/// The values that the steps of a script have set so far.
 #[derive(Default)]
 struct Settings {
     /// The drift rate of each physical clock that was given one, in ppm.
