@@ -211,7 +211,7 @@ fn an_absentee_goes_to_the_lms_as_zero_after_the_late_period() {
 #[test]
 fn an_extension_or_an_unmatched_upload_delays_the_zero_until_it_is_accepted() {
     let mut extended = world();
-    extended.works[0].extension = 60_000;
+    extended.works[0].extension = 9999;
     let mut unmatched = without_ada(&world());
     unmatched
         .download
@@ -250,7 +250,7 @@ fn an_extension_takes_back_the_acceptance_of_an_absence() {
     let mut class = graded(&without_ada(&world));
     class.accept("absent");
 
-    world.works[0].extension = 60_000;
+    world.works[0].extension = 9999;
     class.cohort(&without_ada(&world)).unwrap();
     assert_eq!(export_to_moodle(&class, "No submission"), "");
 }

@@ -15,7 +15,7 @@ use crate::{Platform, Student, StudentId};
 /// The values of Classroom 50's `role` column for people who are not graded.
 const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
 /// A larger number is a date that a spreadsheet has saved as a number.
-const MAX_EXTENSION_DAYS: u16 = 999;
+const MAX_EXTENSION_DAYS: u16 = 9999;
 pub(super) const TIME_COLUMNS: [Column; 4] = [
     Column::SubmittedAt,
     Column::Due,
