@@ -58,9 +58,10 @@ pub struct Reading {
     pub took: Nanos,
 }
 
+/// The value differs from run to run, and a report must not.
 impl fmt::Debug for Reading {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.value.fmt(formatter)
+        formatter.write_str("..")
     }
 }
 

@@ -47,15 +47,25 @@ impl Expected {
 
     /// Returns a violation at the step `at` unless `actual` is a right answer.
     fn check(&self, at: usize, actual: Nanos) -> Result<(), Violation> {
-        self.check_reading(at, actual, Nanos(0))
+        let is_right = self.accepts(actual, Nanos(0));
+        ensure!(is_right, Violation::new(at, self.describe(), format!("{actual:?}")));
+        Ok(())
     }
 
     /// Like [`Self::check`], for a call during which the system clock advanced by up to `took`.
+    /// The violation omits the reading, which differs from run to run.
     pub fn check_reading(&self, at: usize, actual: Nanos, took: Nanos) -> Result<(), Violation> {
-        let is_right = actual.0.abs_diff(self.value) <= (self.margin + took.0).unsigned_abs();
-        let expected = format!("{:?} ± {:?}", Nanos(self.value), Nanos(self.margin));
-        ensure!(is_right, Violation::new(at, expected, format!("{actual:?}")));
+        let side = if actual.0 < self.value { "less" } else { "more" };
+        ensure!(self.accepts(actual, took), Violation::new(at, self.describe(), side));
         Ok(())
+    }
+
+    fn accepts(&self, actual: Nanos, took: Nanos) -> bool {
+        actual.0.abs_diff(self.value) <= (self.margin + took.0).unsigned_abs()
+    }
+
+    fn describe(&self) -> String {
+        format!("{:?} ± {:?}", Nanos(self.value), Nanos(self.margin))
     }
 }
 
