@@ -21,10 +21,12 @@ mod other_files;
 mod partial;
 mod path_crates;
 mod read;
+mod starters;
 mod versions;
 
 pub use super::locate::{LoadError, find_students, is_about_ungraded_work, is_rust_file};
 pub use super::sources::Sources;
+pub use digest::is_leftover;
 pub use misplaced::is_untouched_starter;
 pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};
@@ -107,8 +109,8 @@ pub fn read(
     read_located(&locate, course, wanted, limits)
 }
 
-/// Like [`read`], but opens the archives in `path` only if an exercise is missing. The sources are
-/// the same, and only the notes on further copies are lacking. This suits a read after each save.
+/// Like [`read`], but opens the archives in `path` only if an exercise is missing. This suits a
+/// read after each save.
 ///
 /// # Errors
 ///
@@ -132,7 +134,8 @@ fn read_located(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let layout = locate(wanted)?;
+    let mut layout = locate(wanted)?;
+    starters::prefer_packed_work(&mut layout, course, limits)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
     // Usually this is the result. The upload is read again only if the course has exactly one

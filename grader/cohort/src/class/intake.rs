@@ -90,7 +90,7 @@ impl Class {
             other_files: self.store_other_files(&submission.other_files)?,
             work: work::digest_sources(submission, &self.exercises()),
             other_texts: work::digest_other_texts(&submission.other_files, &self.exercises()),
-            unstored_files: work::digest_unstored(&submission.other_files, &self.exercises()),
+            other_work: work::digest_other_work(&submission.other_files, &self.exercises()),
             ..describe_upload(found)
         })
     }
@@ -352,7 +352,7 @@ impl Upload {
         self.other_files = newest.other_files;
         self.work = newest.work;
         self.other_texts = newest.other_texts;
-        self.unstored_files = newest.unstored_files;
+        self.other_work = newest.other_work;
         self.found = newest.found;
         self.is_in_latest_download = true;
     }

@@ -191,7 +191,8 @@ impl Class {
 impl Files {
     /// Returns whether `other` has the same texts, and no other digest is known for any file.
     fn is_same_work(&self, other: &Self) -> bool {
-        self.texts == other.texts && self.may_have_files_of(other) && other.may_have_files_of(self)
+        let has_same_texts = work::list_texts(&self.texts) == work::list_texts(&other.texts);
+        has_same_texts && self.may_have_files_of(other) && other.may_have_files_of(self)
     }
 
     /// Returns whether each file that `other` has a digest of is here too: with that digest under any

@@ -237,10 +237,10 @@ pub struct Upload {
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) other_texts: OtherTexts,
-    /// The same for the files that the class does not store, such as a PDF. An empty map agrees with
-    /// any files.
+    /// The same for all other files of the authors' work, such as a PDF. The map is empty if the
+    /// upload was stored before 5.2.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) unstored_files: OtherTexts,
+    pub(crate) other_work: OtherTexts,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
@@ -308,9 +308,12 @@ impl Upload {
     /// Returns whether `other` has the same graded sources and the same other files, in each
     /// exercise that both uploads were read for.
     pub(crate) fn has_same_files(&self, other: &Self) -> bool {
-        self.has_same_sources(other)
-            && work::agree(&self.other_texts, &other.other_texts)
-            && work::agree(&self.unstored_files, &other.unstored_files)
+        let has_same_other_files = if self.other_work.is_empty() || other.other_work.is_empty() {
+            work::agree(&self.other_texts, &other.other_texts)
+        } else {
+            work::agree(&self.other_work, &other.other_work)
+        };
+        self.has_same_sources(other) && has_same_other_files
     }
 
     fn has_same_sources(&self, other: &Self) -> bool {

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::disk::storage;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{FileSet, LoadOutcome, OtherFiles, Submission};
+use moulinette_submission::load::{self, FileSet, LoadOutcome, OtherFiles, Submission};
 
 /// The placeholder that stands for the version (the digests of the files) of a student who has no
 /// upload.
@@ -53,31 +53,45 @@ pub(crate) fn digest_sources(submission: &Submission, exercises: &[ExerciseId]) 
     work
 }
 
-/// Returns the digests of the text files in `other_files`, which were read for `exercises`.
+/// Returns the digests of the text files in `other_files`, which were read for `exercises`. Classes
+/// that were stored before 5.2 have only these digests.
 pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    digest_by_exercise(other_files, exercises, |files| &files.texts)
+    digest_by_exercise(other_files, exercises, |own, outside| {
+        (&own.texts, &outside.texts)
+    })
 }
 
-/// Like [`digest_other_texts`], for the files that are not stored, such as a PDF. Their paths do not
-/// count, because a path has the name of the archive around the file.
-pub(crate) fn digest_unstored(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    digest_by_exercise(other_files, exercises, |files| {
-        BTreeSet::from_iter(files.digests.values())
+/// Like [`digest_other_texts`], for all files of the authors' work, such as a PDF.
+pub(crate) fn digest_other_work(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
+    digest_by_exercise(other_files, exercises, |own, outside| {
+        let digests = BTreeSet::from_iter(own.digests.values().chain(outside.digests.values()));
+        (list_texts(&own.texts), list_texts(&outside.texts), digests)
     })
+}
+
+/// Returns the name and the contents of each of `texts` that is the authors' work. Folders do not
+/// count, because a path has the name of the archive around the file.
+pub(crate) fn list_texts(texts: &BTreeMap<String, String>) -> Vec<(&str, &str)> {
+    let mut listed = Vec::new();
+    for (path, text) in texts.iter().filter(|(path, _)| !load::is_leftover(path)) {
+        let name = path.rsplit('/').next().unwrap_or_default();
+        listed.push((name, text.as_str()));
+    }
+    listed.sort_unstable();
+    listed
 }
 
 fn digest_by_exercise<'a, Contents: Serialize>(
     other_files: &'a OtherFiles,
     exercises: &[ExerciseId],
-    contents_of: fn(&'a FileSet) -> Contents,
+    contents_of: fn(&'a FileSet, &'a FileSet) -> Contents,
 ) -> OtherTexts {
     static NO_FILES: LazyLock<FileSet> = LazyLock::new(FileSet::default);
 
     let mut digests = OtherTexts::new();
     for id in exercises {
         let own_files = other_files.exercises.get(id).unwrap_or(&NO_FILES);
-        let bytes =
-            serde_json::to_vec(&(contents_of(own_files), contents_of(&other_files.outside)));
+        let bytes = serde_json::to_vec(&contents_of(own_files, &other_files.outside));
         let digest = storage::digest(&bytes.expect("all keys are strings"));
         digests.insert(id.clone(), digest);
     }
@@ -87,11 +101,9 @@ fn digest_by_exercise<'a, Contents: Serialize>(
 /// Returns whether two uploads that were read for `exercises` have the same graded sources and the
 /// same other files.
 pub(crate) fn is_same(first: &Submission, second: &Submission, exercises: &[ExerciseId]) -> bool {
-    let other_texts = |it: &Submission| digest_other_texts(&it.other_files, exercises);
-    let unstored = |it: &Submission| digest_unstored(&it.other_files, exercises);
+    let other_work = |it: &Submission| digest_other_work(&it.other_files, exercises);
     digest_sources(first, exercises) == digest_sources(second, exercises)
-        && other_texts(first) == other_texts(second)
-        && unstored(first) == unstored(second)
+        && other_work(first) == other_work(second)
 }
 
 /// Returns whether two uploads agree in each exercise that both were read for. `first` and `second`

@@ -31,6 +31,15 @@ const TOOL_ENDINGS: [&str; 8] = [
 /// The start of the name of the lock file of an open Office document.
 const OFFICE_LOCK: &str = "~$";
 
+/// Returns whether the file at `path` is a backup, or was left by a tool. A change of such a file is
+/// no change of the student's work.
+pub fn is_leftover(path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    clutter::is_backup(name)
+        || name.starts_with(OFFICE_LOCK)
+        || TOOL_ENDINGS.iter().any(|ending| name.ends_with(ending))
+}
+
 /// Digests the files below one folder, within a limit.
 pub(super) struct Digester<'a> {
     root: &'a Path,
@@ -49,10 +58,7 @@ impl<'a> Digester<'a> {
     /// cannot be read.
     pub(super) fn of_file(&mut self, entry: &DirEntry) -> Option<String> {
         let name = entry.file_name().to_string_lossy();
-        let is_clutter = is_generated(self.root, entry)
-            || clutter::is_backup(&name)
-            || name.starts_with(OFFICE_LOCK)
-            || TOOL_ENDINGS.iter().any(|ending| name.ends_with(ending));
+        let is_clutter = is_generated(self.root, entry) || is_leftover(&name);
         if is_clutter || !entry.file_type().is_file() {
             return None;
         }

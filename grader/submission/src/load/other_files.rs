@@ -6,7 +6,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use walkdir::{DirEntry, WalkDir};
 
-use super::digest::Digester;
+use super::digest::{Digester, is_leftover};
 use super::file::{normalize_text, read_inside};
 use super::{LoadOutcome, Submission};
 use crate::archive::escape_name;
@@ -155,8 +155,9 @@ impl TextsOfCopy {
 }
 
 impl FileSet {
-    /// Returns the text of each file, or else its digest.
+    /// Returns the text of each file of the student's work, or else its digest.
     fn into_contents(mut self) -> BTreeMap<String, String> {
+        self.texts.retain(|path, _| !is_leftover(path));
         self.texts.extend(self.digests);
         self.texts
     }

@@ -6,7 +6,7 @@ use std::path::Path;
 use super::other_files::{TextsOfCopy, top_entry};
 use super::{
     LoadError, LoadLimits, LoadOutcome, Submission, misplaced, other_files, partial, read,
-    read_layout,
+    read_layout, starters,
 };
 use crate::locate::{self, Folder, Layout};
 use moulinette_model::exercise::Exercise;
@@ -14,7 +14,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 
 /// The maximum number of copies of one exercise that are read. Older copies are passed over.
-const MAX_VERSIONS: usize = 10;
+pub(super) const MAX_VERSIONS: usize = 10;
 
 /// The successive submissions in one upload, such as `hw.zip` and `hw-2.zip`.
 #[derive(Debug)]
@@ -63,7 +63,8 @@ pub fn read_versions(
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
     let wanted = Vec::from_iter(course.keys().cloned());
-    let layout = locate::locate_copies(path, &locate::sought(course), known, &wanted)?;
+    let mut layout = locate::locate_copies(path, &locate::sought(course), known, &wanted)?;
+    starters::prefer_packed_work(&mut layout, course, limits)?;
     // An ordinary read takes only the best-matching folder of each exercise. Every submission of
     // the series starts from that result.
     let ordinary = read_layout(&layout, course, limits)?;

@@ -97,6 +97,14 @@ impl Layout {
         self.exercises.insert(id.clone(), best_folders);
     }
 
+    /// Chooses the folder of the exercise `id` again, among the copies that are not named in
+    /// `left_out`.
+    pub(crate) fn choose_without(&mut self, id: &ExerciseId, left_out: &[&str]) {
+        let mut copies = self.copies[id].clone();
+        copies.retain(|folder| !left_out.contains(&folder.name.as_str()));
+        self.choose(id, &Vec::from_iter(&copies), &[]);
+    }
+
     /// Returns the folders that may hold the files of the exercise `id`, for reading these files as
     /// a partial upload.
     ///

@@ -280,15 +280,49 @@ fn a_revised_pdf_is_a_new_attempt() {
 }
 
 #[test]
-fn a_pdf_in_a_renamed_archive_is_the_same_work() {
-    let upload = zip(&[
-        ("ex00/src/lib.rs", CODE.as_bytes()),
-        ("report.pdf", b"\0draft"),
-    ]);
-    let read = |name| read_latest(&open(&[(name, &upload)]).1);
+fn a_renamed_archive_or_a_backup_is_the_same_work() {
+    let read = |name: &str, answer: &str, further: &[&str]| {
+        let mut files = vec![
+            ("ex00/src/lib.rs", CODE.as_bytes()),
+            ("README.md", answer.as_bytes()),
+            ("report.pdf", b"\0draft"),
+        ];
+        files.extend(further.iter().map(|path| (*path, &b"// Older."[..])));
+        read_latest(&open(&[(name, &zip(&files))]).1)
+    };
 
     let ids = Vec::from_iter(course().into_keys());
-    assert!(is_same(&read("ada/hw.zip"), &read("ada/hw-2.zip"), &ids));
+    let first = read("ada/hw.zip", "Yes.", &[]);
+    let is_same_as_first = |other| is_same(&first, &other, &ids);
+    let backups = ["ex00/src/lib.rs~", "README.md~", "ex00/notes.txt.bak"];
+    assert!(is_same_as_first(read("ada/hw-2.zip", "Yes.", &[])));
+    assert!(is_same_as_first(read("ada/hw.zip", "Yes.", &backups)));
+    assert!(!is_same_as_first(read("ada/hw-2.zip", "No.", &[])));
+    assert!(!is_same_as_first(read(
+        "ada/hw.zip",
+        "Yes.",
+        &["notes.txt"]
+    )));
+}
+
+#[test]
+fn work_in_an_archive_counts_in_place_of_a_starter() {
+    let read = |archive: &str| {
+        let (dir, input) = open(&[
+            ("ada/ex00/src/lib.rs", b"// To do."),
+            (&format!("ada/{archive}"), &work("ex00", CODE)),
+        ]);
+        let path = dir.path().join("ada");
+        let graded = load::read(&path, &course(), &[], &[], &LoadLimits::default()).unwrap();
+        let attempts = input.load(&input.uploads[0], &course(), &[]).unwrap();
+
+        let first_code = |it: &Submission| code(it.exercises.values().next().unwrap()).to_owned();
+        let in_class = attempts.iter().map(|it| first_code(it.1.as_ref().unwrap()));
+        (first_code(&graded), Vec::from_iter(in_class))
+    };
+
+    assert_eq!(read("hw.zip"), (CODE.to_owned(), vec![CODE.to_owned()]));
+    assert_eq!(read("solutions.zip").0, "// To do.");
 }
 
 #[test]
@@ -311,7 +345,7 @@ fn a_file_with_two_names_in_a_tar_is_extracted_under_both() {
 #[test]
 fn grade_names_a_copy_in_an_archive_beside_the_graded_folder() {
     let (dir, _) = open(&[
-        ("ada/ex00/src/lib.rs", b""),
+        ("ada/ex00/src/lib.rs", b"pub fn draft() {}"),
         ("ada/final.zip", &work("ex00", CODE)),
     ]);
 

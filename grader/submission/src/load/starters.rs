@@ -1,0 +1,50 @@
+//! Passes over an untouched starter if the upload has the student's work in an archive.
+
+use std::collections::BTreeMap;
+
+use super::versions::MAX_VERSIONS;
+use super::{LoadError, LoadLimits, LoadOutcome, read, remove_folder_notes};
+use crate::locate::{self, Folder, Layout};
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
+
+/// Takes the untouched starters of an exercise out of `layout`, if an archive has work on that
+/// exercise.
+pub(super) fn prefer_packed_work(
+    layout: &mut Layout,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    limits: &LoadLimits,
+) -> Result<(), LoadError> {
+    for (id, copies) in layout.copies.clone() {
+        if !(2..=MAX_VERSIONS).contains(&copies.len()) {
+            continue;
+        }
+
+        let exercise = &course[&id];
+        let mut starters = Vec::new();
+        let mut has_packed_work = false;
+        for folder in &copies {
+            match read::exercise(&folder.path, exercise, limits)? {
+                LoadOutcome::Received(sources) if sources.is_starter(exercise) => {
+                    starters.push(folder.name.as_str());
+                }
+                LoadOutcome::Received(_) => has_packed_work |= may_be_handed_in(folder),
+                LoadOutcome::Malformed(_) => {}
+            }
+        }
+
+        if has_packed_work && !starters.is_empty() {
+            remove_folder_notes(&mut layout.notes, &id);
+            layout.choose_without(&id, &starters);
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether `folder` is in an archive that is named neither like a backup nor like a solution
+/// that the course has published.
+fn may_be_handed_in(folder: &Folder) -> bool {
+    let name = folder.name.to_lowercase();
+    let may_be_published = name.contains("solution") || name.contains("corrig");
+    folder.archived && !locate::is_spare_copy(&name) && !may_be_published
+}
