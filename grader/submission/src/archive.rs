@@ -21,11 +21,13 @@ use moulinette_model::message::Message;
 
 mod budget;
 mod format;
+mod listed;
 mod seven_zip;
 
 pub use budget::{Budget, Limit};
 use format::Format;
 pub use format::{is_archive, starts_like_archive, strip_archive_extension};
+pub use listed::{extract_listed, select_listed};
 
 /// The maximum number of components in the path of an archive entry.
 const MAX_PATH_DEPTH: usize = 32;
