@@ -146,7 +146,7 @@ pub fn write(
         warnings = starting_repository::write(root, &published_course, &catalog, &index)?;
         index.repository = starting_repository::digests(root)?;
 
-        pages::write(&mut out, &index, &tools, &materials.guide)?;
+        pages::write(&mut out, &index, &catalog.rules, &tools, &materials.guide)?;
         index.files = out.digests.clone();
     }
 

@@ -31,6 +31,7 @@ use moulinette_model::lint::Tool;
 use moulinette_model::locale::{self, tr};
 
 mod course_files;
+mod deadlines;
 mod doctests;
 pub(crate) mod lints;
 pub mod lockfile;
@@ -162,6 +163,7 @@ pub(crate) fn write_without_search(
         ("exNN", example_folder),
     ];
     writer.write_templates(ci, &placeholders)?;
+    deadlines::update_readme(root, catalog)?;
 
     Ok(writer.summary)
 }

@@ -9,10 +9,10 @@ use moulinette_course::catalog::{Catalog, Package};
 use moulinette_model::advise;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
-use moulinette_model::dates;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::rules::{Assignment, CourseRules};
+use moulinette_model::{dates, deadlines};
 use moulinette_report::{Options, document};
 
 /// The arguments of `moulinette show`.
@@ -138,6 +138,8 @@ pub(super) fn show(args: &ShowArgs, common: &Common) -> Result<Exit, CliError> {
     let mut texts = Vec::new();
     for (id, package) in &catalog.packages {
         texts.push(render_statement(&course, package));
+        let deadlines = deadlines::describe(&catalog.rules, &[id]);
+        texts.extend(deadlines.iter().map(|paragraph| render(paragraph)));
         if args.checks {
             texts.push(render(&list_checks(package, &catalog.rules.concepts)));
         } else {

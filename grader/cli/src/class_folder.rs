@@ -22,6 +22,21 @@ pub(super) fn list_classes(dir: &Path) -> Result<Vec<PathBuf>, CliError> {
     folder::list_classes(dir).map_err(CliError::usage)
 }
 
+/// Returns the class for a command that works on one class: `dir` itself, or the class of
+/// `--assignment` if `dir` is a folder of classes.
+pub(super) fn choose_class(dir: &Path, common: &Common) -> Result<PathBuf, CliError> {
+    if folder::list_classes(dir).unwrap_or_default().is_empty() {
+        return Ok(dir.to_owned());
+    }
+    match &common.assignment {
+        Some(name) => Ok(folder::find_class(dir, name)),
+        None => Err(CliError::Usage(format!(
+            "`{}` is a folder of classes; choose one with `--assignment`",
+            dir.display()
+        ))),
+    }
+}
+
 /// Returns the assignments of `rules` that have an address in Moodle, and no class in `dir` yet.
 pub(super) fn list_new<'r>(dir: &Path, rules: &'r CourseRules) -> Vec<&'r Assignment> {
     let mut new = Vec::new();

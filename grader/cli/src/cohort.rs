@@ -10,8 +10,8 @@ use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, applied_course, class_course, output, selection, session};
 use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::{
-    Class, CohortError, Completion, Concern, FolderLink, Input, Platform, Roster, RosterFiles,
-    Settings, Update, Upload,
+    Class, CohortError, Collector, Completion, Concern, FolderLink, Input, Platform, Roster,
+    RosterFiles, Settings, Update, Upload,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -24,6 +24,7 @@ use moulinette_model::locale::msg;
 mod display;
 mod engine;
 mod settings;
+mod term;
 
 pub(super) use display::Progress;
 pub(super) use engine::HostArgs;
@@ -34,12 +35,16 @@ pub(super) use engine::{grade_here, run_task};
 #[derive(Debug, Args)]
 pub struct CohortArgs {
     /// A folder of submissions or git clones, or a download from Moodle, Canvas, Gradescope or
-    /// Classroom 50 [default: add no uploads to the class]
+    /// Classroom 50 [default: the git repositories in the roster, if any]
     input: Option<PathBuf>,
     /// The class directory to create or add to; finished work in it is not repeated
-    #[arg(long, short, value_name = "DIR")]
-    output: PathBuf,
-    /// A CSV file or a workbook with identities, teams, submission times and extensions [default: the last one
+    #[arg(long, short, value_name = "DIR", required_unless_present = "term")]
+    output: Option<PathBuf>,
+    /// In place of `--output`: the folder of a term, with a gradebook and a class for each assignment.
+    /// Without `--assignment`, all assignments that are due or have a class are graded
+    #[arg(long, value_name = "DIR", conflicts_with = "output")]
+    term: Option<PathBuf>,
+    /// A CSV file or a workbook with identities, teams, repositories, submission times and extensions [default: the last one
     /// given]
     #[arg(long, value_name = "FILE")]
     roster: Option<PathBuf>,
@@ -70,55 +75,102 @@ pub struct CohortArgs {
     engine: engine::EngineArgs,
 }
 
-/// Runs the command `cohort`: adds the uploads to the class, grades the uploads that have no final
-/// results, and writes the grades.
+/// The class that a run grades.
+#[derive(Clone, Copy)]
+struct Target<'a> {
+    dir: &'a Path,
+    /// The file of `--roster`, or the list of students of a term.
+    roster: Option<&'a Path>,
+    /// The choice of `--sandbox` that a new class takes over from its term.
+    sandbox: Option<&'a str>,
+}
+
+/// Runs the command `cohort`.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
+    let announce = |count| {
+        if !common.quiet {
+            output::progress(&format!("collecting repositories: {count}"));
+        }
+    };
+    let mut collector = Collector::new(&announce);
+    if let Some(dir) = &args.term {
+        return term::grade(args, dir, &mut collector, common);
+    }
+
+    let dir = args
+        .output
+        .as_deref()
+        .expect("clap requires `--output` or `--term`");
+    if moulinette_cohort::term::is_term(dir) {
+        let dir = dir.display();
+        return Err(CliError::Usage(format!(
+            "`{dir}` is the folder of a term; give it as `--term`"
+        )));
+    }
+
+    let target = Target {
+        dir,
+        roster: args.roster.as_deref(),
+        sandbox: None,
+    };
+    let result = grade_class(args, target, &mut collector, common);
+    let written = crate::term::write_gradebook_around(dir, common);
+    result.and_then(|exit| written.map(|()| exit))
+}
+
+/// Adds the uploads to the class of `target`, grades the uploads that have no final results, and
+/// writes the grades.
+fn grade_class(
+    args: &CohortArgs,
+    target: Target<'_>,
+    collector: &mut Collector<'_>,
+    common: &Common,
+) -> Result<Exit, CliError> {
     // Without `--course` and `--rubrics`, use the folders that the class was graded with before.
-    let common = &class_course::for_grading(&args.output, common)?;
+    let dir = target.dir;
+    let common = &class_course::for_grading(dir, common)?;
     if common.rubrics.is_some() {
         let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
         output::print(&format!("Using {rubrics}."))?;
     }
 
     // Validate the options before any work.
-    let exports = args.exports.open(&args.output)?;
-    if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
-        let classes = folder::list_classes(&args.output).unwrap_or_default();
-        let problem = match classes.last() {
-            Some(class) => format!(
-                "is a folder of classes; give one class, such as `{}`",
-                class.display()
-            ),
-            None => {
-                "holds no class yet; give a folder of submissions or an LMS download".to_owned()
-            }
-        };
-        return Err(CliError::Usage(format!(
-            "`{}` {problem}",
-            args.output.display()
-        )));
+    let exports = args.exports.open(dir)?;
+    if args.input.is_none() && Class::open_if_present(dir)?.is_none() {
+        require_repositories(target)?;
     }
 
-    if !class_course::is_class(&args.output) && !args.class_options.confirm {
+    if !class_course::is_class(dir) && !args.class_options.confirm {
         settings::refuse_forgotten_course(common)?;
     }
 
-    let mut update = args.class_options.begin(&args.output, common)?;
+    let mut update = args.class_options.begin(dir, common)?;
+    if update.existing_class().is_none() {
+        update.class.state.sandbox = target.sandbox.map(str::to_owned);
+    }
 
     let mut course = load_course(args, &update.class, common)?;
     args.crates.decide(&mut update.class, &mut course, common)?;
 
     let course = update.apply_rubrics(course)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
-    update.class.refuse_old_scoring(&catalog)?;
 
     // An edit of the class's roster counts like `--roster`, once the instructor has confirmed it.
-    let edited_roster = match args.roster {
+    let edited_roster = match target.roster {
         Some(_) => None,
         None => update::follow_edited_roster(&mut update, &args.exports, &catalog)?,
     };
-    let roster = args.roster.as_deref().or(edited_roster.as_deref());
-    let mut grader = set_up_class(args, roster, &mut update, &course, &catalog, common)?;
+    let roster = target.roster.or(edited_roster.as_deref());
+    let earlier_settings = update.class.state.settings.clone();
+    let mut grader = set_up_class(
+        args,
+        roster,
+        collector,
+        &mut update,
+        &course,
+        &catalog,
+        common,
+    )?;
 
     // Grade the uploads that have no final results yet.
     let uploads = unfinished(&update.class, common);
@@ -132,7 +184,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         update::preview(&mut update, &catalog, &exports)?;
         return Err(match &edited_roster {
             Some(path) => update::ask_to_confirm_roster(path),
-            None => ask_to_confirm_version(&update.class),
+            None => ask_to_confirm_checks(&update.class, &earlier_settings),
         });
     }
 
@@ -146,12 +198,39 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     update::require_no_gaps(students_without_mark, remedy)
 }
 
-/// Returns the error that ends the preview of a `class` which another version has graded.
-fn ask_to_confirm_version(class: &Class) -> CliError {
+/// Fails unless the new class of `target`, which gets no download, has repositories to collect.
+fn require_repositories(target: Target<'_>) -> Result<(), CliError> {
+    if let Some(roster) = target.roster
+        && moulinette_cohort::term::has_repositories(roster)?
+    {
+        return Ok(());
+    }
+
+    let classes = folder::list_classes(target.dir).unwrap_or_default();
+    let problem = match classes.last() {
+        Some(class) => format!(
+            "is a folder of classes; give it as `--term`, or give one class, such as `{}`",
+            class.display()
+        ),
+        None => {
+            "holds no class yet; give a folder of submissions, an LMS download, or a roster with \
+                 the column `repository`"
+                .to_owned()
+        }
+    };
+    Err(CliError::Usage(format!(
+        "`{}` {problem}",
+        target.dir.display()
+    )))
+}
+
+/// Returns the error that ends the preview of a `class` which was graded with `earlier` settings.
+fn ask_to_confirm_checks(class: &Class, earlier: &Settings) -> CliError {
+    let setting = earlier.difference(&class.state.settings);
     CliError::Usage(format!(
-        "`{}` was graded by another version of moulinette, so this run was only a preview; add \
-         `--confirm` to use these marks, or finish the class with that version (see \
-         docs/stability.md)",
+        "{} has changed since `{}` was graded, so this run was only a preview; add `--confirm` to use \
+         these marks",
+        setting.as_deref().unwrap_or("the scoring"),
         class.dir.display()
     ))
 }
@@ -175,22 +254,24 @@ fn load_course(args: &CohortArgs, class: &Class, common: &Common) -> Result<Cour
 /// class.
 ///
 /// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
-/// and `update.save()` stores them. For a class of another version, `update` may become a preview.
+/// and `update.save()` stores them. For a class with other checks, `update` may become a preview.
 fn set_up_class(
     args: &CohortArgs,
     roster: Option<&Path>,
+    collector: &mut Collector<'_>,
     update: &mut Update,
     course: &Course,
     catalog: &Arc<Catalog>,
     common: &Common,
 ) -> Result<Grader, CliError> {
+    let dir = &update.class.dir.clone();
     let existing_class = update.existing_class();
 
     let has_files = args.input.is_some() || roster.is_some();
     if has_files && update.class.state.is_synced() {
         return Err(CliError::Usage(format!(
             "this class takes its uploads and students from Moodle; run `{}`, or give another `--output`",
-            advise!("sync {}", args.output.display())
+            advise!("sync {}", dir.display())
         )));
     }
 
@@ -198,7 +279,7 @@ fn set_up_class(
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
     let seed = choose_seed(args, existing_class, common)?;
     let input = match &args.input {
-        Some(path) => Some(Input::open(path, args.from, &exercises, &args.output)?),
+        Some(path) => Some(Input::open(path, args.from, &exercises, dir)?),
         None => None,
     };
 
@@ -216,7 +297,7 @@ fn set_up_class(
         existing_class.and_then(|class| class.state.settings.difference(&settings));
     let is_new_class = existing_class.is_none();
     let changes_assignment = update.class.state.assignment != catalog.rules.selected_assignment;
-    update.preview_if_other_version(&settings);
+    update.preview_if_other_checks(&settings);
     update.set_settings(settings)?;
     if is_new_class {
         update.class.state.language = common.language();
@@ -242,6 +323,15 @@ fn set_up_class(
         // A Moodle worksheet that is given only to be filled in with grades can still list newer
         // groups (teams), which the class then takes over.
         update::follow_worksheet(update, &args.exports, catalog)?;
+    }
+
+    let collects = args.input.is_none() && update.class.state.takes_repositories();
+    if collects {
+        let remembered = FolderLink::Roster.find(dir)?;
+        collector.collect_class(&update.class, roster.or(remembered.as_deref()))?;
+    }
+    if collects || update.class.state.has_collected() {
+        update.select_commits(catalog)?;
     }
 
     // Forget the results of the students that `--regrade` names, so that they are graded again.

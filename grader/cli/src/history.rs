@@ -5,16 +5,19 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, applied_course, class_course, output, update};
+use super::stored_checks::{self, Scoring};
+use super::{
+    CliError, Common, Exit, applied_course, class_course, class_folder, output, term, update,
+};
 use moulinette_cohort::class::history;
 use moulinette_cohort::{Class, Update, state_numbers};
 use moulinette_model::advise;
 use moulinette_report::sanitize;
 
 /// The arguments of `moulinette history`.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub(super) struct HistoryArgs {
-    /// The class directory that `cohort` wrote
+    /// The class directory that `cohort` wrote, or a folder of classes with `--assignment`
     dir: PathBuf,
     /// Show the settings and marks that changed in this state
     #[arg(conflicts_with = "restore")]
@@ -22,13 +25,17 @@ pub(super) struct HistoryArgs {
     /// Return to this state; the current one stays in the history
     #[arg(long, value_name = "STATE")]
     restore: Option<u32>,
-    /// Restore even if students lose their marks for lack of results
+    /// Restore even if students lose their marks for lack of results, or get other marks than they had
     #[arg(long, requires = "restore")]
     confirm: bool,
 }
 
 /// Restores a state of the class, shows the changes of one state, or lists all states.
 pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
+    let args = &HistoryArgs {
+        dir: class_folder::choose_class(&args.dir, common)?,
+        ..args.clone()
+    };
     Class::refuse_unsupported(&args.dir)?;
     if let Some(number) = args.restore {
         return restore(args, number, common);
@@ -90,7 +97,7 @@ fn summarize(heading: &history::Heading) -> String {
 /// again.
 fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, CliError> {
     // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&args.dir, common)?;
+    let common = &stored_checks::recall(&args.dir, common, class_course::recall)?;
 
     // Lock the class and load the earlier state. The closure is called if another run holds the
     // lock.
@@ -100,14 +107,25 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     update.confirmed = args.confirm;
 
     // Score the restored class with the rubrics of that state.
-    let course = applied_course::load_for(&update.class, common)?;
-    let (course, catalog) = update::catalog(&mut update, course, common)?;
-    update.prepare(&course, &catalog)?;
-    update::remember_course(&mut update, &course, &catalog, common)?;
+    let scoring = Scoring::choose(&mut update, common, |class| {
+        applied_course::load_for(class, common)
+    })?;
+    update.prepare(&scoring.course, &scoring.catalog)?;
+    scoring.remember(&mut update, common)?;
 
     // `history` has no options for Moodle or Canvas, so nothing is exported.
     let exports = ExportArgs::default().open(&args.dir)?;
+    if update.is_preview() {
+        update::preview(&mut update, &scoring.catalog, &exports)?;
+        return Err(CliError::Usage(format!(
+            "state {number} was scored by a version in which caps and budgets counted differently, so \
+             this run was only a preview; add `--confirm` to use these marks"
+        )));
+    }
+
     let command = format!("restore {number}");
-    let students_without_mark = update::finish(&mut update, &catalog, &command, &exports, common)?;
+    let students_without_mark =
+        update::finish(&mut update, &scoring.catalog, &command, &exports, common)?;
+    term::write_gradebook_around(&args.dir, common)?;
     update::require_graded(students_without_mark, &update.class)
 }

@@ -7,12 +7,12 @@ use clap::Args;
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
 use super::grading_args::GradingArgs;
+use super::stored_checks::{self, Scoring};
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, applied_course, class_course, output, session};
+use super::{CliError, Common, Exit, class_course, output, session, term};
 use moulinette_cohort::class::{choice, folder};
-use moulinette_cohort::{Class, FolderLink, Remarks, Settings};
-use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, read_rules};
+use moulinette_cohort::{Class, FolderLink, Remarks};
+use moulinette_course::catalog::read_rules;
 use moulinette_host::signals;
 use moulinette_moodle::Address;
 
@@ -50,28 +50,35 @@ pub(super) struct RescoreArgs {
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
     let dirs = class_folder::list_classes(&args.dir).unwrap_or_default();
     let site = class_folder::read_site(&args.dir).unwrap_or_default();
-    if dirs.is_empty() && site.is_none() {
-        return rescore_class(&args.dir, args, common);
+    let is_term = site.is_some() || moulinette_cohort::term::is_term(&args.dir);
+    if dirs.is_empty() && !is_term {
+        let result = rescore_class(&args.dir, args, common);
+        let written = args
+            .apply
+            .then(|| term::write_gradebook_around(&args.dir, common));
+        return result.and_then(|exit| written.transpose().map(|_| exit));
     }
-    if args.exports.has_file() {
+    if args.exports.has_file() && common.assignment.is_none() {
         return Err(CliError::usage(
-            "a file of an LMS is for one assignment; give the directory of that class",
+            "a file of an LMS is for one assignment; add `--assignment`, or give the directory of that class",
         ));
     }
 
-    let names_folders = common.course.is_some() || common.rubrics.is_some();
-
-    // Each class recalls its rubrics itself, because one week can have other rubrics.
-    let common = &class_course::recall_course(&args.dir, common)?;
-    let result = rescore_folder(dirs, site.as_ref(), args, common);
-    if !args.apply || site.is_none() {
+    // Each class recalls its rubrics itself, because one week can have other rubrics. A class that
+    // was moved into a term can have another course too.
+    let for_classes = match site {
+        Some(_) => class_course::recall_course(&args.dir, common)?,
+        None => common.clone(),
+    };
+    let result = rescore_folder(dirs, site.as_ref(), args, &for_classes);
+    if !args.apply || !is_term {
         return result;
     }
 
     // Later assignments must not get a course or rubrics that a class has refused.
     if result.is_ok() {
         remember_for_new_classes(&args.dir, common)?;
-    } else if names_folders {
+    } else if common.course.is_some() || common.rubrics.is_some() {
         let dir = args.dir.display();
         let warning = format!(
             "new assignments in `{dir}` get the earlier course and rubrics until this command \
@@ -79,12 +86,17 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         );
         output::warn(&warning, common);
     }
+
+    term::follow_course(&args.dir, common)?;
+    term::write_gradebook(&args.dir, common)?;
     result
 }
 
-/// Makes the synced folder `dir` remember the course and the rubrics that `common` selects.
+/// Makes the term `dir` remember the course and the rubrics that `common` names.
 fn remember_for_new_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
-    class_folder::remember(dir, FolderLink::Course, common.course.as_deref())?;
+    if let Ok(course) = choice::choose_course(dir, common.course.as_deref()) {
+        class_folder::remember(dir, FolderLink::Course, course.as_deref())?;
+    }
 
     // With `--assignment`, the rubrics are meant for that assignment alone.
     if common.assignment.is_none() {
@@ -139,7 +151,7 @@ fn rescore_folder(
     }
 
     if let Some(name) = &common.assignment {
-        dirs = vec![folder::locate_class(&args.dir, name)];
+        dirs = vec![folder::find_class(&args.dir, name)];
     }
     for dir in dirs {
         failures.note(&folder::name_of(&dir), rescore_class(&dir, args, common));
@@ -163,7 +175,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         || common.rubrics.is_some();
 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with.
-    let common = &class_course::for_grading(dir, common)?;
+    let common = &stored_checks::recall(dir, common, class_course::for_grading)?;
     let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
     let exports = args.exports.open(dir)?;
 
@@ -200,22 +212,38 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    let (course, catalog) = update::catalog(&mut pending, session::course(common)?, common)?;
+    let scoring = Scoring::choose(&mut pending, common, |_| session::course(common))?;
+    let Scoring {
+        course, catalog, ..
+    } = &scoring;
     if let Some(change) = &change {
-        change.bring_into(&mut pending, &course, args.grading, common)?;
+        change.bring_into(&mut pending, course, args.grading, common)?;
     }
 
-    let edited_roster = update::follow_edited_roster(&mut pending, &args.exports, &catalog)?;
+    let edited_roster = update::follow_edited_roster(&mut pending, &args.exports, catalog)?;
     if let Some(path) = &edited_roster {
         output::print(&format!("Using the edited roster `{}`.", path.display()))?;
         pending.class.read_roster_again(path, &catalog.rules)?;
     }
 
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
-    update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
+    update::follow_worksheet(&mut pending, &args.exports, catalog)?;
 
-    let settings = choose_settings(&pending.class, &course, &catalog, common)?;
-    if pending.class.awaits_new_scoring(&catalog) {
+    // A later due date can put other commits on time.
+    let upload_count = pending.class.state.uploads.len();
+    if pending.class.state.has_collected() {
+        pending.select_commits(catalog)?;
+    }
+    let has_new_commits = pending.class.state.uploads.len() > upload_count;
+
+    // A budget's limit and a weight of 0 can change verdicts, unlike the rest of a rubric.
+    let settings = pending
+        .class
+        .state
+        .settings
+        .clone()
+        .with_verdict_rules(catalog);
+    if pending.class.awaits_new_scoring(catalog) {
         output::print(NEW_SCORING)?;
         pending.class.accept_new_scoring();
     }
@@ -225,14 +253,17 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         pending.set_settings(settings)?;
     }
 
-    let lacks_budgets = pending.class.discard_results_without_budgets(&catalog);
-    let needs_grading = may_change_verdicts || lacks_budgets;
+    let lacks_budgets = pending.class.discard_results_without_budgets(catalog);
+    let needs_grading = may_change_verdicts || lacks_budgets || has_new_commits;
 
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
-    options.prepare(&mut pending, &course, &catalog, common)?;
-    pending.refuse_slips(&catalog, &[])?;
-    update::remember_course(&mut pending, &course, &catalog, common)?;
+    options.prepare(&mut pending, course, catalog, common)?;
+    pending.refuse_slips(catalog, &[])?;
+    if needs_grading {
+        scoring.require_grading_possible(&pending.class)?;
+    }
+    scoring.remember(&mut pending, common)?;
 
     args.grading.host().remember(&mut pending.class.state);
 
@@ -241,20 +272,20 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     if needs_grading {
         args.grading
             .host()
-            .grade_again(&pending.class, course, &catalog, common)?;
+            .grade_again(&pending.class, course.clone(), catalog, common)?;
     }
 
     for remarks in &args.accept {
-        pending.accept(remarks, &catalog)?;
+        pending.accept(remarks, catalog)?;
     }
     for remarks in &args.unaccept {
         pending.unaccept(remarks)?;
     }
 
     let ungraded_count = if !pending.is_preview() {
-        update::finish(&mut pending, &catalog, "rescore", &exports, common)?
+        update::finish(&mut pending, catalog, "rescore", &exports, common)?
     } else {
-        let ungraded_count = update::preview(&mut pending, &catalog, &exports)?;
+        let ungraded_count = update::preview(&mut pending, catalog, &exports)?;
         if let Some(path) = edited_roster.as_ref().filter(|_| args.apply) {
             return Err(update::ask_to_confirm_roster(path));
         }
@@ -284,29 +315,4 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Fail if the work of any student is left without a mark.
     update::require_graded(ungraded_count, &class)
-}
-
-/// Returns the settings under which `class` needs results, in order to be scored with `catalog`.
-fn choose_settings(
-    class: &Class,
-    course: &Course,
-    catalog: &Catalog,
-    common: &Common,
-) -> Result<Settings, CliError> {
-    // A budget's limit and a weight of 0 can change verdicts, unlike the rest of a rubric.
-    let recorded = &class.state.settings;
-    let settings = recorded.clone().with_verdict_rules(catalog);
-    if !class.awaits_new_scoring(catalog) {
-        return Ok(settings);
-    }
-
-    // `cohort` refuses this class, so only this command can grade the class with new checks.
-    let present = applied_course::compute_settings(class, course, catalog, common)?;
-    let is_outdated = settings != *recorded || present.exercises != recorded.exercises;
-    let mut exercises = present.exercises.keys();
-    let has_all_sources = exercises.all(|id| recorded.exercises.contains_key(id));
-    if is_outdated && has_all_sources {
-        return Ok(present);
-    }
-    Ok(settings)
 }

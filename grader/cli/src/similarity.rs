@@ -4,14 +4,16 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, applied_course, class_course, handout, output, selection};
+use super::{
+    CliError, Common, Exit, applied_course, class_course, class_folder, handout, output, selection,
+};
 use moulinette_cohort::similarity;
 use moulinette_cohort::{Class, SIMILARITY_FOLDER};
 
 /// The arguments of `moulinette similarity`.
 #[derive(Debug, Args)]
 pub struct SimilarityArgs {
-    /// The class directory that `moulinette cohort` wrote
+    /// The class directory that `cohort` wrote, or a folder of classes with `--assignment`
     dir: PathBuf,
     /// Compare only these exercises [default: all graded ones]
     #[arg(long = "exercise", short, value_name = "ID")]
@@ -21,10 +23,11 @@ pub struct SimilarityArgs {
 /// Runs the command `similarity`: compares the sources that a class has stored, and writes an HTML
 /// report of the most similar pairs into the class directory.
 pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliError> {
-    let class = Class::open(&args.dir).map_err(CliError::usage)?;
+    let dir = &class_folder::choose_class(&args.dir, common)?;
+    let class = Class::open(dir).map_err(CliError::usage)?;
 
     // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&args.dir, common)?;
+    let common = &class_course::recall(dir, common)?;
     let course = applied_course::load_for(&class, common)?;
     if course.handout().is_some() {
         return Err(handout::needs_solutions("similarity"));
@@ -34,7 +37,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     let named = selection::resolve(&course, &args.exercises)?;
     let wanted = selection::exercises(&course, &named, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
-        let dir = args.dir.display();
+        let dir = dir.display();
         return Err(CliError::Usage(format!(
             "{id} was not graded in `{dir}`; leave it out"
         )));
@@ -53,6 +56,6 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     similarity::write_report(&class, &course, &validated_exercises, progress)
         .map_err(CliError::failed)?;
 
-    let index = args.dir.join(SIMILARITY_FOLDER).join("index.html");
+    let index = dir.join(SIMILARITY_FOLDER).join("index.html");
     output::print(&format!("wrote `{}`", index.display())).map(|()| Exit::Done)
 }

@@ -9,7 +9,7 @@ use jiff::{SignedDuration, Timestamp};
 use crate::class_folder::{self, Failures, SyncedFolder};
 use crate::grading_args::GradingArgs;
 use crate::{
-    CliError, Common, Exit, applied_course, class_course, cohort, output, selection, session,
+    CliError, Common, Exit, applied_course, class_course, cohort, output, selection, session, term,
 };
 use moulinette_cohort::class::{choice, folder};
 use moulinette_cohort::export::Withheld;
@@ -80,6 +80,11 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         require_class_of(assignment, dir)?;
     }
 
+    // Like any other edit of the course, a new weight waits for `rescore`.
+    if address.is_site() && !moulinette_cohort::term::is_term(dir) {
+        term::follow_course(dir, common)?;
+    }
+
     // A log that cannot be written, as on a full disk, must not end the exchange.
     let log = |line: &str| {
         let line = escape::line(line);
@@ -98,13 +103,17 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         }
         service.run_every(interval)?;
     } else if args.grades {
-        service.send_grades(&Sending {
+        let sent = service.send_grades(&Sending {
             applies: args.apply,
             allowed: args.export_anyway.clone(),
-        })?;
+        });
+        term::write_gradebook_silently(dir)?;
+        sent?;
         failures.into_result()?;
     } else {
-        service.run_once()?;
+        let served = service.run_once();
+        term::write_gradebook_silently(dir)?;
+        served?;
         failures.into_result()?;
         log(&format!("`{}` is up to date.", dir.display()));
     }

@@ -116,20 +116,37 @@ pub(super) fn catalog(
     course: Course,
     common: &Common,
 ) -> Result<(Course, Catalog), CliError> {
-    let assignment = update.class.state.assignment.clone();
-    if common.assignment.is_some() && common.assignment != assignment {
+    let course = apply_rubrics(update, course, common)?;
+    let catalog = read_catalog(&update.class, &course, common)?;
+    Ok((course, catalog))
+}
+
+/// Takes the first step of [`catalog`], and returns the course.
+pub(super) fn apply_rubrics(
+    update: &mut Update,
+    course: Course,
+    common: &Common,
+) -> Result<Course, CliError> {
+    if common.assignment.is_some() && common.assignment != update.class.state.assignment {
         return Err(CliError::Usage(
             "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
         ));
     }
-    let course = update.apply_rubrics(course)?;
-    let exercises = update.class.state.assigned_exercises(&read_rules(&course)?);
+    Ok(update.apply_rubrics(course)?)
+}
+
+/// Takes the second step of [`catalog`], and returns the catalog.
+pub(super) fn read_catalog(
+    class: &Class,
+    course: &Course,
+    common: &Common,
+) -> Result<Catalog, CliError> {
+    let exercises = class.state.assigned_exercises(&read_rules(course)?);
     let common = Common {
-        assignment,
+        assignment: class.state.assignment.clone(),
         ..common.clone()
     };
-    let catalog = selection::catalog(&course, &exercises, &common)?;
-    Ok((course, catalog))
+    selection::catalog(course, &exercises, &common)
 }
 
 /// Updates the groups, extensions and upload statuses of the class from `--moodle-worksheet`. Does

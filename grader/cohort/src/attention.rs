@@ -50,6 +50,8 @@ pub enum Concern {
     Late,
     /// The submission time is earlier than the release of the assignment.
     Early,
+    /// A commit claims to be on time, but no collection has seen it on time.
+    Unverified,
     /// Two students may be one person, or one team may be two.
     Identity,
     /// Hand marks are missing.
@@ -103,7 +105,10 @@ impl Concern {
 
     /// Returns whether this kind of doubt matters only where lateness costs points.
     pub(crate) fn is_doubt_on_time(self) -> bool {
-        matches!(self, Self::Undated | Self::Late | Self::Early)
+        matches!(
+            self,
+            Self::Undated | Self::Late | Self::Early | Self::Unverified
+        )
     }
 }
 

@@ -28,6 +28,7 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 pub(crate) mod acceptance;
 mod applied_course;
 pub mod choice;
+pub(crate) mod collected;
 pub mod edited_roster;
 mod enrolment;
 mod error;
@@ -335,7 +336,7 @@ fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
 
 /// Locks the file `name` in `dir` until the returned file is closed, and creates both if need be.
 /// If another process holds the lock, calls `on_wait` once and waits.
-pub(super) fn lock_file(
+pub(crate) fn lock_file(
     dir: &Path,
     name: &str,
     on_wait: impl FnOnce(),

@@ -22,7 +22,8 @@
 //! Every change to a class goes through an [`Update`], so read `update.rs` first. The command
 //! `sync` takes the same steps for a few students at a time: see [`class::synced`].
 //!
-//! [`similarity`] only reads graded classes, and looks for copied work.
+//! [`similarity`] and [`term`] only read graded classes. The first looks for copied work, and the
+//! second computes the totals of a folder of classes.
 //!
 //! Sources and results are stored under digests, so a copy of `class.json` is a complete earlier
 //! state. Restoring a state must not undo the places of the course and the rubrics, the exported
@@ -42,6 +43,7 @@ mod outputs;
 mod scoring;
 pub mod similarity;
 mod spelling;
+pub mod term;
 mod update;
 mod uploads;
 
@@ -51,7 +53,7 @@ mod model_test;
 pub use attention::{Attention, Concern};
 pub use class::folder_link::FolderLink;
 pub use class::intake::{Download, MIN_PRIVATE_SEED, random_seed};
-pub use class::materials::Materials;
+pub use class::materials::{Materials, PresentCourse, StoredScoring};
 pub use class::rubrics::Rubrics;
 pub use class::state::{ClassState, Outcome, Revision, Settings};
 pub use class::status::Status;
@@ -67,6 +69,7 @@ pub use scoring::review::AttentionList;
 pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
 pub use update::{News, Remarks, Update};
 pub use uploads::found::{Author, Found, Platform, Stamp};
+pub use uploads::git::Collector;
 pub use uploads::input::Input;
 pub use uploads::roster::Roster;
 pub use uploads::roster_files::RosterFiles;

@@ -20,7 +20,7 @@ use moulinette_report::figures::Figures;
 pub(crate) mod grades;
 mod heading;
 pub(crate) mod page;
-mod spreadsheet;
+pub(crate) mod spreadsheet;
 pub(crate) mod sync_reports;
 
 pub(super) const GRADES: &str = "grades.csv";

@@ -16,6 +16,7 @@ use moulinette_model::message::Message;
 
 mod acceptance;
 mod announce;
+pub(crate) mod commits;
 mod decisions;
 mod error;
 mod export_slips;
@@ -108,16 +109,14 @@ impl Update {
         self.notes.push(Attention::new(concern, text));
     }
 
-    /// Turns the update into a preview if the class has marks, and `settings` are those of another
-    /// version of moulinette. A confirmed update stays as it is.
-    ///
-    /// Another version can move marks although the instructor has edited nothing.
-    pub fn preview_if_other_version(&mut self, settings: &Settings) {
+    /// Turns the update into a preview if the class has marks, and `settings` would grade its uploads
+    /// again with other checks, another compiler or another version of moulinette. A confirmed update
+    /// stays as it is.
+    pub fn preview_if_other_checks(&mut self, settings: &Settings) {
         let state = &self.class.state;
         let has_marks = state.revision.number > 0;
-        let is_other_version = !state.settings.has_version_of(settings);
 
-        if has_marks && is_other_version {
+        if has_marks && !state.settings.has_checks_of(settings) {
             self.preview_unless_confirmed();
         }
     }
@@ -189,7 +188,8 @@ impl Update {
         self.lock.is_none()
     }
 
-    fn is_restoring(&self) -> bool {
+    /// Returns whether the update returns the class to an earlier state.
+    pub fn is_restoring(&self) -> bool {
         self.restored.is_some()
     }
 

@@ -4,6 +4,7 @@
 
 pub(crate) mod attempts;
 pub(crate) mod found;
+pub(crate) mod git;
 pub(crate) mod input;
 pub(crate) mod matching;
 pub(crate) mod roster;

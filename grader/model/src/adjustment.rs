@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +21,24 @@ pub struct Decisions {
     pub choices: BTreeMap<String, usize>,
     /// The reasons why students are excused from the assignment.
     pub excused: BTreeMap<String, String>,
+    /// The extensions of due dates.
+    pub extensions: BTreeMap<String, Extension>,
+}
+
+/// More time for one student.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Extension {
+    /// Calendar days added to every due date.
+    pub days: u16,
+    /// A personal due date. It replaces each due date of the course that is earlier.
+    pub due: Option<Timestamp>,
+    /// The explanation, which the student sees.
+    pub reason: String,
+}
+
+impl Extension {
+    /// The most days. A larger number is a date that a spreadsheet has saved as a number.
+    pub const MAX_DAYS: u16 = 9999;
 }
 
 /// A student's marks for the criteria with `manual = true`.

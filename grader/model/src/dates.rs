@@ -17,6 +17,16 @@ pub enum AmbiguousDueDate {
         /// The names of the exercise's assignments that have dates.
         assignments: Vec<String>,
     },
+    /// An assignment of the exercise has a late policy of its own.
+    #[error(
+        "the assignment `{assignment}` has its own late policy for {exercise}; choose an assignment with `--assignment`"
+    )]
+    OfPolicy {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// The name of the assignment.
+        assignment: String,
+    },
     /// Late points come from the overall mark, but two of its exercises have different due dates.
     #[error(
         "`late.deduct_from = \"mark\"` in course.toml needs one due date, but the dates of {0} and {1} differ; choose an assignment with `--assignment`"
@@ -86,10 +96,17 @@ impl CourseRules {
 
     /// Checks that the lateness of `exercise` can be assessed without guessing its assignment.
     /// Either an assignment is selected, or all assignments of the exercise that have dates agree
-    /// on the due date.
+    /// on the due date, and none has a late policy of its own.
     pub fn require_one_due_date(&self, exercise: &ExerciseId) -> Result<(), AmbiguousDueDate> {
         if self.selected_assignment.is_some() {
             return Ok(());
+        }
+
+        if let Some(assignment) = self.assignments_of(exercise).find(|it| it.late.is_some()) {
+            return Err(AmbiguousDueDate::OfPolicy {
+                exercise: exercise.clone(),
+                assignment: assignment.name.clone(),
+            });
         }
 
         // Compare each assignment that has dates with the due date that would be used.

@@ -24,6 +24,7 @@ pub mod comparison;
 pub mod concepts;
 pub mod crates;
 pub mod dates;
+pub mod deadlines;
 pub mod exact;
 pub mod exercise;
 pub mod gate;

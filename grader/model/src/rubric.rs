@@ -395,17 +395,12 @@ impl Rubric {
     ///
     /// A criterion keeps its points, which its other checks share. If a criterion has no other
     /// check, the remaining criteria are scaled to 100.
-    pub fn void(mut self, voided: BTreeMap<CheckId, Text>) -> Option<Self> {
+    pub fn void(self, voided: BTreeMap<CheckId, Text>) -> Option<Self> {
         if voided.is_empty() {
             return Some(self);
         }
-        for criterion in &mut self.criteria {
-            criterion.checks.retain(|(id, _)| !voided.contains_key(id));
-        }
-
-        // The checks are gone already, so this rescales only for criteria that are now empty.
         let ids: Vec<CheckId> = voided.keys().cloned().collect();
-        let rubric = self.without(&ids)?;
+        let rubric = self.clone().redistribute(&ids)?;
 
         // A voided budget still runs, and so keeps its limit.
         Some(Self {
@@ -413,6 +408,16 @@ impl Rubric {
             verdict_rules: self.verdict_rules,
             ..rubric
         })
+    }
+
+    /// Takes checks out of the rubric as [`Self::void`] does, but leaves no trace of them.
+    pub fn redistribute(mut self, removed: &[CheckId]) -> Option<Self> {
+        for criterion in &mut self.criteria {
+            criterion.checks.retain(|(id, _)| !removed.contains(id));
+        }
+
+        // The checks are gone already, so this rescales only for criteria that are now empty.
+        self.without(removed)
     }
 
     /// Returns the checks that were taken out of the rubric, each with the reason. These checks

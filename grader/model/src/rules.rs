@@ -32,10 +32,13 @@ pub struct CourseRules {
     pub pass_mark: Points,
     /// The letter scale.
     pub letters: Letters,
-    /// The late policy.
+    /// The late policy: that of the selected assignment, if it has its own.
     pub late: LatePolicy,
-    /// The rule that selects the attempt that counts when a student of a class has several.
-    pub attempts: AttemptRule,
+    /// The rule that selects the attempt that counts when a student of a class has several, if the
+    /// course sets one.
+    pub attempts: Option<AttemptRule>,
+    /// Whether a commit counts as on time by its date, although no collection has seen it on time.
+    pub trusts_commit_dates: bool,
     /// The time from which students see the results of hidden checks.
     pub hidden_results: HiddenResults,
     /// Weights of exercises in the mean. Other exercises weigh 1.
@@ -117,6 +120,10 @@ pub struct Assignment {
     pub due: Option<Timestamp>,
     /// The address of the assignment's page in Moodle.
     pub moodle: Option<String>,
+    /// The assignment's own late policy.
+    pub late: Option<LatePolicy>,
+    /// The weight of the assignment in the total of a term.
+    pub weight: Weight,
 }
 
 /// A letter scale in descending order, whose last letter starts at 0. Empty if the course gives no
@@ -214,6 +221,16 @@ impl CourseRules {
             .find(|assignment| assignment.name == name)
     }
 
+    /// Makes `name` the assignment that is graded, with its own late policy if it has one.
+    pub fn select_assignment(&mut self, name: &str) {
+        self.selected_assignment = Some(name.to_owned());
+
+        if let Some(own) = self.assignment(name).and_then(|it| it.late.clone()) {
+            let due = self.late.due;
+            self.late = LatePolicy { due, ..own };
+        }
+    }
+
     /// Returns the weight of an exercise in the mean.
     pub fn weight(&self, exercise: &ExerciseId) -> Weight {
         self.weights.get(exercise).copied().unwrap_or(Weight::ONE)
@@ -235,7 +252,8 @@ impl Default for CourseRules {
             pass_mark: Points::rounded(50.0),
             letters: Letters(vec![letter("P", 50.0), letter("F", 0.0)]),
             late: LatePolicy::none(),
-            attempts: AttemptRule::default(),
+            attempts: None,
+            trusts_commit_dates: false,
             hidden_results: HiddenResults::default(),
             weights: BTreeMap::new(),
             exercises: Vec::new(),

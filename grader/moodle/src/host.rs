@@ -32,6 +32,12 @@ pub trait Host {
         catalog: &Arc<Catalog>,
     ) -> Result<(), SyncError>;
 
+    /// Updates what is derived from all classes of a folder. An unattended run calls this after each
+    /// round.
+    fn finish_round(&self) -> Result<(), SyncError> {
+        Ok(())
+    }
+
     /// Waits for `duration`. Fails with [`io::ErrorKind::Interrupted`] once the user wants to stop.
     fn sleep(&self, duration: Duration) -> io::Result<()>;
 }

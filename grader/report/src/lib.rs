@@ -54,6 +54,7 @@ pub mod replay;
 mod replay_advice;
 pub mod results;
 mod stages;
+pub mod term;
 mod terminal;
 mod unwritten;
 mod values;

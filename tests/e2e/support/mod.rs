@@ -25,6 +25,7 @@ use moulinette_host::permissions;
 use serde_json::Value;
 use tempfile::TempDir;
 
+pub mod git_server;
 mod grading;
 pub mod in_process;
 pub mod leaks;

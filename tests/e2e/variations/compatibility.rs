@@ -118,18 +118,38 @@ fn a_recorded_scorecard_is_read_without_loss() {
 }
 
 #[test]
-fn a_recorded_class_is_not_scored_with_a_renamed_check() {
-    for (_, site) in versions() {
-        let path = site.path().join("course/exercises/example/checks.rs");
-        let checks = fs::read_to_string(&path).unwrap();
-        fs::write(path, checks.replacen("\nfn ", "\nfn renamed_", 1)).unwrap();
+fn a_recorded_class_is_adjusted_and_restored_after_its_checks_have_changed() {
+    for (version, site) in versions() {
+        let recorded = read_marks(&site);
+        replace(
+            &site,
+            "course/exercises/example/checks.rs",
+            "\nfn ",
+            "\nfn renamed_",
+        );
 
-        let mut command = command();
-        command.args(["rescore", "class", "--course", "course"]);
-        command.current_dir(&site);
+        let path = site.path().join("class/adjustments.toml");
+        let adjustment =
+            "\n[[adjustment]]\nstudent = 'example-right'\nmark = 12\nreason = 'Example'";
+        fs::write(
+            &path,
+            fs::read_to_string(&path).unwrap_or_default() + adjustment,
+        )
+        .unwrap();
+        run(&site, "rescore class --course course --apply");
+        let moved = read_marks(&site)
+            .into_iter()
+            .zip(&recorded)
+            .filter(|(new, old)| new != *old);
+        assert_eq!(
+            Vec::from_iter(moved.map(|(new, _)| new)),
+            ["12.00"],
+            "{version}"
+        );
 
-        let error = finish(command).expect(2).stderr;
-        assert!(error.contains("graded with other checks"), "{error}");
+        fs::remove_dir_all(site.path().join("course")).unwrap();
+        run(&site, "history class --restore 2");
+        assert_eq!(read_marks(&site), recorded, "{version}");
     }
 }
 
@@ -235,6 +255,8 @@ fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() 
     assert!(read_record() != recorded);
     run(&site, "cohort --output class");
 
+    // Version 5.1 overwrote the materials of earlier states.
+    fs::remove_dir_all(site.path().join("class/history/materials")).unwrap();
     let error = run_refused(&site, "history class --restore 2");
     assert_contains(&error, "the course as it was then");
     replace(&site, checks, "vec(0..1, 0..12)", "vec(0..5, 0..12)");
@@ -339,22 +361,11 @@ fn an_older_scorecard_is_refused() {
     assert_contains(&error, "scorecard of moulinette 3.0.0; use that version");
 }
 
-#[test]
-fn a_key_of_an_older_version_is_unknown() {
-    let site = unpack("4.0.0.tar.gz");
-    let rules = "course/rubrics/course.toml";
-    replace(&site, rules, "name = \"lab\"", "name = \"lab\"\nweight = 2");
-
-    let mut command = command();
-    command.args(["rescore", "class", "--course", "course"]);
-    command.current_dir(&site);
-    assert_contains(&finish(command).expect(3).stderr, "unknown key `weight`");
-}
-
 /// The class of version 4.0 whose marks depend on a cap, a side function and a budget.
 const CAPPED_CLASS: &str = "upgrade/4.0.0.tar.gz";
 
-/// Returns the marks of the students `capped`, `right`, `uncompiled`, `unwritten` and `wasteful`.
+/// Returns the marks of the class. [`CAPPED_CLASS`] has the students `capped`, `right`, `uncompiled`,
+/// `unwritten` and `wasteful`.
 fn read_marks(site: &TempDir) -> Vec<Value> {
     let rows = read_rows(&site.path().join("class/grades.csv"));
     let rows = rows.as_array().expect("the rows are an array");
@@ -374,16 +385,20 @@ fn a_capped_class_keeps_its_marks_until_the_new_scoring_is_applied() {
     let preview = run(&site, "rescore class --course course");
     assert_contains(&preview, "example-unwritten  70.00 -> 42.00");
     assert_contains(&preview, "Changed: 1 of 5 students");
-    for arguments in ["cohort --output class", "mark class"] {
-        assert_contains(&run_refused(&site, arguments), "preview the new marks");
-    }
+    assert_contains(
+        &run_refused(&site, "cohort --output class"),
+        "only a preview",
+    );
+    assert_contains(&run_refused(&site, "mark class"), "preview the new marks");
     assert_eq!(read_marks(&site), MARKS_OF_VERSION_4);
 
     run(&site, "rescore class --course course --apply");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
 
     let error = run_refused(&site, "history class --restore 1");
-    assert_contains(&error, "since the upgrade");
+    assert_contains(&error, "only a preview");
+    run(&site, "history class --restore 1 --confirm");
+    assert_eq!(read_marks(&site), UPGRADED_MARKS);
 }
 
 #[test]
@@ -392,13 +407,13 @@ fn a_capped_class_waits_even_if_the_course_has_dropped_the_cap() {
     let place = "# `moulinette schema rubric` describes every key.";
     replace(&site, "class/class.json", place, "critical = ['hidden/*']");
 
-    let error = run_refused(&site, "cohort --output class");
+    let error = run_refused(&site, "mark class");
     assert_contains(&error, "preview the new marks");
 }
 
 #[test]
 #[ignore = "grades a recorded class again"]
-fn a_capped_class_with_other_checks_is_graded_again_by_rescore() {
+fn a_capped_class_with_other_checks_is_graded_again_by_cohort() {
     let site = unpack(CAPPED_CLASS);
     replace(
         &site,
@@ -409,7 +424,7 @@ fn a_capped_class_with_other_checks_is_graded_again_by_rescore() {
 
     run(&site, "rescore class --course course --apply");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
-    run(&site, "cohort --output class");
+    run(&site, "cohort --output class --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
 
     // A compile error costs only its function once the course says so.

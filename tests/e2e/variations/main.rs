@@ -29,6 +29,7 @@ mod samples; // every sample submission gets its expected verdicts
 mod scheduling; // job slots, deadlines, logging, many submissions
 mod schema; // a reader of JSON Schemas, for the tests of cards
 mod synced_folder; // one `sync` for a term whose course is edited
+mod term; // a folder of classes: repositories, totals, and marks without the course
 mod tutorial; // a new course, outside the repository
 mod uploads; // wrapper folders, archives, empty uploads and stored scorecards
 mod verify; // proving a course again after a change

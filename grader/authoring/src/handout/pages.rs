@@ -9,21 +9,24 @@ use super::HandoutError;
 use super::writer::Writer;
 use moulinette_course::files::handout::HandoutIndex;
 use moulinette_host::toolchain::pinned;
+use moulinette_model::deadlines;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::{Language, Text};
 use moulinette_model::lint::Tool;
 use moulinette_model::locale::{self, tr};
+use moulinette_model::rules::CourseRules;
 
 /// Writes `README.md` and `GUIDE.md` in the handout's language, and files such as `README.en.md` in
 /// the other languages. `tools` are the tools that the lints need.
 pub(super) fn write(
     out: &mut Writer<'_>,
     index: &HandoutIndex,
+    rules: &CourseRules,
     tools: &BTreeSet<Tool>,
     guide: &Text,
 ) -> Result<(), HandoutError> {
     for language in Language::ALL {
-        let readme = locale::with(language, || render_readme(index, tools));
+        let readme = locale::with(language, || render_readme(index, rules, tools));
         out.write_file(&file_name("README", language, index), readme)?;
 
         let guide = detach_from_manual(guide.get(language));
@@ -41,7 +44,7 @@ fn file_name(stem: &str, language: Language, index: &HandoutIndex) -> String {
 }
 
 /// Returns the README in the current language.
-fn render_readme(index: &HandoutIndex, tools: &BTreeSet<Tool>) -> String {
+fn render_readme(index: &HandoutIndex, rules: &CourseRules, tools: &BTreeSet<Tool>) -> String {
     let language = locale::current();
     let (template, other_language) = match language {
         Language::English => (include_str!("README.md.in"), Language::French),
@@ -61,6 +64,11 @@ fn render_readme(index: &HandoutIndex, tools: &BTreeSet<Tool>) -> String {
     };
     let first = index.exercises.keys().next();
 
+    let mut dates = String::new();
+    for paragraph in deadlines::describe(rules, &Vec::from_iter(index.exercises.keys())) {
+        dates += &format!("{paragraph}\n\n");
+    }
+
     template
         .replace("{architecture}", ARCH)
         .replace("{glibc}", &index.glibc.to_string())
@@ -70,6 +78,7 @@ fn render_readme(index: &HandoutIndex, tools: &BTreeSet<Tool>) -> String {
         .replace("{exercise}", first.map_or("", ExerciseId::as_str))
         .replace("{guide}", &file_name("GUIDE", language, index))
         .replace("{translation}", &file_name("README", other_language, index))
+        .replace("{deadlines}", &dates)
 }
 
 /// Returns a `page` of the manual without its images, and with each link to another page replaced

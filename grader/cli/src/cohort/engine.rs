@@ -96,13 +96,18 @@ impl EngineArgs {
         self.host.require_isolation(class, grader, input)
     }
 
+    /// Returns the mode that later runs use after this `--sandbox`, if that option is given.
+    pub(super) fn name_remembered_sandbox(&self) -> Option<String> {
+        self.host.name_remembered_sandbox()
+    }
+
     /// Fails if `--tasks` is given. Slurm tasks read the saved class, and a preview saves nothing.
     pub(super) fn refuse_slurm_for_preview(&self) -> Result<(), CliError> {
         if self.tasks.is_none() {
             return Ok(());
         }
         Err(CliError::usage(
-            "the class has an edited roster, or was graded by another version of moulinette; preview \
+            "the class has an edited roster, or was graded with other checks or tools; preview \
              the new marks without `--tasks`, or add `--confirm` to use the new marks unseen",
         ))
     }
@@ -208,14 +213,21 @@ impl HostArgs {
 
     /// Records `--sandbox`, if it is given, for later runs. After `off`, they use `auto`.
     pub(crate) fn remember(self, state: &mut ClassState) {
-        let mode = match self.sandbox {
-            None => return,
-            Some(SandboxArg::Strict) => SandboxArg::Strict,
-            Some(SandboxArg::Auto | SandboxArg::Off) => SandboxArg::Auto,
-        };
-        if !state.is_synced() {
-            state.sandbox = Some(mode.name().to_owned());
+        if let Some(mode) = self
+            .name_remembered_sandbox()
+            .filter(|_| !state.is_synced())
+        {
+            state.sandbox = Some(mode);
         }
+    }
+
+    /// Returns the mode that later runs use after this `--sandbox`, if that option is given.
+    fn name_remembered_sandbox(self) -> Option<String> {
+        let mode = match self.sandbox? {
+            SandboxArg::Strict => SandboxArg::Strict,
+            SandboxArg::Auto | SandboxArg::Off => SandboxArg::Auto,
+        };
+        Some(mode.name().to_owned())
     }
 
     /// Fails if `class` has uploads left to grade, and the host of `grader` must not run them.
@@ -265,13 +277,13 @@ impl HostArgs {
         host.require_isolation(class, &grader, None)?;
         if let Some(setting) = recorded.difference(&Settings::of(&grader, catalog)) {
             return Err(CliError::Usage(format!(
-                "the edit needs new measurements, but {setting} has changed; grade the class again with `{}`",
+                "the edit needs another grading, but {setting} has changed; grade the class again with `{}`",
                 advise!("cohort --output {}", class.dir.display())
             )));
         }
 
         output::print(&format!(
-            "Grading {} again, because a check, a budget's limit or needs, or a weight of 0 has changed.",
+            "Grading {}, because a budget's limit or needs, a weight of 0 or the commit that counts has changed.",
             count(uploads.len(), "upload")
         ))?;
         let engine = EngineArgs {

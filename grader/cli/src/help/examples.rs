@@ -19,6 +19,7 @@ const EXAMPLES: &[&str] = &[
     "completions bash > ~/.local/share/bash-completion/completions/moulinette",
     "handout handout --course my-course --archive handout.tar.gz",
     "cohort download.zip --course my-course --assignment week-1 --output class",
+    "cohort --term term --course my-course --roster students.csv",
     "cohort late.zip --output class --roster roster.csv",
     "sync classes --course my-course --moodle https://moodle.example.org",
     "sync classes --every 30s",

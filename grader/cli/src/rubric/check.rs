@@ -10,11 +10,12 @@ use super::shares;
 use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
+use moulinette_model::deadlines::describe_late_rule;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::points::Points;
-use moulinette_model::rules::{CourseRules, DeductFrom, HiddenResults, LatePolicy};
-use moulinette_model::scale::Scale;
+use moulinette_model::locale::tr;
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::rules::{CourseRules, HiddenResults};
 use moulinette_model::text::list_first;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -257,6 +258,14 @@ fn list_assignments(catalog: &Catalog) -> Vec<String> {
             facts.push(format!("due {}", show_time(rules, due)));
         }
 
+        if let Some(late) = &assignment.late {
+            let rule = describe_late_rule(late, rules.scale);
+            facts.push(rule.unwrap_or_else(|| tr!("late-rule-none")).to_lowercase());
+        }
+        if assignment.weight != Weight::ONE {
+            facts.push(format!("weight {}", assignment.weight.number()));
+        }
+
         let name = &assignment.name;
         facts.extend(list_parts(catalog, name));
         if !facts.is_empty() {
@@ -285,32 +294,6 @@ fn list_other_due_dates(rules: &CourseRules) -> Vec<String> {
         lines.push(line.to_owned());
     }
     lines
-}
-
-/// Returns a sentence on the cost of lateness, or `None` if late work loses nothing.
-fn describe_late_rule(late: &LatePolicy, scale: Scale) -> Option<String> {
-    let mut effects = Vec::new();
-    if late.percent_per_day > 0.0 && late.max_days > 0 {
-        effects.push(format!(
-            "loses {}% of its own mark per day, and keeps at least {}% of that mark",
-            late.percent_per_day, late.floor
-        ));
-    }
-    if late.points_per_day > Exact::ZERO && late.max_days > 0 {
-        let place = match late.deduct_from {
-            DeductFrom::Exercise => "in each exercise",
-            DeductFrom::Mark => "from the overall mark",
-        };
-        effects.push(format!(
-            "loses {} of {scale} points per day {place}, and keeps at least {}% of its own mark",
-            scale.mark(&late.points_per_day),
-            late.floor
-        ));
-    }
-    if late.max_days < u32::MAX {
-        effects.push(format!("scores 0 from day {}", late.max_days + 1));
-    }
-    (!effects.is_empty()).then(|| format!("Late work {}", effects.join(", but ")))
 }
 
 fn show_time(rules: &CourseRules, time: Timestamp) -> String {
@@ -412,24 +395,4 @@ fn withholding_warning(rules: &CourseRules) -> Option<String> {
     Some(format!(
         "hidden results are shown at once where there is no due date{exception}: {ids}"
     ))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn late_rule_is_stated_in_shares_of_the_mark() {
-        let mut late = CourseRules::default().late;
-        assert_eq!(describe_late_rule(&late, Scale::default()), None);
-
-        late.percent_per_day = 10.0;
-        late.floor = 6.0;
-        late.max_days = 7;
-        assert_eq!(
-            describe_late_rule(&late, Scale::default()).unwrap(),
-            "Late work loses 10% of its own mark per day, and keeps at least 6% of that mark, \
-             but scores 0 from day 8"
-        );
-    }
 }

@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use crate::applied_course::{self, AppliedCourse};
 use crate::cohort::Progress;
@@ -19,6 +19,9 @@ use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
 use moulinette_moodle::{Host, SyncError};
+
+/// The age at which a gradebook is written again, like a class page.
+const GRADEBOOK_AGE: Duration = Duration::from_secs(15 * 60);
 
 /// The courses and the graders of this process.
 pub(super) struct ClassGrader<'a> {
@@ -36,6 +39,8 @@ pub(super) struct ClassGrader<'a> {
     file_times: Cell<Option<blake3::Hash>>,
     /// The folders of the course's own crates at the last look.
     path_crates: RefCell<Vec<String>>,
+    /// The time at which this process last wrote the gradebook.
+    gradebook_time: Cell<Option<Instant>>,
 }
 
 /// An applied course that is ready for grading.
@@ -64,6 +69,7 @@ impl<'a> ClassGrader<'a> {
             has_warned: Cell::default(),
             file_times: Cell::default(),
             path_crates: RefCell::default(),
+            gradebook_time: Cell::new(None),
         })
     }
 
@@ -206,6 +212,20 @@ impl Host for ClassGrader<'_> {
                 error.message().lines().next().unwrap_or_default()
             )),
         }
+    }
+
+    fn finish_round(&self) -> Result<(), SyncError> {
+        let is_recent = self
+            .gradebook_time
+            .get()
+            .is_some_and(|time| time.elapsed() < GRADEBOOK_AGE);
+        if is_recent && moulinette_cohort::term::has_gradebook(self.dir) {
+            return Ok(());
+        }
+
+        self.gradebook_time.set(Some(Instant::now()));
+        crate::term::write_gradebook_silently(self.dir)?;
+        Ok(())
     }
 
     fn catalog(&self, class: &Class) -> Result<Arc<Catalog>, SyncError> {

@@ -29,8 +29,11 @@ impl ClassState {
         let mut parts = Vec::new();
         collect_facts(&remark.text, &mut parts);
 
+        // A remark that names its commit is not about any other work.
+        let author = student.filter(|_| remark.concern != Concern::Unverified);
+
         // The keys of an upload's files would change when an exercise is added to the class.
-        for attempt in student.iter().flat_map(|student| &student.attempts) {
+        for attempt in author.iter().flat_map(|student| &student.attempts) {
             let upload = self.upload_of(attempt);
             parts.push(upload.download_number.to_string());
             parts.push(upload.found.version.clone());
@@ -43,6 +46,10 @@ impl ClassState {
         if let Some(student) = student.filter(|_| remark.concern == Concern::Absent) {
             parts.push(student.extension_days.to_string());
             parts.extend(student.due.map(|due| due.to_string()));
+            if let Some(extension) = &student.extension {
+                parts.push(extension.days.to_string());
+                parts.extend(extension.due.map(|due| due.to_string()));
+            }
         }
 
         Acceptance {

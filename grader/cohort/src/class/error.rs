@@ -24,11 +24,6 @@ pub enum ClassError {
         rescore = advise!("rescore {}", dir.display())
     )]
     OldScoring { dir: PathBuf },
-    #[error(
-        "state {number} was scored by an earlier version of moulinette, in which caps and budgets \
-         counted differently; only states since the upgrade can be restored"
-    )]
-    StateWithOldScoring { number: u32 },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::Class;
 use crate::disk::layout::{APPLIED_RUBRICS, HISTORY, STATE_FILE};
 
 /// Returns whether `dir` is a class directory, which may be damaged.
@@ -39,6 +40,21 @@ pub fn list_classes(folder: &Path) -> io::Result<Vec<PathBuf>> {
 /// Returns the directory in `folder` for the class of `assignment`, whose name may be any text.
 pub fn locate_class(folder: &Path, assignment: &str) -> PathBuf {
     folder.join(assignment.replace(|it: char| !it.is_alphanumeric() && it != '_', "-"))
+}
+
+/// Returns the directory of the class in `folder` that grades `assignment`, or else the directory for
+/// a new class. A class that was moved into the folder may have any name.
+pub fn find_class(folder: &Path, assignment: &str) -> PathBuf {
+    let usual = locate_class(folder, assignment);
+    let grades_assignment = |dir: &PathBuf| {
+        Class::open(dir).is_ok_and(|class| class.state.assignment.as_deref() == Some(assignment))
+    };
+    if grades_assignment(&usual) {
+        return usual;
+    }
+
+    let classes = list_classes(folder).unwrap_or_default();
+    classes.into_iter().find(grades_assignment).unwrap_or(usual)
 }
 
 /// Returns the name of the class directory `dir` within its folder.

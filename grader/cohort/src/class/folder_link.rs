@@ -109,6 +109,11 @@ impl FolderLink {
         Err(error.into())
     }
 
+    /// Returns the path that `dir` remembers, even if nothing is there any more.
+    pub fn read_target(self, dir: &Path) -> Result<Option<PathBuf>, CohortError> {
+        Ok(self.read(dir)?.map(|paths| paths.folder))
+    }
+
     /// Returns whether `dir` has this link, and was copied or moved since the link was written.
     pub fn is_from_elsewhere(self, dir: &Path) -> Result<bool, CohortError> {
         let Some(paths) = self.read(dir)? else {

@@ -1,7 +1,8 @@
-//! The part of the course that a class keeps, so that the class can be marked without the course.
+//! The part of the course that a class keeps, so that the class can be marked and scored without the
+//! course.
 //!
-//! A class may be copied to people who must not see the solutions. So its materials have no code:
-//! only the statements, the descriptions of the checks, and digests of the starters' lines.
+//! A class may be copied to people who must not see the solutions. So its materials have only what
+//! students get: the statements, the descriptions of the checks, and the starters.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -14,12 +15,18 @@ use crate::disk::layout::APPLIED_RUBRICS;
 use crate::disk::storage::{self, Format, Remedy};
 use crate::{Class, CohortError};
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, Package, RubricFile, Snapshot};
+use moulinette_course::catalog::{Catalog, Invalid, Package, RubricFile, Snapshot};
 use moulinette_course::starters::translation::Translation;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 
+mod scoring;
+
+pub use scoring::{PresentCourse, StoredScoring};
+
 const FILE: &str = "materials.json";
+/// The folder of the materials that were replaced, which earlier states need.
+const EARLIER: &str = "history/materials";
 
 /// The number of hexadecimal digits in the digest of a line.
 const LINE_DIGEST_DIGITS: usize = 10;
@@ -28,7 +35,7 @@ const LINE_DIGEST_DIGITS: usize = 10;
 /// of the original text, followed by those of its translations.
 pub(crate) type Starter = BTreeMap<String, Vec<String>>;
 
-/// Everything that the marking page needs from a course, apart from the rubrics.
+/// Everything that marking and scoring need from a course, apart from the rubrics.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Materials {
     format: Format,
@@ -77,22 +84,58 @@ impl Materials {
             .all(|(id, key)| graded.get(id) == Some(key))
     }
 
-    /// Reads the materials of `class`. Returns `None` unless they are for the class's present
-    /// exercises and checks.
+    /// Reads the materials for the checks that `class` was graded with. Returns `None` if the class
+    /// has none that fit its recorded rubrics.
     pub fn read(class: &Class) -> Result<Option<Self>, CohortError> {
-        let remedy = Remedy::Rescore {
-            class: class.dir.clone(),
-        };
-        let stored: Option<Self> = storage::read_json(&class.dir.join(FILE), remedy)?;
-        Ok(stored.filter(|it| it.keys == class.state.settings.exercises))
+        let mut earlier = Vec::new();
+        for entry in class.dir.join(EARLIER).read_dir().into_iter().flatten() {
+            earlier.push(entry?.path());
+        }
+        earlier.retain(|path| path.extension().is_some_and(|it| it == "json"));
+        earlier.sort();
+
+        let graded = &class.state.settings.exercises;
+        for path in [class.dir.join(FILE)].into_iter().chain(earlier) {
+            let remedy = Remedy::Rescore {
+                class: class.dir.clone(),
+            };
+            let Some(mut materials) = storage::read_json::<Self>(&path, remedy)? else {
+                continue;
+            };
+
+            let has_checks = graded
+                .iter()
+                .all(|(id, key)| materials.keys.get(id) == Some(key));
+            materials.restrict(class, &class.exercises(), Vec::new());
+            if has_checks
+                && materials
+                    .to_catalog(class, class.list_recorded_rubrics())
+                    .is_ok()
+            {
+                return Ok(Some(materials));
+            }
+        }
+        Ok(None)
     }
 
-    /// Stores the materials in the class in `dir`, unless that class has them already.
+    /// Keeps only the `exercises` of `class`. Its course now also has the exercises `known`.
+    fn restrict(&mut self, class: &Class, exercises: &[ExerciseId], known: Vec<String>) {
+        self.keys.retain(|id, _| exercises.contains(id));
+        self.catalog
+            .restrict(exercises, class.state.assignment.clone(), known);
+    }
+
+    /// Stores the materials in the class in `dir`, and keeps those that they replace.
     pub(crate) fn write(&self, dir: &Path) -> io::Result<()> {
         let path = dir.join(FILE);
         let json = serde_json::to_vec(self)?;
-        if storage::read(&path)?.as_ref() == Some(&json) {
-            return Ok(());
+        match storage::read(&path)? {
+            Some(old) if old == json => return Ok(()),
+            Some(old) if serde_json::from_slice::<Self>(&old).is_ok() => {
+                let name = format!("{}.json", storage::digest(&old));
+                storage::write(&dir.join(EARLIER).join(name), &old)?;
+            }
+            _ => {}
         }
         storage::write(&path, &json)
     }
@@ -107,21 +150,38 @@ impl Materials {
             let path = class.dir.join(APPLIED_RUBRICS).join(name);
             return Err(ClassError::EditedRecord { path }.into());
         }
+        Ok(self.to_catalog(class, class.list_recorded_rubrics())?)
+    }
 
-        let mut rubrics = Vec::new();
-        for (name, applied) in class.state.rubrics.files() {
-            rubrics.push(RubricFile {
-                name: name.to_owned(),
-                text: applied.to_owned(),
-                source: class.dir.join(APPLIED_RUBRICS).join(name),
-            });
-        }
-
+    /// Returns a catalog that scores the results of `class` with these `rubrics`.
+    pub(crate) fn to_catalog(
+        &self,
+        class: &Class,
+        rubrics: Vec<RubricFile>,
+    ) -> Result<Catalog, Invalid> {
         let mut catalog = self.catalog.to_catalog(rubrics)?;
+        for (id, package) in &mut catalog.packages {
+            package.key = self.keys.get(id).cloned().unwrap_or_default();
+        }
         if let Some((assignment, due)) = class.state.rubrics.moodle_due() {
             catalog.rules.set_moodle_due(&assignment, due);
         }
         Ok(catalog)
+    }
+}
+
+impl Class {
+    /// Returns the rubrics that the marks were computed with.
+    pub(crate) fn list_recorded_rubrics(&self) -> Vec<RubricFile> {
+        let mut rubrics = Vec::new();
+        for (name, text) in self.state.rubrics.files() {
+            rubrics.push(RubricFile {
+                name: name.to_owned(),
+                text: text.to_owned(),
+                source: self.dir.join(APPLIED_RUBRICS).join(name),
+            });
+        }
+        rubrics
     }
 }
 

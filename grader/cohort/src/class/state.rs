@@ -8,6 +8,7 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::acceptance::Acceptance;
+use super::collected::Collected;
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
@@ -15,6 +16,7 @@ use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
 use super::version::ScoringVersion;
 use crate::disk::storage::StateFormat;
+use crate::uploads::work;
 use crate::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
@@ -71,6 +73,9 @@ pub struct ClassState {
     pub(crate) removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
+    /// How far the repositories of each student were collected.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) collected: BTreeMap<StudentId, Collected>,
     /// The names of the files and folders in the latest download that belong to no upload.
     #[serde(rename = "ignored")]
     pub(crate) ignored_paths: Vec<String>,
@@ -274,11 +279,18 @@ impl Settings {
         ]
     }
 
-    /// Returns whether the same version of moulinette grades under both settings.
-    pub(crate) fn has_version_of(&self, other: &Self) -> bool {
-        let [version, _] = self.grader_parts();
-        let [other_version, _] = other.grader_parts();
-        version == other_version
+    /// Returns whether the version of moulinette with this `engine_digest` has graded the class.
+    pub fn has_version(&self, engine_digest: &str) -> bool {
+        let [(_, version), _] = self.grader_parts();
+        engine_digest.starts_with(version)
+    }
+
+    /// Returns whether both settings have the same version of moulinette, the same compiler, and the
+    /// same checks in the exercises that they share.
+    pub(crate) fn has_checks_of(&self, other: &Self) -> bool {
+        let [(_, version), _] = other.grader_parts();
+        let has_same_tools = self.has_version(version) && self.toolchain == other.toolchain;
+        has_same_tools && work::agree(&self.exercises, &other.exercises)
     }
 
     /// Returns the name of the first setting that differs from `other`, for a message, or `None` if

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::setting_change::{CLASS, Change, LOST_UPLOAD_SUFFIX, MOODLE, ROSTER};
 use super::teachers_grades::TeachersGrade;
 use crate::disk::layout::ADJUSTMENTS;
+use crate::uploads::roster::Line;
 use crate::{ClassState, Student, StudentId};
 use moulinette_course::Course;
 
@@ -93,8 +94,8 @@ fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
         .map(|student| (&student.id, student))
         .collect();
 
-    let old_upload_cells = upload_cells(old);
-    let new_upload_cells = upload_cells(new);
+    let old_lines = index_lines(old);
+    let new_lines = index_lines(new);
 
     let mut changes = Vec::new();
     for student in &new.students {
@@ -102,13 +103,12 @@ fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
             continue;
         };
 
-        // Compare the student's roster lines, including their cells in the `upload` column. Only a
-        // student who is on both rosters has both cells.
-        if let Some(old_cell) = old_upload_cells.get(&student.id)
-            && let Some(new_cell) = new_upload_cells.get(&student.id)
+        // Only a student who is on both rosters has both lines.
+        if let Some(old_line) = old_lines.get(&student.id)
+            && let Some(new_line) = new_lines.get(&student.id)
         {
-            let before = values::of_roster_line(earlier, old_cell);
-            let after = values::of_roster_line(student, new_cell);
+            let before = values::of_roster_line(earlier, old_line);
+            let after = values::of_roster_line(student, new_line);
             changes.extend(compare(ROSTER, &before, &after));
         }
 
@@ -122,15 +122,10 @@ fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
     changes
 }
 
-/// Returns each student's cell in the `upload` column of the roster.
-fn upload_cells(state: &ClassState) -> BTreeMap<&StudentId, &str> {
-    let mut cells = BTreeMap::new();
-    if let Some(roster) = &state.roster {
-        for line in &roster.lines {
-            cells.insert(&line.student.id, line.upload.as_str());
-        }
-    }
-    cells
+/// Returns each student's line in the roster.
+fn index_lines(state: &ClassState) -> BTreeMap<&StudentId, &Line> {
+    let lines = state.roster.iter().flat_map(|roster| &roster.lines);
+    lines.map(|line| (&line.student.id, line)).collect()
 }
 
 /// Returns a change for each upload that was matched to a student in the `old` state, and is no

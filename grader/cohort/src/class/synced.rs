@@ -129,6 +129,7 @@ impl Participant {
         Line {
             student,
             upload: self.owner.clone(),
+            repository: String::new(),
             group: String::new(),
             moodle: Some(status),
             moodle_user: Some(self.user),

@@ -7,6 +7,8 @@
 
 use std::path::{Path, PathBuf};
 
+use jiff::tz::TimeZone;
+
 use super::target_uploads::{View, name_work};
 use crate::class::judgement::{Judgements, Recorder};
 use crate::class::work_comparison::WorkComparer;
@@ -22,8 +24,11 @@ use moulinette_model::message::Message;
 use moulinette_model::scale::Scale;
 
 mod conversion;
+mod extensions;
 mod near_misses;
 mod teachers_grade;
+
+pub(crate) use extensions::grant as grant_extensions;
 
 /// The reason why `adjustments.toml` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -35,6 +40,11 @@ pub enum AdjustmentsError {
          and otherwise rename the file"
     )]
     NearMiss { found: PathBuf, expected: PathBuf },
+    #[error(
+        "a synced class takes its due dates from Moodle; grant the extension there, and remove it \
+         from {ADJUSTMENTS}"
+    )]
+    SyncedExtension,
     #[error(transparent)]
     Invalid(Invalid),
 }
@@ -61,7 +71,11 @@ fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions
     if state.adjustments.is_empty() {
         return Ok(Decisions::default());
     }
+    let zone = state.time_zone();
+    parse_for(dir, state, &list_members(state), scale, Some(&zone))
+}
 
+fn list_members(state: &ClassState) -> Vec<Member<'_>> {
     let mut members = Vec::new();
     for student in state.everyone() {
         members.push(Member {
@@ -70,15 +84,27 @@ fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions
             attempts: student.attempts.len(),
         });
     }
+    members
+}
 
+/// Parses the adjustments in `state` for these `members`. Dates without an offset are in `zone`.
+fn parse_for(
+    dir: &Path,
+    state: &ClassState,
+    members: &[Member<'_>],
+    scale: Scale,
+    zone: Option<&TimeZone>,
+) -> Result<Decisions, CohortError> {
     let exercises = Vec::from_iter(state.settings.exercises.keys().cloned());
     let path = dir.join(ADJUSTMENTS);
+    let text = &state.adjustments;
     config::adjustments(
         &path.to_string_lossy(),
-        &state.adjustments,
-        &members,
+        text,
+        members,
         &exercises,
         scale,
+        zone,
     )
     .map_err(|problems| AdjustmentsError::Invalid(Invalid(problems)).into())
 }

@@ -35,7 +35,7 @@ const COLUMNS_AFTER_EXERCISES: [&str; 7] = [
 
 /// The type of the cells in a column.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum CellType {
+pub(crate) enum CellType {
     Text,
     Mark,
     Count,
@@ -80,8 +80,8 @@ fn attention_cells(row: &Row<'_>) -> [String; 2] {
 /// Returns the header and a line for each of `rows`, in English and without escapes. There is a
 /// column for each of `exercises`, and times are in `zone`.
 ///
-/// While hand marks are awaited, the column `automatic_part` is added. It comes last, so that the
-/// other columns keep their positions.
+/// Work from repositories adds the column `commit`, and awaited hand marks add `automatic_part`.
+/// These come last, so that the other columns keep their positions.
 pub(super) fn tabulate(
     rows: &[Row<'_>],
     exercises: &[ExerciseId],
@@ -90,6 +90,10 @@ pub(super) fn tabulate(
     let mut header = Vec::from(COLUMNS_BEFORE_EXERCISES);
     header.extend(exercises.iter().map(ExerciseId::as_str));
     header.extend(COLUMNS_AFTER_EXERCISES);
+    let has_commits = rows.iter().any(|row| find_commit(row).is_some());
+    if has_commits {
+        header.push("commit");
+    }
     let has_automatic_parts = rows.iter().any(|row| row.automatic_part.is_some());
     if has_automatic_parts {
         header.push("automatic_part");
@@ -98,6 +102,9 @@ pub(super) fn tabulate(
     let mut lines = Vec::new();
     for row in rows {
         let mut cells = cells(row, exercises, zone);
+        if has_commits {
+            cells.push(optional_cell(find_commit(row)));
+        }
         if has_automatic_parts {
             cells.push(mark_cell(row.automatic_part));
         }
@@ -194,7 +201,17 @@ fn cells(row: &Row<'_>, exercises: &[ExerciseId], zone: &TimeZone) -> Vec<String
     cells
 }
 
-fn mark_cell(mark: Option<Points>) -> String {
+/// Returns the hash of the commit that counts in `row`.
+fn find_commit<'a>(row: &Row<'a>) -> Option<&'a str> {
+    let upload = row
+        .student
+        .upload
+        .as_ref()
+        .filter(|_| row.attempt.is_some())?;
+    Some(&upload.commit()?.hash)
+}
+
+pub(crate) fn mark_cell(mark: Option<Points>) -> String {
     match mark {
         Some(mark) => format!("{:.2}", mark.number()),
         None => String::new(),

@@ -22,10 +22,10 @@ const DECLARATION: PreEscaped<&str> = PreEscaped(r#"<?xml version="1.0" encoding
 const MAX_COLUMN_CHARS: usize = 40;
 
 /// The cells of the spreadsheet.
-struct Sheet {
-    header: StringRecord,
-    types: Vec<CellType>,
-    lines: Vec<StringRecord>,
+pub(crate) struct Sheet {
+    pub(crate) header: StringRecord,
+    pub(crate) types: Vec<CellType>,
+    pub(crate) lines: Vec<StringRecord>,
 }
 
 impl Sheet {
@@ -110,7 +110,8 @@ fn read_cell(xml: &str) -> String {
         .replace("&amp;", "&")
 }
 
-fn pack(sheet: &Sheet) -> io::Result<Vec<u8>> {
+/// Returns the contents of the file. The same sheet gives the same bytes.
+pub(crate) fn pack(sheet: &Sheet) -> io::Result<Vec<u8>> {
     // The media type must come first, and must not be compressed.
     let files = [
         ("mimetype", MEDIA_TYPE.to_owned()),
@@ -237,12 +238,13 @@ fn cell(text: &str, kind: CellType) -> Markup {
     // XML has no way to write these two characters, nor most control characters.
     let text = text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
     let text = text.replace(char::is_control, " ");
+    let is_number = kind != CellType::Text && text.starts_with(|it: char| it.is_ascii_digit());
     let style = (kind == CellType::Mark).then_some("mark");
 
     html! {
         @if text.is_empty() {
             table:table-cell {}
-        } @else if kind == CellType::Text {
+        } @else if !is_number {
             table:table-cell office:value-type="string" { text:p { (text) } }
         } @else {
             table:table-cell table:style-name=[style] office:value-type="float" office:value=(text) {

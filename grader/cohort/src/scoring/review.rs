@@ -17,6 +17,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 mod absence;
 mod attempt;
+mod commits;
 mod holds;
 mod lateness;
 mod missing_attempts;
@@ -74,6 +75,7 @@ pub(crate) fn collect(
     let mut items = row.attention.clone();
     items.extend(review_matching(state, row));
     items.extend(review_lack_of_work(state, row));
+    items.extend(commits::review_collection(state, row));
     items.extend(review_early_files(row));
     items.extend(review_penalty(row, scorer.catalog));
 
@@ -179,10 +181,7 @@ pub(crate) fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attenti
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    let has_extensions = state
-        .students
-        .iter()
-        .any(|student| student.extension_days > 0 || student.due.is_some());
+    let has_extensions = state.students.iter().any(Student::has_extension);
     if has_extensions && !has_due_date(catalog) {
         let text = msg!("remark-no-due-date");
         items.push(Attention::new(Concern::Ignored, text));

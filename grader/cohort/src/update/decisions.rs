@@ -1,4 +1,5 @@
-//! Reads `marks/` at the start of an update, and records which work new adjustments are for.
+//! Reads the instructor's decisions at the start of an update, and records which work new
+//! adjustments are for.
 
 use std::io;
 
@@ -9,8 +10,15 @@ use crate::decisions::adjustments;
 use crate::{ClassState, CohortError, Concern};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
+use moulinette_model::rules::CourseRules;
 
 impl Update {
+    /// Copies `adjustments.toml` into the state, and gives the students their extensions.
+    pub(super) fn read_adjustments(&mut self, rules: &CourseRules) -> Result<(), CohortError> {
+        self.class.state.adjustments = adjustments::read_file(&self.class.dir)?;
+        adjustments::grant_extensions(&mut self.class, rules)
+    }
+
     /// Copies the markers' files in `marks/` into the state. When an earlier state is being
     /// restored, that state keeps its own copies.
     pub(super) fn read_marker_files(&mut self) -> io::Result<()> {

@@ -6,8 +6,7 @@ use super::announce;
 use super::error::{Unconfirmed, UpdateError};
 use crate::CohortError;
 use crate::class::setting_change::Change;
-use crate::class::{ClassError, renumbering, state_diff};
-use crate::decisions::adjustments;
+use crate::class::{renumbering, state_diff};
 use crate::decisions::marking;
 use crate::disk::layout::APPLIED_RUBRICS;
 use moulinette_course::Course;
@@ -23,13 +22,13 @@ impl Update {
     /// Fails in these cases:
     ///
     /// - The adjustments are invalid.
-    /// - The class was graded with other checks, or scored by rules that give other marks.
+    /// - The class was graded with other checks than `catalog` has.
     /// - The new roster gives a student's ID to another person.
     ///
     /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
     /// of the marks changes while an adjustment keeps its number.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
-        self.upgrade_scoring(catalog)?;
+        self.upgrade_scoring(catalog);
 
         if !self.is_restoring()
             && let Some(saved) = &self.saved_state
@@ -49,7 +48,7 @@ impl Update {
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
         if !self.is_restoring() {
-            self.class.state.adjustments = adjustments::read_file(&self.class.dir)?;
+            self.read_adjustments(&catalog.rules)?;
         }
         self.read_marker_files()?;
         self.record_judgements(catalog)?;
@@ -64,17 +63,13 @@ impl Update {
         Ok(self.refuse_unconfirmed_changes()?)
     }
 
-    /// Moves an older class to the present rules of scoring. Fails if that could change a mark.
-    fn upgrade_scoring(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
-        if let Some(number) = self.restored
-            && self.class.awaits_new_scoring(catalog)
-        {
-            return Err(ClassError::StateWithOldScoring { number }.into());
+    /// Moves an older class to the present rules of scoring. If that could change a mark, the
+    /// update becomes a preview.
+    fn upgrade_scoring(&mut self, catalog: &Catalog) {
+        if self.class.awaits_new_scoring(catalog) {
+            self.preview_unless_confirmed();
         }
-
-        self.class.refuse_old_scoring(catalog)?;
         self.class.accept_new_scoring();
-        Ok(())
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other

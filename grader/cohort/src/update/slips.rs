@@ -211,9 +211,10 @@ impl Update {
         is_suspect.then_some(Slip::WrongYear)
     }
 
-    /// Returns the time of each student's last attempt, if it is known.
+    /// Returns the time of each student's last attempt, if a roster or a download gives that time.
     fn list_submission_times(&self) -> Vec<Timestamp> {
-        let students = self.class.state.students.iter();
+        let state = &self.class.state;
+        let students = state.students.iter().filter(|it| !state.has_commits(it));
         students
             .filter_map(|it| it.attempts.last()?.submitted_at)
             .collect()

@@ -10,7 +10,7 @@ use crate::disk::ledger::{self, Ledger};
 use crate::disk::{layout, storage};
 use crate::export::{FEEDBACK, GRADEBOOK, WORKSHEET};
 use crate::outputs::{GRADES, PAGE, SPREADSHEET};
-use crate::{Concern, Outcome, StudentId};
+use crate::{Concern, Outcome, StudentId, term};
 use moulinette_model::locale::msg;
 
 /// The outputs that a run writes once it has recorded its state.
@@ -34,6 +34,7 @@ impl Update {
         let students = match scope {
             Scope::Students(ids) => ids.clone(),
             Scope::Class => {
+                term::withdraw_gradebook_around(&self.class.dir)?;
                 files.push(PAGE.to_owned());
                 self.find_stale_reports(earlier)
             }

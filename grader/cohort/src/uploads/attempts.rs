@@ -180,13 +180,13 @@ fn should_store_time(
     uploads: &[Upload],
     arrival: &Arrival,
 ) -> bool {
-    // The roster does not describe an upload that a newer one has replaced.
+    // The roster describes neither a commit, nor an upload that a newer one has replaced.
     let upload = &uploads[attempt.upload];
     let is_replaced = student
         .attempts
         .iter()
         .any(|other| replaces(&uploads[other.upload], upload));
-    if is_replaced {
+    if is_replaced || upload.commit().is_some() {
         return false;
     }
 

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
 
+use super::git::Commit;
 use crate::Attention;
 use moulinette_model::ids::ExerciseId;
 
@@ -50,6 +51,12 @@ pub struct Found {
     /// The exercises that have newer work on another branch, if the upload is a git repository.
     #[serde(skip_serializing_if = "NewerBranches::is_empty")]
     pub(crate) newer_branches: NewerBranches,
+    /// The commit, if the upload was collected from the repository whose address is `name`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) commit: Option<Commit>,
+    /// For a commit, a digest of the files of the graded exercises alone.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) exercise_files: String,
     /// The upload's identity in Moodle, if `sync` fetched the upload.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stamp: Option<Stamp>,

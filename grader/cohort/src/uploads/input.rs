@@ -17,7 +17,7 @@ use moulinette_submission::archive::ArchiveError;
 use moulinette_submission::load::{self, LoadError, LoadLimits, LoadOutcome, Submission};
 
 mod attempts;
-mod branches;
+pub(crate) mod branches;
 mod classroom50;
 mod discovery;
 mod entry_names;

@@ -14,6 +14,7 @@ mod ownership;
 #[cfg(test)]
 mod properties;
 mod remarks;
+pub(crate) mod repositories;
 pub(crate) mod spellings;
 mod synced;
 mod teams;
@@ -56,7 +57,9 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     let authorships = match_authors(uploads, &candidates);
 
     let mut students: Vec<Student> = lines.iter().map(Line::to_student).collect();
-    let own_uploads = ownership::assign(uploads, lines, &authorships, &mut students);
+    let mut own_uploads = ownership::assign(uploads, lines, &authorships, &mut students);
+    repositories::assign(uploads, lines, &mut own_uploads);
+    repositories::report_shared(lines, &mut students);
     teams::give_attempts(lines, &candidates, &own_uploads, &mut students);
 
     // An upload that no line has taken is still graded, under the name of its author.
@@ -147,6 +150,10 @@ fn match_authors<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec
     let mut authors = Vec::new();
     let mut claims = Vec::new();
     for (index, upload) in uploads.iter().enumerate() {
+        // A commit belongs to whoever has its address.
+        if upload.commit().is_some() {
+            continue;
+        }
         for author in &upload.found.authors {
             authors.push((index, author));
             claims.push(Claim::Author(upload.found.platform, author));

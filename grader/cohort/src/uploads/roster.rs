@@ -32,7 +32,7 @@ use columns::{Column, Columns};
 use deadlines::TOLERANCE;
 pub(crate) use headings::{canvas_assignment, count_headings, find_canvas_id};
 use parsing::LineError;
-pub(crate) use parsing::{list_day_first_dates, parse_lines};
+pub(crate) use parsing::{list_addresses, list_day_first_dates, parse_lines};
 
 /// The reason why a file is no roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -108,6 +108,9 @@ pub(crate) struct Line {
     pub(crate) student: Student,
     /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
     pub(crate) upload: String,
+    /// The address of the student's git repository without its secrets, or empty.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) repository: String,
     /// The student's tutorial group, if the roster has both groups and teams.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) group: String,
@@ -170,6 +173,14 @@ impl Roster {
             return Some(msg!("remark-due-date"));
         }
         None
+    }
+
+    /// Returns whether the roster says something about one assignment, such as a submission time.
+    pub(crate) fn is_for_one_assignment(&self) -> bool {
+        self.lines.iter().any(|line| {
+            let has_time = line.student.submitted_at.is_some() || line.student.has_extension();
+            has_time || !line.upload.is_empty() || line.moodle.is_some()
+        })
     }
 
     /// Returns whether a Moodle worksheet has served as this roster, or has completed it.

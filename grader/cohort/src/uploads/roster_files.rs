@@ -1,11 +1,15 @@
 //! Reads the files that list the students of a class: a roster, a Moodle worksheet, or both.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 
-use super::roster::{Roster, RosterError, count_headings, list_day_first_dates, name_zone};
+use super::git::Address;
+use super::roster::{
+    Roster, RosterError, count_headings, list_addresses, list_day_first_dates, name_zone,
+};
 use crate::disk::sheet::Sheet;
 use crate::disk::storage;
 use crate::{CohortError, StudentId};
@@ -163,8 +167,22 @@ pub(crate) fn digest_file(path: &Path) -> Result<String, RosterFileError> {
     Ok(storage::digest(&bytes))
 }
 
+/// Returns the addresses of repositories in the roster at `path`, by their public forms.
+pub(crate) fn read_addresses(path: &Path) -> Result<BTreeMap<String, Address>, RosterFileError> {
+    let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
+    let parse = || list_addresses(&Sheet::parse(&bytes, count_headings)?);
+    let addresses = parse().map_err(|source| RosterFileError::Invalid {
+        path: path.to_owned(),
+        source,
+    })?;
+    Ok(addresses
+        .into_iter()
+        .map(|it| (it.public.clone(), it))
+        .collect())
+}
+
 /// Reads a CSV file or a workbook as a roster. Times without an offset are in `zone`.
-fn read_file(path: &Path, zone: &TimeZone) -> Result<Roster, RosterFileError> {
+pub(crate) fn read_file(path: &Path, zone: &TimeZone) -> Result<Roster, RosterFileError> {
     let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
     Roster::parse(&bytes, zone).map_err(|source| RosterFileError::Invalid {
         path: path.to_owned(),

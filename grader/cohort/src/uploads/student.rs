@@ -5,9 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::git::Commit;
 use super::work::{self, NO_UPLOAD, OtherTexts, Work};
 use crate::disk::layout;
 use crate::{Attention, Concern, Found, Platform};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::adjustment::Extension;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
@@ -85,6 +88,9 @@ pub struct Student {
     pub(crate) extension_days: u16,
     /// A personal due date. It replaces each due date of the course that is earlier.
     pub(crate) due: Option<Timestamp>,
+    /// The extension in `adjustments.toml`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) extension: Option<Extension>,
     /// The uploads of the student and the team, in order of arrival.
     pub(crate) attempts: Vec<Attempt>,
     /// The upload that counts; `None` for an absentee.
@@ -173,18 +179,29 @@ impl Student {
         &self.attempts[number - 1]
     }
 
-    /// Returns the student's due date for `exercise`: the course's date plus the days of extension,
-    /// or the personal due date if that is later. Returns `None` if the exercise has no due date.
+    /// Returns the student's due date for `exercise`: the latest date that the course, the roster or
+    /// `adjustments.toml` gives. Returns `None` if the exercise has no due date.
     pub(crate) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
-        let course_due = rules.due(exercise)?;
-        let local_due = course_due.to_zoned(rules.time_zone.clone());
-        let extension = Span::new().days(i64::from(self.extension_days));
-        let extended = local_due.saturating_add(extension).timestamp();
+        let extension = self.extension.as_ref();
+        let days = self.extension_days.max(extension.map_or(0, |it| it.days));
+        let personal = self.due.max(extension.and_then(|it| it.due));
 
-        match self.due {
-            Some(personal) => Some(extended.max(personal)),
-            None => Some(extended),
-        }
+        let course_due = rules.due(exercise)?.to_zoned(rules.time_zone.clone());
+        let extended = course_due.saturating_add(Span::new().days(i64::from(days)));
+        personal.max(Some(extended.timestamp()))
+    }
+
+    /// Returns the latest of the student's due dates for the exercises of `catalog`.
+    pub(crate) fn last_due_date(&self, catalog: &Catalog) -> Option<Timestamp> {
+        let exercises = catalog.packages.keys();
+        exercises
+            .filter_map(|id| self.due_date(&catalog.rules, id))
+            .max()
+    }
+
+    /// Returns whether the roster or `adjustments.toml` gives the student more time.
+    pub(crate) fn has_extension(&self) -> bool {
+        self.extension_days > 0 || self.due.is_some() || self.extension.is_some()
     }
 }
 
@@ -274,13 +291,21 @@ impl Upload {
         digests.flatten().count()
     }
 
-    /// Returns the name of the upload for display. If the download has several attempts under this
-    /// name, adds the name of the file that tells this attempt from the others.
+    /// Returns the name of the upload for display. Adds what tells this attempt from the others of
+    /// that name: its commit, or the name of a file in the download.
     pub(crate) fn label(&self) -> String {
-        match self.found.version.as_str() {
-            "" => self.name.clone(),
-            version => format!("{} ({version})", self.name),
+        let mut details = Vec::from_iter(self.commit().map(|it| format!("commit {:.12}", it.hash)));
+        details.extend(Some(self.found.version.clone()).filter(|it| !it.is_empty()));
+
+        if details.is_empty() {
+            return self.name.clone();
         }
+        format!("{} ({})", self.name, details.join(", "))
+    }
+
+    /// Returns the commit, if the upload was collected from a repository.
+    pub(crate) fn commit(&self) -> Option<&Commit> {
+        self.found.commit.as_ref()
     }
 
     /// Returns the name of the team that the upload's authors form. A team is named after its first

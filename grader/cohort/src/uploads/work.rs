@@ -81,6 +81,27 @@ pub(crate) fn list_texts(texts: &BTreeMap<String, String>) -> Vec<(&str, &str)> 
     listed
 }
 
+/// Returns a digest of the authors' files in the folders of the exercises of `submission`. The
+/// manifest of the workspace is left out, because each new exercise changes it.
+pub(crate) fn digest_exercise_files(submission: &Submission) -> String {
+    let mut digests = Vec::new();
+    for (id, outcome) in &submission.exercises {
+        let mut outcome = outcome.clone();
+        if let LoadOutcome::Received(sources) = &mut outcome {
+            sources.workspace = None;
+            sources
+                .path_crates
+                .values_mut()
+                .for_each(|it| it.workspace = None);
+        }
+
+        let others = submission.other_files.exercises.get(id);
+        let other_work = others.map(|it| (list_texts(&it.texts), &it.digests));
+        digests.push((id, digest_outcome(&outcome), other_work));
+    }
+    storage::digest(&serde_json::to_vec(&digests).expect("all keys are strings"))
+}
+
 fn digest_by_exercise<'a, Contents: Serialize>(
     other_files: &'a OtherFiles,
     exercises: &[ExerciseId],

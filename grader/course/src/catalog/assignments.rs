@@ -25,7 +25,7 @@ impl Catalog {
     /// Makes `name` the assignment that is graded, and removes the checks that it does not count.
     pub fn select_assignment(&mut self, name: &str) -> Result<(), PartError> {
         self.retain_assignments(&[name])?;
-        self.rules.selected_assignment = Some(name.to_owned());
+        self.rules.select_assignment(name);
 
         // If a student uploads a source file without its folders, the folders that the assignment
         // tests tell where in the crate the file belongs.

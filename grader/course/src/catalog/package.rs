@@ -234,20 +234,26 @@ impl Package {
     }
 
     /// Returns a package that can only score results. `course` needs only the exercise's rubric,
-    /// which is scaled so that the `dropped_checks` do not count.
+    /// which is scaled so that the `dropped_checks` do not count. The `later_checks` did not exist when
+    /// the results were graded, so they leave their points to their criteria.
     pub(super) fn for_scoring(
         course: &Course,
         exercise: &Exercise,
         checks: &[CheckInfo],
         dropped_checks: &[CheckInfo],
+        later_checks: &[CheckInfo],
         rules: &CourseRules,
     ) -> Result<Self, Invalid> {
-        let all_checks = [checks, dropped_checks].concat();
+        let all_checks = [checks, dropped_checks, later_checks].concat();
         let (rubric, rubric_digest) =
             read_rubric(course, exercise, &all_checks, rules).map_err(Invalid)?;
 
-        let dropped = Vec::from_iter(dropped_checks.iter().map(|check| check.id.clone()));
-        let Some(rubric) = rubric.without(&dropped) else {
+        let list_ids = |checks: &[CheckInfo]| Vec::from_iter(checks.iter().map(|it| it.id.clone()));
+        let as_graded = match later_checks {
+            [] => Some(rubric),
+            _ => rubric.redistribute(&list_ids(later_checks)),
+        };
+        let Some(rubric) = as_graded.and_then(|it| it.without(&list_ids(dropped_checks))) else {
             return Err(Invalid(vec![Diagnostic::about(
                 course.label(&format!("rubrics/{}.toml", exercise.id)),
                 "the graded checks carry no points",

@@ -1,11 +1,13 @@
 //! Parses the `adjustments.toml` of a class.
 
+use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::dates::{Bound, DateValue};
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
-use moulinette_model::adjustment::{Adjustment, Change, Decisions};
+use moulinette_model::adjustment::{Adjustment, Change, Decisions, Extension};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -28,6 +30,26 @@ pub struct AdjustmentsFile {
     /// Students whom the assignment does not count for.
     #[serde(default)]
     excuse: Vec<ExcuseTable>,
+    /// Students who have more time.
+    #[serde(default)]
+    extension: Vec<ExtensionTable>,
+}
+
+/// Gives a `student` or a `team` more time, by either `days` or `due`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+struct ExtensionTable {
+    /// The student's ID, as in grades.csv.
+    student: Option<String>,
+    /// In place of `student`: the name of a team, whose members all get the extension.
+    team: Option<String>,
+    /// The calendar days to add to the due date.
+    #[schemars(range(min = 1, max = Extension::MAX_DAYS))]
+    days: Option<u16>,
+    /// The new due date.
+    due: Option<DateValue>,
+    /// The explanation, which the student sees.
+    reason: String,
 }
 
 /// Excuses one student from the assignment. The student gets no mark.
@@ -77,17 +99,18 @@ struct ChoiceTable {
 }
 
 /// Parses the instructor's decisions in `text`, the contents of the `adjustments.toml` at `path`:
-/// adjustments of marks, choices of the attempt that counts, and excuses, which leave a student
-/// without a mark.
+/// adjustments of marks, choices of the attempt that counts, extensions, and excuses, which leave a
+/// student without a mark.
 ///
 /// The decisions may name only the given `members` (students) of the class and the given
-/// `exercises`. Marks must fit on the `scale`.
+/// `exercises`. Marks must fit on the `scale`, and a date without an offset needs a `zone`.
 pub fn adjustments(
     path: &str,
     text: &str,
     members: &[Member<'_>],
     exercises: &[ExerciseId],
     scale: Scale,
+    zone: Option<&TimeZone>,
 ) -> Result<Decisions, Vec<Diagnostic>> {
     parse(path, text, |file: AdjustmentsFile, source| {
         let mut reader = Reader {
@@ -103,6 +126,9 @@ pub fn adjustments(
         }
         reader.add_choices(&file.choice);
         reader.add_excuses(file.excuse);
+        for (index, table) in file.extension.into_iter().enumerate() {
+            reader.add_extension(table, &format!("extension.{index}"), zone);
+        }
 
         Some(reader.decisions)
     })
@@ -216,6 +242,40 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
+    /// Records the `[[extension]]` at `path`. A student may have only one extension.
+    fn add_extension(&mut self, table: ExtensionTable, path: &str, zone: Option<&TimeZone>) {
+        let source = &mut *self.source;
+        source.require_line(&format!("{path}.reason"), &table.reason);
+        if table.days.is_some() == table.due.is_some() {
+            let remedy = "write `days` to add days, or `due` for a new date";
+            source.report(path, "expected exactly one of `days` and `due`", remedy);
+        }
+        if let Some(days) = table.days {
+            source.require_range(&format!("{path}.days"), days, 1..=Extension::MAX_DAYS);
+        }
+
+        let due_path = format!("{path}.due");
+        let extension = Extension {
+            days: table.days.unwrap_or(0),
+            due: table
+                .due
+                .and_then(|date| date.resolve(&due_path, Bound::End, zone, source)),
+            reason: table.reason,
+        };
+
+        for id in self.find_students(table.student.as_deref(), table.team.as_deref(), None, path) {
+            let extensions = &mut self.decisions.extensions;
+            if extensions
+                .insert(id.to_owned(), extension.clone())
+                .is_some()
+            {
+                let message = format!("`{id}` has an extension already");
+                self.source
+                    .report(path, message, "keep one, with the whole delay");
+            }
+        }
+    }
+
     /// Returns the IDs of the students that a table of `adjustments.toml` names, by either
     /// `student` or `team`. `attempt` is the number of the attempt that the table names, if any.
     /// Problems are reported under `path`, the table's dotted key.
@@ -285,7 +345,30 @@ mod tests {
             &members,
             &["ex00".parse().unwrap()],
             Scale::default(),
+            Some(&TimeZone::UTC),
         )
+    }
+
+    #[test]
+    fn an_extension_has_days_or_a_date_and_is_given_once() {
+        let valid = "[[extension]]\nteam = 'red'\ndue = 2027-02-03\nreason = 'Why'\n";
+        let due = parse(valid).unwrap().extensions["bob"].due.unwrap();
+        assert_eq!(due.to_string(), "2027-02-03T23:59:59Z");
+
+        for (old, new, line) in [
+            ("2027-02-03", "'03/02/2027'", 3),
+            ("due = 2027-02-03", "days = 0", 3),
+            ("due = 2027-02-03", "", 1),
+            ("due =", "days = 1\ndue =", 1),
+            (
+                "'Why'\n",
+                "'Why'\n[[extension]]\nstudent = 'bob'\ndays = 1\nreason = 'Too'",
+                5,
+            ),
+        ] {
+            let problems = parse(&valid.replace(old, new)).unwrap_err();
+            assert_eq!(problems[0].line(), line, "{new}");
+        }
     }
 
     #[test]

@@ -6,6 +6,7 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::dates::DateValue;
 use super::lints;
 use super::percentages::PercentageReader;
 use super::source::{Source, parse, suggest};
@@ -59,9 +60,13 @@ pub struct CourseFile {
     /// Whether extension requirements are graded. Defaults to false.
     #[serde(default)]
     extensions: bool,
-    /// The attempt that counts when a student has several. Defaults to `latest`.
+    /// The attempt that counts when a student has several. Defaults to `latest`, and to `best` for
+    /// commits that are collected from git.
+    attempts: Option<AttemptRule>,
+    /// Whether a commit counts as on time by its own date, although no collection has seen it on
+    /// time. Defaults to false.
     #[serde(default)]
-    attempts: AttemptRule,
+    trust_commit_dates: bool,
     /// The time from which students see the results of hidden checks. Defaults to `immediate`.
     #[serde(default)]
     hidden_results: HiddenResults,
@@ -136,11 +141,12 @@ struct AssignmentTable {
     due: Option<DateValue>,
     /// The address of the assignment's page in Moodle, for `sync`. Without `due`, Moodle's date counts.
     moodle: Option<String>,
+    /// The assignment's own late policy, which replaces the whole of the course's.
+    late: Option<LateTable>,
+    /// The weight of the assignment in the total of a term. Defaults to 1.
+    #[serde(default)]
+    weight: Weight,
 }
-
-/// A date with an optional time and UTC offset, quoted or not.
-#[derive(Debug, Deserialize, JsonSchema)]
-struct DateValue(#[schemars(with = "String")] toml::Value);
 
 /// Parses the rules of the course, without its concepts, from `text`, the contents of the
 /// `course.toml` at `path`. `known` has the IDs of the course's exercises.
@@ -199,12 +205,12 @@ fn to_rules(
         resolver.require_exercise(&format!("weights.{id}"), id);
     }
     let late = match file.late {
-        Some(table) => resolver.resolve_late(table, percentages),
+        Some(table) => resolver.resolve_late("late", table, percentages),
         None => LatePolicy::none(),
     };
     let mut assignments = Vec::new();
     for (index, table) in file.assignment.into_iter().enumerate() {
-        assignments.push(resolver.resolve_assignment(index, table));
+        assignments.push(resolver.resolve_assignment(index, table, percentages));
     }
 
     let rules = CourseRules {
@@ -226,6 +232,7 @@ fn to_rules(
         ignores_caps: false,
         refused_crates: Vec::new(),
         attempts: file.attempts,
+        trusts_commit_dates: file.trust_commit_dates,
         hidden_results: file.hidden_results,
         penalties: file.penalties,
         lints: file.lint,
@@ -275,8 +282,9 @@ fn validate_assignment_list(file: &CourseFile, source: &mut Source<'_>) {
     let names = file.assignment.iter().map(|table| &table.name);
     source.require_unique("assignment.*.name", names);
 
+    let needs_policy = |table: &AssignmentTable| table.due.is_some() && table.late.is_none();
     if file.late.is_none()
-        && let Some(index) = file.assignment.iter().position(|table| table.due.is_some())
+        && let Some(index) = file.assignment.iter().position(needs_policy)
     {
         source.report(
             &format!("assignment.{index}.due"),

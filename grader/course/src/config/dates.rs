@@ -1,8 +1,54 @@
-//! Parses the dates of `course.toml`, refusing any that would not be used exactly as written.
+//! Parses the dates of a settings file, refusing any that would not be used exactly as written.
 
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::source::Source;
+
+/// A date with an optional time and UTC offset, quoted or not.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(super) struct DateValue(#[schemars(with = "String")] toml::Value);
+
+impl DateValue {
+    /// Returns the instant of this date, whose TOML key is `path`, as [`parse`] does. Returns `None`
+    /// after reporting to `source` that the date is invalid.
+    pub(super) fn resolve(
+        self,
+        path: &str,
+        bound: Bound,
+        zone: Option<&TimeZone>,
+        source: &mut Source<'_>,
+    ) -> Option<Timestamp> {
+        match parse(&self.into_text(path, source), bound, zone) {
+            Ok(instant) => Some(instant),
+            Err(error) => {
+                source.report(path, &error, error.remedy());
+                None
+            }
+        }
+    }
+
+    /// Returns the date as it is written, without quotes. A value of another type gives an empty
+    /// text.
+    fn into_text(self, path: &str, source: &Source<'_>) -> String {
+        match self.0 {
+            toml::Value::String(text) => text,
+            toml::Value::Datetime(date) => {
+                // The parsed value may have lost digits.
+                let written = source.written(path);
+                if written.parse().ok() == Some(date) {
+                    written.to_owned()
+                } else {
+                    date.to_string()
+                }
+            }
+            _ => String::new(),
+        }
+    }
+}
 
 /// The instant that a date without a time stands for.
 #[derive(Debug, Clone, Copy)]

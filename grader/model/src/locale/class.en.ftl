@@ -128,6 +128,21 @@ remark-several-versions = the upload has several versions of the work, and nothi
 remark-other-sources = the upload has other sources in { $text }, which were not graded; check that they are not the work
 remark-several-attempts = the upload has several attempts, oldest first: { $text }
 
+## Repositories
+
+remark-fetch-failed = cannot fetch `{ $name }` ({ $reason }); check the address and your access, and collect again
+remark-not-collected = `{ $name }` was not collected yet; run `cohort` without a download
+remark-no-default-branch = `{ $name }` has several branches, and none is its default branch; set one on the server
+remark-no-repository = the roster has no `repository` for the student
+remark-shared-repository = { $ids } have the same repository; correct the address, or give them one `team`
+remark-git-time = git took more than { $count } s
+remark-git-size = git wrote more than { $mib } MiB
+remark-git-link = `{ $path }` is a link or a submodule, which is not followed; ask the student to commit the files
+remark-unreadable-commit = cannot read the commit { $name }: { $reason }
+remark-unmerged-branch = { $id } has newer work on the branch { $branch }, which is not the default branch; if that work should count, have the student push it there, and collect again
+remark-collected-early = last collected before the due time, so the work may still change; collect again after that time
+remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }; check the time of its push on the server, or set `trust_commit_dates = true` in course.toml
+
 ## Uploads that cannot be read
 
 remark-no-attempt = `{ $name }` is not an attempt, and the mark is for other work: { $text }
@@ -197,6 +212,8 @@ remark-misplaced-marks = marks/{ $path } is not read; a marker's folder belongs 
 remark-repeated-adjustment = adjustments.toml has the adjustment “{ $text }” twice, so it would count twice; delete one
 remark-adjustment-of-other-assignment = the adjustment “{ $text }” seems to be for `{ $name }`; delete it if adjustments.toml was copied from that class
 remark-excess-points = `points = { $points }` in adjustments.toml would lift the mark above the maximum; write `mark = { $points }` if that is the new mark
+remark-early-extension = the `due` of the extension in adjustments.toml is not after the course's due date; correct it, or delete the extension
+note-extension = you have an extension until { $date }: { $text }
 remark-choice = the `[[choice]]`
 remark-adjustment = the manual adjustment ({ $change })
 remark-keep-adjustment = add `attempt = { $number }` to the adjustment in adjustments.toml to keep the adjustment, or else delete the adjustment
@@ -254,3 +271,21 @@ remark-removed-upload = the upload was removed in Moodle; wait for the next, or 
 remark-no-own-due-date = an override removes the student's due date; give it a date
 remark-unread-dates = the student's dates are not read yet
 remark-not-on-worksheet = not on the latest Moodle worksheet, so the group and the times of an earlier one apply
+
+## The gradebook of a term
+
+term-title = Gradebook
+term-summary = Students with a total: { $count } of { $total }, as of { $date }.
+term-marks = Marks out of { $scale }
+term-total = Total
+term-weight = weight { $count }
+term-help = The total is the weighted mean of the marks. An assignment is left out if the student is excused, or still has time. A mark links to its report.
+term-without-total = Students without a total
+term-nothing-counts = no assignment counts yet
+term-absent = no work, and no 0 yet: late work may still come, or the class page has a remark; `rescore` with `--accept absent` gives the 0 now
+term-disputed = the LMS has another grade; the class page gives the remedy
+term-not-in-class = the class does not have the student; add them to its roster, and excuse them if they joined later
+term-no-class = the assignment is due, but has no class yet; grade it with `cohort`
+term-no-materials = the class lacks `materials.json`; `rescore` with `--apply` writes it again
+term-unreadable = the class cannot be read: { $reason }
+term-repeated = `{ $name }` is a second class of this assignment; move one of the two out of the term

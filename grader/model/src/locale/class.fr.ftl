@@ -130,6 +130,19 @@ remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus a
 
 ## Uploads that cannot be read
 
+remark-fetch-failed = impossible de récupérer `{ $name }` ({ $reason }) ; vérifiez l'adresse et vos droits d'accès, puis relancez le ramassage
+remark-not-collected = `{ $name }` n'a pas encore été ramassé ; lancez `cohort` sans téléchargement
+remark-no-default-branch = `{ $name }` a plusieurs branches, mais pas de branche par défaut ; choisissez-en une sur le serveur
+remark-no-repository = la liste ne donne pas de « dépôt git » pour cet étudiant
+remark-shared-repository = { $ids } ont le même dépôt git ; corrigez l'adresse, ou mettez-les dans la même équipe
+remark-git-time = git a pris plus de { $count } s
+remark-git-size = git a écrit plus de { $mib } Mio
+remark-git-link = `{ $path }` est un lien ou un sous-module, qui n'est pas suivi ; demandez à l'étudiant de versionner les fichiers eux-mêmes
+remark-unreadable-commit = impossible de lire le commit { $name } : { $reason }
+remark-unmerged-branch = { $id } a du travail plus récent sur la branche { $branch }, qui n'est pas la branche par défaut ; si ce travail doit compter, demandez à l'étudiant de l'y pousser, puis relancez le ramassage
+remark-collected-early = le dernier ramassage précède l'échéance, et le travail peut donc encore changer ; relancez le ramassage après l'échéance
+remark-unverified = le commit { $name } est daté du { $time }, mais n'a été vu que le { $date } ; vérifiez sur le serveur quand il a été poussé, ou écrivez `trust_commit_dates = true` dans course.toml
+
 remark-no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
 remark-no-files = le téléchargement ne contient aucun fichier pour ce dépôt ; consultez-le sur la plateforme
 remark-damaged-download = cette partie du téléchargement est endommagée ({ $reason }) ; téléchargez-la de nouveau
@@ -197,6 +210,8 @@ remark-misplaced-marks = marks/{ $path } n'est pas lu ; le dossier d'un correcte
 remark-repeated-adjustment = l'ajustement « { $text } » figure deux fois dans adjustments.toml, et compterait double ; supprimez-en un
 remark-adjustment-of-other-assignment = l'ajustement « { $text } » semble concerner `{ $name }` ; supprimez-le si adjustments.toml est une copie du fichier de cette classe
 remark-excess-points = `points = { $points }` dans adjustments.toml porterait la note au-delà du maximum ; écrivez `mark = { $points }` s'il s'agit de la nouvelle note
+remark-early-extension = dans adjustments.toml, la date `due` de la prolongation n'est pas postérieure à l'échéance du cours ; corrigez-la, ou supprimez la prolongation
+note-extension = vous avez une prolongation jusqu'au { $date } : { $text }
 remark-choice = le `[[choice]]`
 remark-adjustment = l'ajustement manuel ({ $change })
 remark-keep-adjustment = ajoutez-lui `attempt = { $number }` dans adjustments.toml pour le conserver, ou bien supprimez-le
@@ -254,3 +269,21 @@ remark-removed-upload = le dépôt a été supprimé dans Moodle ; attendez le s
 remark-no-own-due-date = une dérogation supprime l'échéance de l'étudiant ; donnez-lui une date
 remark-unread-dates = les dates de l'étudiant n'ont pas encore été lues
 remark-not-on-worksheet = absent de la dernière feuille d'évaluation de Moodle ; le groupe et les dates d'une feuille précédente s'appliquent donc
+
+## The gradebook of a term
+
+term-title = Relevé de notes
+term-summary = Étudiants ayant une moyenne : { $count } sur { $total }, au { $date }.
+term-marks = Notes sur { $scale }
+term-total = Moyenne
+term-weight = coefficient { $count }
+term-help = La moyenne est pondérée par les coefficients. Un devoir ne compte pas si l'étudiant en est dispensé, ou si son échéance n'est pas passée. Chaque note mène à son rapport.
+term-without-total = Étudiants sans moyenne
+term-nothing-counts = aucun devoir ne compte pour l'instant
+term-absent = aucun travail, et pas encore de 0 : un travail en retard peut encore arriver, ou la page de la classe porte une remarque ; `rescore` avec `--accept absent` met le 0 dès maintenant
+term-disputed = la plateforme a une autre note ; la page de la classe indique que faire
+term-not-in-class = l'étudiant n'est pas dans cette classe ; ajoutez-le à sa liste, et dispensez-le s'il est arrivé plus tard
+term-no-class = l'échéance est passée, mais le devoir n'a pas encore de classe ; corrigez-le avec `cohort`
+term-no-materials = il manque `materials.json` à la classe ; `rescore` avec `--apply` le récrit
+term-unreadable = impossible de lire la classe : { $reason }
+term-repeated = `{ $name }` est une seconde classe de ce devoir ; sortez l'une des deux du dossier

@@ -796,6 +796,22 @@ list-summary = Summary
 assignment = assignment { $name }: { $exercises }
 assignment-release = release { $date }
 assignment-due = due { $date }
+deadline = The work is due on { $date }
+deadline-of-assignment = `{ $name }` is due on { $date }
+deadline-in-moodle = `{ $name }` is due on the date that Moodle shows
+deadline-grace =
+    Work is still on time for { $minutes ->
+        [one] { $minutes } minute
+       *[other] { $minutes } minutes
+    }
+late-rule-none = Late work loses nothing
+late-rule-refused = Late work scores 0
+late-rule-percent = Late work loses { $percent }% of its own mark per day, and keeps at least { $floor }% of that mark
+late-rule-points = Late work loses { $points } of { $scale } points per day { $place }, and keeps at least { $floor }% of its own mark
+late-rule-exercise = in each exercise
+late-rule-mark = from the overall mark
+late-rule-then-zero = { $loss }, but scores 0 from day { $day }
+late-rule-zero = Late work scores 0 from day { $day }
 needs-another-handout = needs another handout
 none = none
 allowed-crates = Allowed crates: { $crates }.

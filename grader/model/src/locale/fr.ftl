@@ -668,6 +668,7 @@ class-concern =
         [undated] date inconnue
         [late] retard contesté
         [early] date trop ancienne
+        [unverified] date non vérifiée
         [identity] identité
         [starter] code de départ
         [awaiting] à corriger
@@ -705,6 +706,7 @@ grades-heading =
         [attention] à examiner
         [notes] remarques
         [automatic_part] partie automatique
+        [total] moyenne
        *[other] { $name }
     }
 grades-value =
@@ -713,6 +715,7 @@ grades-value =
         [provisional] provisoire
         [empty] vide
         [excused] dispensé
+        [not_due] à venir
         [held] en suspens
         [awaiting] à corriger
         [pending] en attente
@@ -862,6 +865,22 @@ list-summary = Résumé
 assignment = devoir { $name } : { $exercises }
 assignment-release = publication { $date }
 assignment-due = échéance { $date }
+deadline = Le travail est à rendre le { $date }
+deadline-of-assignment = `{ $name }` est à rendre le { $date }
+deadline-in-moodle = `{ $name }` est à rendre à la date qu'indique Moodle
+deadline-grace =
+    Un retard de { $minutes ->
+        [one] { $minutes } minute
+       *[other] { $minutes } minutes
+    } est toléré
+late-rule-none = Un retard ne coûte rien
+late-rule-refused = Un travail en retard vaut 0
+late-rule-percent = Un travail en retard perd { $percent } % de sa note par jour entamé, et en garde au moins { $floor } %
+late-rule-points = Un travail en retard perd { $points } sur { $scale } par jour entamé, { $place }, et garde au moins { $floor } % de sa note
+late-rule-exercise = dans chaque exercice
+late-rule-mark = sur la note globale
+late-rule-then-zero = { $loss }, mais vaut 0 à partir du jour { $day }
+late-rule-zero = Un travail en retard vaut 0 à partir du jour { $day }
 needs-another-handout = nécessite une autre archive du cours
 none = aucune
 allowed-crates = Crates autorisées : { $crates }.

@@ -55,6 +55,9 @@ impl<'a> Service<'a> {
             self.renew_token(&mut run);
             self.follow_folder(&mut run)?;
             self.serve_all(&mut run)?;
+            if let Err(error) = self.host.finish_round() {
+                self.log_lines(&error.to_string());
+            }
 
             let elapsed = start.elapsed() + interval;
             for class in &mut run.classes {

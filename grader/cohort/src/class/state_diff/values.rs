@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use toml::{Table, Value};
 
 use crate::class::setting_change::CHECKS;
+use crate::uploads::roster::Line;
 use crate::{ClassState, Student};
 
 /// The value of each setting as text, by the name of the setting.
@@ -41,13 +42,13 @@ pub(super) fn of_class(state: &ClassState) -> Values {
 }
 
 /// Returns the cells of a student's roster line that are not empty, under keys such as `ada team`.
-/// `upload` is the student's cell in the column `upload`.
-pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
+pub(super) fn of_roster_line(student: &Student, line: &Line) -> Values {
     let id = &student.id;
 
     let mut values = Values::new();
     values.insert(format!("{id} team"), student.team.clone());
-    values.insert(format!("{id} upload"), upload.to_owned());
+    values.insert(format!("{id} upload"), line.upload.clone());
+    values.insert(format!("{id} repository"), line.repository.clone());
     values.retain(|_, cell| !cell.is_empty());
 
     if student.extension_days > 0 {
@@ -158,7 +159,7 @@ fn name_entry(kind: &str, entry: &Value) -> String {
 /// 2`. A table without such fields, such as an excuse, is described as `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
-    for key in ["mark", "points", "attempt"] {
+    for key in ["mark", "points", "attempt", "days", "due"] {
         if let Some(value) = entry.get(key) {
             fields.push(format!("{key} {}", show(value)));
         }

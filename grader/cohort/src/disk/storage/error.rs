@@ -61,6 +61,12 @@ pub enum Remedy {
     /// Give `--roster`, because the file that says where the roster is cannot be used.
     #[display("give `cohort` the option `--roster` again")]
     GiveRoster,
+    /// Delete a record of collections, because the record is unusable.
+    #[display("delete it; the next collection then knows only the commits' own dates")]
+    CollectAgain,
+    /// Delete the settings of a term, because the file is unusable.
+    #[display("delete it, and give `--term` and `--lang` again")]
+    StartTermAgain,
     /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
     #[display("delete it, and give `--moodle` again")]
     GiveAddress,

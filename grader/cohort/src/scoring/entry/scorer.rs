@@ -11,11 +11,12 @@ use crate::decisions::marking::Store;
 use crate::scoring::review;
 use crate::uploads::attempts;
 use crate::uploads::roster::Line;
-use crate::{Class, CohortError, Record, Status, Student, StudentId};
+use crate::{Attention, Class, CohortError, Concern, Record, Status, Student, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
 use moulinette_model::attempts::AttemptRule;
+use moulinette_model::dates;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
@@ -23,6 +24,7 @@ use moulinette_score::scorecard::Scorecard;
 
 mod acceptance;
 mod caps;
+mod commits;
 mod manual;
 mod slips;
 mod so_far;
@@ -74,7 +76,17 @@ impl<'a> Scorer<'a> {
     /// `[[choice]]` if there is one, and otherwise by the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
         let own = adjustments::valid_choice(&self.class.state, &self.decisions, student);
-        own.map_or(Choice::Rule(self.catalog.rules.attempts), Choice::Attempt)
+        if let Some(number) = own {
+            return Choice::Attempt(number);
+        }
+
+        // A push is no decision to hand in late.
+        let default_rule = if self.class.state.has_commits(student) {
+            AttemptRule::Best
+        } else {
+            AttemptRule::default()
+        };
+        Choice::Rule(self.catalog.rules.attempts.unwrap_or(default_rule))
     }
 
     /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if
@@ -93,6 +105,7 @@ impl<'a> Scorer<'a> {
         entry.row.is_set_by_hand =
             adjustments::sets_mark(self.class, &self.decisions, student, number);
         self.review_acceptance(&mut entry)?;
+        self.explain_extension(&mut entry);
 
         let cap_remark = self.review_caps(&entry, &rules)?;
         entry.row.attention.extend(cap_remark);
@@ -105,6 +118,28 @@ impl<'a> Scorer<'a> {
             entry.row.pass_mark = rules.scale.threshold(rules.pass_mark);
         }
         Ok(entry)
+    }
+
+    /// Tells the student of `entry` the date and the reason of their extension. An extension that
+    /// gives no more time is probably a mistyped date, so it holds the mark.
+    fn explain_extension(&self, entry: &mut Entry<'_>) {
+        let student = entry.row.student;
+        let (Some(extension), Some(due)) =
+            (&student.extension, student.last_due_date(self.catalog))
+        else {
+            return;
+        };
+
+        let course_due = Student::default().last_due_date(self.catalog);
+        if extension.due.is_some() && extension.due <= course_due {
+            let remark = Attention::new(Concern::Decision, msg!("remark-early-extension"));
+            entry.row.attention.push(remark);
+        } else if let Some(card) = &mut entry.card {
+            let date = dates::show(due, &self.catalog.rules.time_zone);
+            let reason = extension.reason.as_str();
+            card.notes
+                .push(msg!("note-extension", date = date, text = reason));
+        }
     }
 
     /// Scores attempt `number` as if it counted.
@@ -162,9 +197,9 @@ impl<'a> Scorer<'a> {
     ) -> Result<Vec<usize>, CohortError> {
         match choice {
             Choice::Attempt(number) => Ok(vec![number]),
-            Choice::Rule(AttemptRule::Best) => self.list_accepted(student),
+            Choice::Rule(AttemptRule::Best) => self.list_contenders(student),
             Choice::Rule(AttemptRule::Latest) => {
-                let numbers = self.list_accepted(student)?;
+                let numbers = self.list_contenders(student)?;
                 let accepted = Vec::from_iter(numbers.iter().map(|&it| *student.attempt(it)));
                 let latest = attempts::latest(&accepted, &self.class.state.uploads);
                 Ok(latest.into_iter().map(|place| numbers[place - 1]).collect())

@@ -3,6 +3,7 @@
 use jiff::Timestamp;
 
 use super::{holds, review_ignored_paths};
+use crate::class::collected::Period;
 use crate::scoring::entry::Scorer;
 use crate::{ClassState, Concern, Row, Status, Student};
 use moulinette_score::late;
@@ -23,6 +24,12 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
     let has_other_remark = row.attention.iter().any(|it| it.concern != Concern::Absent);
     let may_own_upload = row.accepted.contains(&Concern::Unmatched);
     if has_other_remark || may_own_upload || scorer.has_unmatched_upload {
+        return None;
+    }
+
+    // The student may have pushed since the last collection.
+    let period = scorer.class.state.period_of(student);
+    if period.is_some_and(|it| it < Period::Closed) && !row.accepted.contains(&Concern::Failed) {
         return None;
     }
 

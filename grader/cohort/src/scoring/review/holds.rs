@@ -20,6 +20,14 @@ pub(super) fn apply(class: &Class, entry: &mut Entry<'_>) {
     let row = &mut entry.row;
     if row.status == Status::Absent {
         row.reason = reason;
+
+        // A student whose repository could not be read may have work.
+        let is_uncollected = class.state.collected.contains_key(&row.student.id);
+        if is_uncollected && doubts.iter().any(|it| it.concern == Concern::Failed) {
+            row.status = Status::Failed;
+            row.attention
+                .retain(|remark| remark.concern != Concern::Absent);
+        }
         return;
     }
     if !row.status.has_mark() {

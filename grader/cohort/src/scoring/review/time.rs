@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{attempt, has_due_date};
+use super::{attempt, commits, has_due_date};
 use crate::scoring::entry::Scorer;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
@@ -27,6 +27,9 @@ pub(crate) fn costs_points(catalog: &Catalog) -> bool {
 pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<Attention> {
     let student = row.student;
     let attempt = student.attempt(number);
+    if let Some(commit) = scorer.class.state.upload_of(attempt).commit() {
+        return Vec::from_iter(commits::review_time(scorer, row, commit));
+    }
     if let Some(text) = find_later_files(scorer, student, attempt) {
         return vec![Attention::new(Concern::Undated, text)];
     }
@@ -66,9 +69,7 @@ fn find_later_files(scorer: &Scorer<'_>, student: &Student, attempt: &Attempt) -
     let files_time = time_of(upload)?;
 
     let exercises = || scorer.catalog.packages.keys();
-    let due = exercises()
-        .filter_map(|id| student.due_date(rules, id))
-        .max()?;
+    let due = student.last_due_date(scorer.catalog)?;
     let kept = |time| late::fraction_kept(&rules.late, late::count_days(rules, due, time));
 
     let is_later = match attempt.submitted_at {
@@ -122,10 +123,7 @@ fn review_missing_time(scorer: &Scorer<'_>, attempt: &Attempt) -> Option<Attenti
 /// with it.
 fn find_changed_setting(scorer: &Scorer<'_>, student: &Student) -> Option<Message> {
     let rules = &scorer.catalog.rules;
-    let exercises = scorer.catalog.packages.keys();
-    let last_due = exercises
-        .filter_map(|id| student.due_date(rules, id))
-        .max()?;
+    let last_due = student.last_due_date(scorer.catalog)?;
 
     let roster = scorer.class.state.roster.as_ref()?;
     let setting = roster.changed_time_setting(rules, last_due)?;
@@ -225,12 +223,16 @@ pub(crate) fn count_late_students(state: &ClassState, catalog: &Catalog) -> Opti
     let mut late_count = 0;
     let mut other_count = 0;
     for student in state.students.iter().filter(|it| !it.is_unmatched_author) {
-        let Some(attempt) = student.attempts.last() else {
+        // A late commit does not replace one that was on time.
+        let attempt = if state.has_commits(student) {
+            student.attempts.iter().min_by_key(|it| it.submitted_at)
+        } else {
+            student.attempts.last()
+        };
+        let Some(attempt) = attempt else {
             continue;
         };
-        let own_due = exercises()
-            .filter_map(|id| student.due_date(rules, id))
-            .max()?;
+        let own_due = student.last_due_date(catalog)?;
 
         match attempt.submitted_at {
             Some(time) if late::count_days(rules, course_due, time) == 0 => return None,

@@ -46,7 +46,9 @@ pub(super) fn review(
     // Another attempt may have the work that would make it the best.
     let has_lost_points = !list_imperfect(card).is_empty() || row.days_late > 0;
     if choice == Choice::Rule(AttemptRule::Best) && has_lost_points {
-        for other in (1..=student.attempts.len()).filter(|&other| other != number) {
+        let mut others = scorer.list_contenders(student)?;
+        others.retain(|&other| other != number);
+        for other in others {
             if let Some(other_card) = scorer.mark_given_attempt(student, other)?.card {
                 let upload = class.state.upload_of(student.attempt(other));
                 let on_other = review_upload(class, catalog, upload, &other_card)?;
@@ -131,7 +133,12 @@ fn review_upload(
     // Without a gap, the upload's own note on a folder that was passed over is enough.
     for note in &upload.found.notes {
         let id = note.text.id.as_deref();
-        if has_gap && matches!(id, Some("remark-other-sources" | "remark-submodule")) {
+        if has_gap
+            && matches!(
+                id,
+                Some("remark-other-sources" | "remark-submodule" | "remark-git-link")
+            )
+        {
             remarks.push(Attention::new(Concern::Unread, note.text.clone()));
         }
     }
@@ -205,10 +212,14 @@ fn review_limits(
     Some(describe_ungraded(problem, true))
 }
 
-/// Returns a remark if `upload` is a clone with newer work on the exercise `id` on another branch.
+/// Returns a remark if `upload` is from a repository with newer work on the exercise `id` on another branch.
 fn review_branch(upload: &Upload, id: &ExerciseId) -> Option<Attention> {
     let branch = upload.found.newer_branches.get(id)?;
-    let text = msg!("remark-branch", id = id.as_str(), branch = branch.as_str());
+    let (id, branch) = (id.as_str(), branch.as_str());
+    let text = match upload.commit() {
+        Some(_) => msg!("remark-unmerged-branch", id = id, branch = branch),
+        None => msg!("remark-branch", id = id, branch = branch),
+    };
     Some(Attention::new(Concern::Unread, text))
 }
 

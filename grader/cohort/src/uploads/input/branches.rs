@@ -6,15 +6,14 @@
 use std::collections::BTreeMap;
 use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
-use std::{env, io, thread};
+use std::{env, io};
 
 use fs_err as fs;
 use walkdir::WalkDir;
 
 use crate::uploads::found::NewerBranches;
-use moulinette_host::signals;
+use crate::uploads::git::Git;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
@@ -136,14 +135,48 @@ fn compare_branches(
     exercises: &BTreeMap<ExerciseId, Exercise>,
     folders: &BTreeMap<ExerciseId, String>,
 ) -> io::Result<NewerBranches> {
-    let mut newer = NewerBranches::new();
     let head = fs::read(repository.git_dir.join("HEAD"))?;
     if !head.starts_with(b"ref:") {
-        return Ok(newer);
+        return Ok(NewerBranches::new());
     }
 
     let history = History::borrow(repository, &head)?;
-    for (commit, name) in history.list_unmerged_branches()? {
+    let branches = history.list_unmerged_branches()?;
+    find_newer_on(&branches, &history, repository, exercises, folders)
+}
+
+/// Like [`find_newer`], for the `commit` of the bare repository `copy`. `branches` has the last commit
+/// and the name of each branch to compare.
+pub(crate) fn find_newer_than(
+    commit: &str,
+    copy: &Path,
+    branches: &[(String, String)],
+    exercises: &BTreeMap<ExerciseId, Exercise>,
+    folders: &BTreeMap<ExerciseId, String>,
+) -> io::Result<NewerBranches> {
+    if branches.is_empty() {
+        return Ok(NewerBranches::new());
+    }
+
+    let repository = Repository {
+        folder: PathBuf::new(),
+        git_dir: copy.to_owned(),
+        is_bare: true,
+    };
+    let mut history = History::borrow(&repository, commit.as_bytes())?;
+    history.has_checkout = true;
+    find_newer_on(branches, &history, &repository, exercises, folders)
+}
+
+fn find_newer_on(
+    branches: &[(String, String)],
+    history: &History,
+    repository: &Repository,
+    exercises: &BTreeMap<ExerciseId, Exercise>,
+    folders: &BTreeMap<ExerciseId, String>,
+) -> io::Result<NewerBranches> {
+    let mut newer = NewerBranches::new();
+    for (commit, name) in branches {
         for (id, exercise) in exercises {
             let pattern = match folders.get(id) {
                 Some(folder) => repository.match_sources_in(Path::new(folder)),
@@ -156,7 +189,7 @@ fn compare_branches(
 
             if let Some(pattern) = pattern
                 && !newer.contains_key(id)
-                && history.has_newer_files(&commit, &pattern)?
+                && history.has_newer_files(commit, &pattern)?
             {
                 newer.insert(id.clone(), format!("{name} ({commit:.7})"));
             }
@@ -312,33 +345,9 @@ impl History {
 
     /// Runs git with `arguments`, and returns its output.
     fn git(&self, arguments: &[&str]) -> io::Result<String> {
-        let output = self.scratch.path().join("output");
-        let mut child = Command::new("git")
-            .args(arguments)
-            .env_clear()
-            .envs(env::var_os("PATH").map(|path| ("PATH", path)))
-            .env("GIT_DIR", self.scratch.path())
-            .env("GIT_CONFIG_NOSYSTEM", "1")
-            .current_dir(self.scratch.path())
-            .stdin(Stdio::null())
-            .stdout(std::fs::File::create(&output)?)
-            .stderr(Stdio::null())
-            .spawn()
-            .map_err(|error| io::Error::new(error.kind(), format!("git: {error}")))?;
-
-        let status = loop {
-            if let Some(status) = child.try_wait()? {
-                break status;
-            }
-            if signals::received().is_some() || Instant::now() > self.deadline {
-                child.kill()?;
-            }
-            thread::sleep(Duration::from_millis(1));
-        };
-        if !status.success() {
-            return Err(io::Error::other(format!("git {}: {status}", arguments[0])));
-        }
-        Ok(String::from_utf8_lossy(&fs::read(output)?).into_owned())
+        let limit = self.deadline.saturating_duration_since(Instant::now());
+        let output = Git::local(self.scratch.path()).read(arguments, limit);
+        output.map_err(io::Error::other)
     }
 }
 

@@ -22,6 +22,8 @@ pub(super) enum Column {
     /// The tutorial group, within which teams may be numbered.
     Group,
     Upload,
+    /// The address of a git repository.
+    Repository,
     SubmittedAt,
     ExtensionDays,
     Due,

@@ -8,13 +8,14 @@ use crate::disk::sheet::{is_one_of, normalize};
 use crate::uploads::worksheet_wording;
 
 /// The headings that moulinette itself defines.
-pub(super) const OWN: [(&str, Column); 9] = [
+pub(super) const OWN: [(&str, Column); 10] = [
     ("id", Column::Id),
     ("name", Column::Name),
     ("email", Column::Email),
     ("lms_id", Column::LmsId),
     ("team", Column::Team),
     ("upload", Column::Upload),
+    ("repository", Column::Repository),
     ("submitted_at", Column::SubmittedAt),
     ("extension_days", Column::ExtensionDays),
     ("due", Column::Due),
@@ -36,7 +37,7 @@ const AMBIGUOUS: [&str; 2] = ["date de remise", "date de rendu"];
 
 /// The French headings of a roster. `groupe` is not among them: it usually names a tutorial group,
 /// whose members must not share their uploads.
-pub(super) const FRENCH: [(&[&str], Column); 12] = [
+pub(super) const FRENCH: [(&[&str], Column); 13] = [
     (&["identifiant"], Column::Id),
     (
         &[
@@ -65,6 +66,7 @@ pub(super) const FRENCH: [(&[&str], Column); 12] = [
     ),
     (&["équipe", "binôme"], Column::Team),
     (&["dépôt"], Column::Upload),
+    (&["dépôt git"], Column::Repository),
     (
         &["rendu le", "remis le", "déposé le", "date de dépôt"],
         Column::SubmittedAt,

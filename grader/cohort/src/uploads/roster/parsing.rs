@@ -9,13 +9,13 @@ use super::columns::{Column, Columns, is_blank};
 use super::{Line, RosterError};
 use crate::disk::sheet::Sheet;
 use crate::disk::time;
+use crate::uploads::git::Address;
 use crate::uploads::worksheet_wording::{Stage, Status, UnreadableStatus};
 use crate::{Platform, Student, StudentId};
+use moulinette_model::adjustment::Extension;
 
 /// The values of Classroom 50's `role` column for people who are not graded.
 const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
-/// A larger number is a date that a spreadsheet has saved as a number.
-const MAX_EXTENSION_DAYS: u16 = 9999;
 pub(super) const TIME_COLUMNS: [Column; 4] = [
     Column::SubmittedAt,
     Column::Due,
@@ -63,6 +63,17 @@ pub enum LineError {
          `rendu le` or `submitted_at` above times of submission"
     )]
     DateAsUpload { heading: String, text: String },
+    // An address may have a password, so these messages do not quote it.
+    #[error(
+        "the column `{heading}` has an address, but that column names uploads; write `repository` or \
+         `dépôt git` above the addresses of repositories"
+    )]
+    AddressAsUpload { heading: String },
+    #[error(
+        "the column `{heading}` has no address of a repository; write a URL, an address such as \
+         `git@host:path`, or a path"
+    )]
+    Repository { heading: String },
     #[error(
         "`{text}` looks like a title or a total, and not like a student; remove the line, or fill \
          in the student's other cells"
@@ -135,6 +146,19 @@ pub(crate) fn list_day_first_dates<'s>(
     Ok(dates)
 }
 
+/// Returns the addresses of repositories in `sheet`, with their secrets.
+pub(crate) fn list_addresses(sheet: &Sheet) -> Result<Vec<Address>, RosterError> {
+    let columns = Columns::of(sheet)?;
+    let cells = sheet
+        .lines
+        .iter()
+        .map(|line| columns.cell(line, Column::Repository));
+    Ok(cells
+        .filter(|cell| !cell.is_empty())
+        .filter_map(Address::parse)
+        .collect())
+}
+
 /// The cells of one line of a roster, with the meanings of the columns and the time zone.
 struct Cells<'a> {
     columns: &'a Columns,
@@ -166,6 +190,7 @@ impl Cells<'_> {
             moodle_user: None,
             student,
             upload: self.text(Column::Upload).to_owned(),
+            repository: self.repository()?,
             group: self.text(Column::Group).to_owned(),
             moodle,
             group_change: None,
@@ -245,6 +270,16 @@ impl Cells<'_> {
         format!("{first_name} {last_name}").trim().to_owned()
     }
 
+    /// Returns the address of the student's repository, without its secrets.
+    fn repository(&self) -> Result<String, LineError> {
+        let address = Address::parse(self.text(Column::Repository));
+        address
+            .map(|it| it.public)
+            .ok_or_else(|| LineError::Repository {
+                heading: self.heading(Column::Repository),
+            })
+    }
+
     fn extension_days(&self) -> Result<u16, LineError> {
         let text = self.text(Column::ExtensionDays);
         if text.is_empty() {
@@ -254,7 +289,7 @@ impl Cells<'_> {
         // A spreadsheet may show 3 as `3,00`. Three decimals could be a group of thousands.
         let number = text.replace(',', ".").parse::<f64>().ok();
         let days = number.and_then(|number| number.to_string().parse().ok());
-        days.filter(|days| *days <= MAX_EXTENSION_DAYS && !text.ends_with("000"))
+        days.filter(|days| *days <= Extension::MAX_DAYS && !text.ends_with("000"))
             .ok_or_else(|| LineError::ExtensionDays {
                 heading: self.heading(Column::ExtensionDays),
                 text: text.to_owned(),

@@ -10,7 +10,7 @@ use crate::disk::sheet::Sheet;
 use crate::{Student, StudentId, escape_cell};
 
 /// Returns a copy of `roster`, the contents of a file, with suggested uploads in its column
-/// `upload`. The column is added if need be, and formulas become text.
+/// `upload`. The column is added if need be, formulas become text, and addresses lose their secrets.
 ///
 /// The `suggestion` of each of `students` names the uploads that are probably theirs, but did not
 /// match with certainty. Returns `None` if no student of the roster has a suggestion.
@@ -19,7 +19,8 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
 
     // Only the IDs of the lines are used, so the time zone does not matter.
     let lines = parse_lines(&sheet, &TimeZone::UTC)?;
-    let upload_column = match Columns::of(&sheet)?.position(Column::Upload) {
+    let columns = Columns::of(&sheet)?;
+    let upload_column = match columns.position(Column::Upload) {
         Some(column) => column,
         None => sheet.add_column("upload"),
     };
@@ -31,6 +32,9 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
 
     let mut is_changed = false;
     for (index, line) in lines {
+        if let Some(column) = columns.position(Column::Repository) {
+            sheet.lines[index][column] = line.repository;
+        }
         if let Some(student) = students_by_id.get(&line.student.id)
             && !student.suggestion.is_empty()
         {

@@ -71,6 +71,11 @@ fn find_problem(line: &[String], columns: &Columns) -> Option<LineError> {
         return Some(LineError::NoAddress { heading, text });
     }
 
+    let is_address = |text: &str| text.contains("://") || text.starts_with("git@");
+    if let Some((heading, _)) = find(Column::Upload, is_address) {
+        return Some(LineError::AddressAsUpload { heading });
+    }
+
     let is_date =
         |text: &str| text.contains(['/', ':']) && time::parse_any(text, &TimeZone::UTC).is_some();
     let (heading, text) = find(Column::Upload, is_date)?;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::{AssignmentTable, DateValue, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
-use crate::config::dates::{self, Bound};
+use super::{AssignmentTable, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
+use crate::config::dates::{Bound, DateValue};
 use crate::config::percentages::PercentageReader;
 use crate::config::source::{Source, suggest};
 use moulinette_model::ids::ExerciseId;
@@ -96,32 +96,7 @@ impl Resolver<'_, '_> {
         value: Option<DateValue>,
         bound: Bound,
     ) -> Option<Timestamp> {
-        let text = self.text_of_date(path, value?);
-        match dates::parse(&text, bound, self.zone.as_ref()) {
-            Ok(instant) => Some(instant),
-            Err(error) => {
-                self.source.report(path, &error, error.remedy());
-                None
-            }
-        }
-    }
-
-    /// Returns a date as it is written, without quotes. A value of another type gives an empty
-    /// text.
-    fn text_of_date(&self, path: &str, value: DateValue) -> String {
-        match value.0 {
-            toml::Value::String(text) => text,
-            toml::Value::Datetime(date) => {
-                // The parsed value may have lost digits.
-                let written = self.source.written(path);
-                if written.parse().ok() == Some(date) {
-                    written.to_owned()
-                } else {
-                    date.to_string()
-                }
-            }
-            _ => String::new(),
-        }
+        value?.resolve(path, bound, self.zone.as_ref(), self.source)
     }
 
     /// Like [`Self::resolve_date`]. A due date without a time lasts until the end of its day.
@@ -129,39 +104,41 @@ impl Resolver<'_, '_> {
         self.resolve_date(path, value, Bound::End)
     }
 
-    /// Validates the table `[late]` of `course.toml`, and returns the late policy with its dates as
-    /// timestamps. Problems are reported to `self.source`, each under the dotted path of its TOML
-    /// key.
+    /// Validates the late policy at `path`, such as the table `[late]`, and returns the policy with
+    /// its dates as timestamps. Problems are reported to `self.source`, each under the dotted path
+    /// of its TOML key.
     pub(super) fn resolve_late(
         &mut self,
+        path: &str,
         table: LateTable,
         percentages: PercentageReader,
     ) -> LatePolicy {
+        let key = |name: &str| format!("{path}.{name}");
         let source = &mut *self.source;
         source.require_range(
-            "late.grace_minutes",
+            &key("grace_minutes"),
             table.grace_minutes,
             0..=MAX_GRACE_MINUTES,
         );
         if let Some(days) = table.max_days {
-            source.require_range("late.max_days", days, 0..=MAX_DAYS);
+            source.require_range(&key("max_days"), days, 0..=MAX_DAYS);
         }
 
         if table.percent_per_day.is_some() && table.points_per_day.is_some() {
             let message = "late work would lose both points and a percentage";
-            source.report("late.points_per_day", message, "remove `percent_per_day`");
+            source.report(&key("points_per_day"), message, "remove `percent_per_day`");
         }
         if table.deduct_from == DeductFrom::Mark && table.points_per_day.is_none() {
             let message = "`deduct_from` needs `points_per_day`";
             let remedy = "set `points_per_day`, or remove `deduct_from`";
-            source.report("late.deduct_from", message, remedy);
+            source.report(&key("deduct_from"), message, remedy);
         }
 
         let points_per_day =
-            percentages.read_points("late.points_per_day", table.points_per_day, source);
+            percentages.read_points(&key("points_per_day"), table.points_per_day, source);
         let percent_per_day =
-            percentages.read_rate("late.percent_per_day", table.percent_per_day, source);
-        let floor = percentages.read_rate("late.floor", table.floor, source);
+            percentages.read_rate(&key("percent_per_day"), table.percent_per_day, source);
+        let floor = percentages.read_rate(&key("floor"), table.floor, source);
 
         LatePolicy {
             personal_dues: BTreeMap::new(),
@@ -171,7 +148,7 @@ impl Resolver<'_, '_> {
             deduct_from: table.deduct_from,
             max_days: table.max_days.unwrap_or(u32::MAX),
             floor,
-            due: self.resolve_due("late.due", table.due),
+            due: self.resolve_due(&key("due"), table.due),
         }
     }
 
@@ -182,6 +159,7 @@ impl Resolver<'_, '_> {
         &mut self,
         index: usize,
         table: AssignmentTable,
+        percentages: PercentageReader,
     ) -> Assignment {
         let path = format!("assignment.{index}");
         validate_assignment(&table, &path, self.source);
@@ -200,7 +178,20 @@ impl Resolver<'_, '_> {
             self.require_exercises(index, &table.exercises);
         }
 
+        let late_path = format!("{path}.late");
+        let late = table
+            .late
+            .map(|it| self.resolve_late(&late_path, it, percentages));
+        if late.as_ref().is_some_and(|late| late.due.is_some()) {
+            let message = "an assignment's late policy has no date";
+            let remedy = "write `due` beside the assignment's `name`";
+            self.source
+                .report(&format!("{late_path}.due"), message, remedy);
+        }
+
         Assignment {
+            late,
+            weight: table.weight,
             name: table.name,
             exercises: table.exercises,
             tests: table.tests,

@@ -8,7 +8,7 @@ use moulinette_model::adjustment::Choice;
 use moulinette_model::locale::msg;
 
 impl Scorer<'_> {
-    /// Returns the numbers, from 1, of the attempts among which the course's rule selects.
+    /// Returns the numbers, from 1, of the attempts that need no acceptance, or have it.
     pub(crate) fn list_accepted(&self, student: &Student) -> Result<Vec<usize>, CohortError> {
         let state = &self.class.state;
 

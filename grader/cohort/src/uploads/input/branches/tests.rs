@@ -1,5 +1,7 @@
 //! Compares the branches of real repositories.
 
+use std::process::Command;
+
 use std::cell::Cell;
 
 use tempfile::TempDir;

@@ -1,0 +1,22 @@
+//! Collects work from the git repositories that a roster names.
+//!
+//! A *collection* fetches a repository into a [`Store`], which the classes of a term share. Git keeps
+//! no time of a push, so the store records when each commit was first seen. A class then
+//! [selects](crate::update::commits) the commits that become attempts.
+//!
+//! A repository is untrusted. It is fetched into a bare repository of our own, and nothing is checked
+//! out: files are read as objects, so no hook, filter, attribute, submodule or link has any effect.
+
+mod address;
+mod collector;
+mod command;
+mod files;
+mod history;
+mod store;
+
+pub(crate) use address::Address;
+pub use collector::Collector;
+pub(crate) use command::Git;
+pub(crate) use files::export;
+pub(crate) use history::{Commit, History};
+pub(crate) use store::{Store, Visit};
