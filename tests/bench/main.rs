@@ -17,9 +17,12 @@ use clap::{Parser, Subcommand};
 mod class;
 mod clock;
 mod cohort;
+mod collect;
 mod comparison;
 mod experiments;
 mod faults;
+#[path = "../e2e/support/git_server.rs"]
+mod git_server;
 mod hanging;
 mod program;
 mod stage;
@@ -49,6 +52,8 @@ enum Command {
     Hanging(hanging::Hanging),
     /// Compare what one new upload costs `sync` in a large class with grading it alone
     Sync(sync::Sync),
+    /// Compare collecting unchanged git repositories with a loop of `git fetch`
+    Collect(collect::Collect),
     /// Check that independent solutions and their edits get the marks that they deserve
     Variants(experiments::variants::Variants),
     /// Check that a harmless panic or a `todo!()` does not raise the mark of a safety mutant
@@ -77,6 +82,7 @@ fn main() -> ExitCode {
         Command::Cohort(cohort) => cohort.run(),
         Command::Hanging(hanging) => hanging.run(),
         Command::Sync(sync) => sync.run(),
+        Command::Collect(collect) => collect.run(),
         Command::Variants(variants) => variants.run(),
         Command::AddedFaults(faults) => faults.run(),
         Command::Gaps(gaps) => gaps.run(),
