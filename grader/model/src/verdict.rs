@@ -21,6 +21,10 @@ pub const CLOSE_LIMIT: &str = "budget-limit-too-close";
 /// The `rule` of a finding which says that a file of a partial upload has no place in the crate.
 pub const UNPLACED_FILE: &str = "file-unplaced";
 
+/// The `rule` of a finding which says that a file of a partial upload has several possible places in
+/// the crate, or shares its place with another file.
+pub const AMBIGUOUS_FILE: &str = "ambiguous-file";
+
 /// The `rule` of a finding about a changed signature, by which a public item of the submission
 /// could decide the outcome of the tests' comparisons.
 pub const CHANGED_SIGNATURE: &str = "signature";

@@ -161,7 +161,7 @@ fn read_located(
     let mut outcomes = assumed.exercises.values();
     if let Some(reason) = outcomes.find_map(partial::unknown_files_reason) {
         let notes = &mut submission.notes;
-        notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
+        notes.retain(|note| note.id.as_deref() != Some("note-unassigned-code"));
         notes.push(reason.clone());
     }
     Ok(submission)
@@ -212,7 +212,11 @@ fn read_layout(
         folders.insert(id.clone(), best_folders[0].name.clone());
     }
 
-    notes.extend(layout.describe_unassigned_code(&path_crates));
+    if let Some(note) = layout.describe_unassigned_code(&path_crates) {
+        // This note has the same advice, and names the files.
+        notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
+        notes.push(note);
+    }
     Ok(Submission {
         exercises,
         folders,

@@ -199,7 +199,9 @@ fn find(
 
     if layout.is_empty {
         layout.explain_emptiness(&graded);
-    } else {
+    }
+    let is_for_other_exercises = layout.is_empty && !layout.others.is_empty();
+    if !is_for_other_exercises {
         layout.find_unassigned_code(&graded, &candidates);
     }
     truncate(&mut layout.notes, MAX_LISTED);

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use super::file::{decode, normalize_text};
 use super::read::{LoadLimits, LoadOutcome, report_unreadable_manifest};
+use super::{is_untouched_starter, starters};
 use crate::completion::is_outside_build;
 use crate::locate::{Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
@@ -16,7 +17,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::text::list_first;
-use moulinette_model::verdict::{Finding, MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_model::verdict::{AMBIGUOUS_FILE, Finding, MISPLACED_ENTRY, UNPLACED_FILE};
 
 mod files;
 mod placement;
@@ -28,9 +29,6 @@ use placement::Place;
 
 /// The maximum number of files or paths that one message names, and of findings about such files.
 const MAX_NAMED: usize = 10;
-
-/// The rule ID of a finding about an uploaded file whose path in the crate is ambiguous.
-const AMBIGUOUS_FILE: &str = "ambiguous-file";
 
 /// The rule ID of the finding about an upload in which no Rust file matches a path of the starter
 /// crate.
@@ -337,9 +335,13 @@ fn collect<'a>(
             Place::At(path) if is_of_course(path) => continue,
             Place::At(path) => {
                 // The first file takes the path. A second file is harmless only if its contents are
-                // equal.
+                // equal, or if one of the two is the starter's.
                 let first: &File = placed.entry(path.as_str()).or_insert(file);
-                if first.contents == file.contents {
+                if first.contents == file.contents || replaces(first, file, path, exercise) {
+                    continue;
+                }
+                if replaces(file, first, path, exercise) {
+                    placed.insert(path.as_str(), file);
                     continue;
                 }
                 let other = first.name.as_str();
@@ -362,6 +364,15 @@ fn collect<'a>(
     } else {
         Err(findings)
     }
+}
+
+/// Returns whether `file` is the student's work at `path`, and `other` only the starter's file.
+fn replaces(file: &File, other: &File, path: &str, exercise: &Exercise) -> bool {
+    let is_starter = |file: &File| {
+        let as_crate = [(path.to_owned(), file.text().to_owned())].into();
+        is_untouched_starter(&as_crate, exercise)
+    };
+    is_starter(other) && !is_starter(file) && starters::may_be_handed_in(&file.name)
 }
 
 /// Returns the message that the uploaded file `name` fits each of the `paths`.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::versions::MAX_VERSIONS;
 use super::{LoadError, LoadLimits, LoadOutcome, read, remove_folder_notes};
-use crate::locate::{self, Folder, Layout};
+use crate::locate::{self, Layout};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
@@ -23,12 +23,14 @@ pub(super) fn prefer_packed_work(
         let exercise = &course[&id];
         let mut starters = Vec::new();
         let mut has_packed_work = false;
-        for folder in &copies {
+        for folder in copies.iter().filter(|it| !locate::is_spare_copy(&it.name)) {
             match read::exercise(&folder.path, exercise, limits)? {
                 LoadOutcome::Received(sources) if sources.is_starter(exercise) => {
                     starters.push(folder.name.as_str());
                 }
-                LoadOutcome::Received(_) => has_packed_work |= may_be_handed_in(folder),
+                LoadOutcome::Received(_) => {
+                    has_packed_work |= folder.archived && may_be_handed_in(&folder.name);
+                }
                 LoadOutcome::Malformed(_) => {}
             }
         }
@@ -41,10 +43,10 @@ pub(super) fn prefer_packed_work(
     Ok(())
 }
 
-/// Returns whether `folder` is in an archive that is named neither like a backup nor like a solution
-/// that the course has published.
-fn may_be_handed_in(folder: &Folder) -> bool {
-    let name = folder.name.to_lowercase();
-    let may_be_published = name.contains("solution") || name.contains("corrig");
-    folder.archived && !locate::is_spare_copy(&name) && !may_be_published
+/// Returns whether `path`, in an upload, is named neither like a backup nor like a solution that the
+/// course has published.
+pub(super) fn may_be_handed_in(path: &str) -> bool {
+    let path = path.to_lowercase();
+    let may_be_published = path.contains("solution") || path.contains("corrig");
+    !locate::is_spare_copy(&path) && !may_be_published
 }

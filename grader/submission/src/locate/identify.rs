@@ -6,6 +6,7 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use super::Sought;
+use crate::archive::is_archive;
 use crate::sources::normalize;
 use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_model::ids::ExerciseId;
@@ -87,7 +88,21 @@ fn has_declared_root(folder: &Path) -> bool {
 }
 
 /// Returns the name of the first visible `.rs` file at most `max_depth` levels below `folder`.
-pub(super) fn find_rust_file(folder: &Path, max_depth: usize) -> Option<String> {
+fn find_rust_file(folder: &Path, max_depth: usize) -> Option<String> {
+    list_names(folder, max_depth).find(|name| name.ends_with(".rs"))
+}
+
+/// Returns the name of a file directly in `folder` that may be Rust code, even if it was saved as
+/// `lib.rs.txt`, `lib.rs~` or `LIB.RS`.
+pub(super) fn find_likely_code(folder: &Path) -> Option<String> {
+    list_names(folder, 1).find(|name| {
+        let mut extensions = name.split(['.', '~']).skip(1);
+        extensions.any(|it| it.eq_ignore_ascii_case("rs")) && !is_archive(&folder.join(name))
+    })
+}
+
+/// Returns the sorted names of the entries down to `max_depth` in `folder`, without hidden ones.
+fn list_names(folder: &Path, max_depth: usize) -> impl Iterator<Item = String> {
     let entries = WalkDir::new(folder)
         .follow_root_links(false)
         .min_depth(1)
@@ -97,7 +112,7 @@ pub(super) fn find_rust_file(folder: &Path, max_depth: usize) -> Option<String> 
         .into_iter()
         .flatten()
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
-        .find(|name| name.ends_with(".rs") && !name.starts_with('.'))
+        .filter(|name| !name.starts_with('.'))
 }
 
 /// Returns the exercise that a folder's `name` refers to, and how well the name matches. If several

@@ -236,7 +236,7 @@ impl Layout {
         let mut files = Vec::new();
         for folder in folders {
             let is_used = folder.path.ancestors().any(|it| path_crates.contains(it));
-            if !is_used && let Some(file) = identify::find_rust_file(&folder.path, 1) {
+            if !is_used && let Some(file) = identify::find_likely_code(&folder.path) {
                 files.push(format!(
                     "`{}`",
                     Path::new(&folder.name).join(file).display()
@@ -281,7 +281,8 @@ impl Layout {
 /// Returns whether a `note` on an upload says that some of the student's work may have been left
 /// out, or graded as another exercise.
 pub fn is_about_ungraded_work(note: &Message) -> bool {
-    const IDS: [&str; 8] = [
+    const IDS: [&str; 9] = [
+        "files-no-known-file",
         "note-bad-archive",
         "note-invalid-file-name",
         "note-many-archives",

@@ -65,7 +65,7 @@ impl Search {
             self.label_by_package(&mut folder);
 
             let seen = self.folders.len() + queue.len();
-            let is_within_limits = folder.depth < MAX_DEPTH && seen < MAX_FOLDERS;
+            let is_within_limits = folder.depth < self.max_depth(&folder) && seen < MAX_FOLDERS;
             if !is_exercise && is_within_limits && !folder.path.is_symlink() {
                 match self.list(&folder) {
                     Ok(children) => queue.extend(children),
@@ -80,6 +80,13 @@ impl Search {
             self.folders.push(folder);
         }
         Ok(())
+    }
+
+    /// Returns the depth at which the search stops in `folder`. An archive has the same limit
+    /// whether it is the upload, or a file in the upload's folder as in a class.
+    fn max_depth(&self, folder: &Folder) -> usize {
+        let is_in_folder = self.folders.first().is_some_and(|root| !root.archived);
+        MAX_DEPTH + usize::from(folder.archived && is_in_folder)
     }
 
     /// Adds a note if a limit has kept the search out of a folder.

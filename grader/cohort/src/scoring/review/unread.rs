@@ -16,7 +16,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::text::list_first;
-use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
 
@@ -173,7 +173,7 @@ fn review_misplaced_files(
 ) -> Vec<Attention> {
     let mut remarks = Vec::new();
     for finding in &exercise.findings {
-        if ![MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()) {
+        if ![AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()) {
             continue;
         }
 

@@ -360,3 +360,56 @@ fn grade_names_a_copy_in_an_archive_beside_the_graded_folder() {
     let notes = Message::join(&graded.unwrap().notes, "\n").to_string();
     assert!(notes.contains("final.zip/ex00"), "{notes}");
 }
+
+#[test]
+fn an_archive_has_one_limit_of_depth_in_grade_and_in_a_class() {
+    let mut found = Vec::new();
+    for depth in 7..12 {
+        let path = format!("{}ex00/src/lib.rs", "a/".repeat(depth));
+        let (dir, input) = open(&[("ada.zip", &zip(&[(&path, CODE.as_bytes())]))]);
+        let path = dir.path().join("ada.zip");
+        let graded = load::read(&path, &course(), &[], &[], &LoadLimits::default()).unwrap();
+
+        assert_eq!(graded.exercises, read_latest(&input).exercises, "{depth}");
+        found.push(graded.exercises.len());
+    }
+    assert_eq!(found, [1, 1, 1, 0, 0]);
+}
+
+#[test]
+fn code_that_names_no_exercise_may_be_work() {
+    for (name, is_code) in [
+        ("add.rs", true),
+        ("lib.rs.txt", true),
+        ("LIB.RS", true),
+        ("lib.rs~", true),
+        ("notes.rst", false),
+    ] {
+        let (dir, _) = open(&[(&format!("ada/{name}"), CODE.as_bytes())]);
+        let path = dir.path().join("ada");
+        let course = [exercise("ex00"), exercise("ex01")].into();
+        let read = load::read(&path, &course, &[], &[], &LoadLimits::default()).unwrap();
+
+        let doubt = read
+            .notes
+            .iter()
+            .find(|it| load::is_about_ungraded_work(it));
+        assert_eq!(
+            doubt.is_some_and(|it| it.text.contains(name)),
+            is_code,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_loose_file_in_an_archive_counts_in_place_of_a_loose_starter() {
+    let (_dir, input) = open(&[
+        ("ada/ex00/lib.rs", b"// To do."),
+        ("ada/ex00/work.zip", &zip(&[("lib.rs", CODE.as_bytes())])),
+    ]);
+
+    let read = read_latest(&input);
+
+    assert_eq!(code(read.exercises.values().next().unwrap()), CODE);
+}
