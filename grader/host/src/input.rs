@@ -20,7 +20,9 @@ pub fn read(path: &Path, limit_mib: u64) -> io::Result<Vec<u8>> {
     let limit = limit_mib << 20;
     let too_large = || {
         let path = path.display();
-        let text = format!("`{path}` is over the limit of {limit_mib} MiB; check its name");
+        let text = format!(
+            "`{path}` is over the limit of {limit_mib} MiB; check that it is the right file"
+        );
         io::Error::new(ErrorKind::FileTooLarge, text)
     };
 

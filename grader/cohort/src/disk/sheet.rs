@@ -240,3 +240,10 @@ pub fn escape_cell(text: &str) -> String {
     }
     cell
 }
+
+/// Removes the apostrophe that [`escape_cell`] puts at the start of `cell`.
+pub(crate) fn unescape_cell(cell: &str) -> &str {
+    let text = cell.strip_prefix('\'');
+    let is_escaped = |text: &&str| text.starts_with(|c| FORMULA_STARTS.contains(c));
+    text.filter(is_escaped).unwrap_or(cell)
+}

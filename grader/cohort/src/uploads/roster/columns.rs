@@ -6,7 +6,7 @@ use super::headings::{
 };
 use crate::Platform;
 use crate::attention::{Separator, join};
-use crate::disk::sheet::{Sheet, normalize};
+use crate::disk::sheet::{Sheet, normalize, unescape_cell};
 use crate::uploads::worksheet_wording;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -143,7 +143,7 @@ impl Columns {
         let mut values = Vec::new();
         for (meaning, cell) in self.meanings.iter().zip(line) {
             if *meaning == column && !is_blank(cell) {
-                values.push(cell.trim());
+                values.push(unescape_cell(cell.trim()));
             }
         }
         values

@@ -21,14 +21,18 @@ pub(super) const OWN: [(&str, Column); 10] = [
     ("due", Column::Due),
 ];
 
-/// The headings of Moodle's list of participants (`user/action_redir.php`) in English, and ScoDoc's
-/// heading of addresses (`sco_groups_view.py`). Their French headings are in [`FRENCH`].
+/// The headings of Moodle's list of participants (`user/action_redir.php`) in English, their common
+/// synonyms, and ScoDoc's heading of addresses (`sco_groups_view.py`).
+/// Their French headings are in [`FRENCH`].
 const ENGLISH: [(&[&str], Column); 6] = [
     (&["first name"], Column::FirstName),
     (&["last name", "surname"], Column::LastName),
-    (&["full name"], Column::Name),
+    (&["full name", "student name"], Column::Name),
     (&["email address", "e-mail", "mail"], Column::Email),
-    (&["ID number"], Column::OtherId),
+    (
+        &["ID number", "student ID", "student number"],
+        Column::OtherId,
+    ),
     (&["username"], Column::Alias),
 ];
 

@@ -191,6 +191,10 @@ fn a_suggested_roster_keeps_formulas_as_text() {
 
     let copy = sheet.unwrap().render().unwrap();
     assert_eq!(copy, b"id,name,'=A1,upload\nada,'=1+1,-2,hw\n");
+
+    let sheet = Sheet::parse(&copy, count_headings).unwrap();
+    let lines = parse_lines(&sheet, &TimeZone::UTC).unwrap();
+    assert_eq!(lines[0].1.student.name, "=1+1");
 }
 
 #[test]
