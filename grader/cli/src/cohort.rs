@@ -104,7 +104,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     if moulinette_cohort::term::is_term(dir) {
         let dir = dir.display();
         return Err(CliError::Usage(format!(
-            "`{dir}` is the folder of a term; give it as `--term`"
+            "`{dir}` is the folder of a term; give it as `--term`, or give one of its classes"
         )));
     }
 

@@ -57,10 +57,9 @@ pub fn describe_late_rule(late: &LatePolicy, scale: Scale) -> Option<String> {
         return Some(tr!("late-rule-refused"));
     }
 
-    let floor = show_number(late.floor);
-    let loss = if late.percent_per_day > 0.0 {
+    let mut loss = if late.percent_per_day > 0.0 {
         let percent = show_number(late.percent_per_day);
-        Some(tr!("late-rule-percent", percent = percent, floor = floor))
+        Some(tr!("late-rule-percent", percent = percent))
     } else if late.points_per_day > Exact::ZERO {
         let place = match late.deduct_from {
             DeductFrom::Exercise => tr!("late-rule-exercise"),
@@ -70,12 +69,15 @@ pub fn describe_late_rule(late: &LatePolicy, scale: Scale) -> Option<String> {
             "late-rule-points",
             points = show_number(scale.mark(&late.points_per_day).number()),
             scale = scale,
-            place = place,
-            floor = floor
+            place = place
         ))
     } else {
         None
     };
+    if late.floor > 0.0 {
+        let floor = show_number(late.floor);
+        loss = loss.map(|loss| tr!("late-rule-floor", loss = loss, floor = floor));
+    }
 
     match (loss, late.max_days.checked_add(1)) {
         (Some(loss), Some(day)) => Some(tr!("late-rule-then-zero", loss = loss, day = day)),
@@ -109,7 +111,7 @@ mod tests {
         assert_eq!(describe(LatePolicy::none()), None);
         assert_eq!(
             describe(rules().late).unwrap(),
-            "Late work loses 10% of its own mark per day, and keeps at least 6% of that mark, \
+            "Late work loses 10% of its own mark per day, and keeps at least 6% of its own mark, \
              but scores 0 from day 8"
         );
     }

@@ -373,7 +373,7 @@ fn only_rescore_applies_an_edit_of_the_course() {
     let refused = site
         .run("cohort -o classes --refuse-crate adler2@2")
         .expect(2);
-    assert_contains(&refused.stderr, "such as `classes/week-1`");
+    assert_contains(&refused.stderr, "or give one of its classes");
 
     // Another cache has no copy of the applied course.
     let refused = site

@@ -191,6 +191,10 @@ fn the_times_of_one_week_never_reach_the_next() {
 #[test]
 fn an_extension_and_an_assignments_own_policy_reach_marks_and_students() {
     let site = site_with_uploads();
+    write_rules(&site, "", &["late = {}".to_owned()]);
+    let refused = site.run("rubric check --course course").expect(3);
+    assert_contains(&refused.stderr, "`max_days = 0`");
+
     let exam = format!("{}\nlate = {{ max_days = 0 }}", due(ago(900)));
     write_rules(&site, "", &[exam, due(ago(800))]);
     site.write(
@@ -231,4 +235,26 @@ fn an_extension_and_an_assignments_own_policy_reach_marks_and_students() {
     site.run("init work --course course --assignment week-2")
         .expect(0);
     assert_contains(&site.read("work/README.md"), "`week-2` is due on 20");
+}
+
+#[test]
+fn a_renamed_assignment_does_not_count_twice() {
+    let site = site_with_uploads();
+    write_rules(&site, "", &[due(ago(900))]);
+    site.run("cohort in-1 --term term --assignment week-1 --course course --roster list.csv")
+        .expect(0);
+
+    let rules = site.read("course/rubrics/course.toml");
+    site.write(
+        "course/rubrics/course.toml",
+        rules.replace("week-1", "exam"),
+    );
+    site.run("cohort in-1 --term term --assignment exam")
+        .expect(0);
+    assert_eq!(site.grades("term", "exam total"), ["100.00|", "50.00|"]);
+    assert_contains(&site.read("term/index.html"), "has its exercises");
+
+    fs::rename(site.path("term/week-1"), site.path("backup")).unwrap();
+    site.run("cohort --term term").expect(0);
+    assert_eq!(site.grades("term", "total"), ["100.00", "50.00"]);
 }

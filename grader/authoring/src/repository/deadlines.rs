@@ -9,8 +9,8 @@ use moulinette_course::catalog::Catalog;
 use moulinette_model::deadlines;
 
 /// The lines of the README between which `init` writes. All else is the student's.
-const START: &str = "<!-- moulinette init -->";
-const END: &str = "<!-- /moulinette init -->";
+const START: &str = "<!-- deadlines -->";
+const END: &str = "<!-- /deadlines -->";
 
 /// Writes the due dates and the late policy of `catalog` into the README in `root`, unless the
 /// student has removed their place.

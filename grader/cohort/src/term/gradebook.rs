@@ -10,6 +10,7 @@ use super::standing::{Standing, Standings};
 use crate::class::folder;
 use crate::{Class, CohortError, Student};
 use moulinette_model::exact::Exact;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::points::Weight;
 
@@ -27,6 +28,8 @@ pub(super) struct Column {
     /// The name of the class directory, unless the assignment has no class yet.
     pub(super) folder: Option<String>,
     pub(super) weight: Weight,
+    /// The exercises of the class, if it was graded for an assignment.
+    exercises: Option<Vec<ExerciseId>>,
     standings: Standings,
 }
 
@@ -46,6 +49,7 @@ impl Gradebook {
             columns.push(read_column(&class_dir, now));
         }
         withhold_repeated(&mut columns);
+        withhold_renamed(&mut columns, term);
 
         // Leaving out a week that nobody has graded would give totals that are too early.
         for planned in &term.assignments {
@@ -56,6 +60,7 @@ impl Gradebook {
                     name: planned.name.clone(),
                     folder: None,
                     weight: planned.weight,
+                    exercises: None,
                     standings: Standings::unknown(msg!("term-no-class")),
                 });
             }
@@ -102,16 +107,18 @@ impl Gradebook {
 fn read_column(dir: &Path, now: Timestamp) -> Column {
     let folder = folder::name_of(dir);
     let class = Class::open(dir);
-    let assignment = class
-        .as_ref()
-        .ok()
-        .and_then(|it| it.state.assignment.clone());
+    let of_assignment = class.as_ref().ok().and_then(|class| {
+        let name = class.state.assignment.clone()?;
+        Some((name, class.exercises()))
+    });
+    let (assignment, exercises) = of_assignment.unzip();
 
     let standings = class.and_then(|class| Standings::read(&class, now));
     Column {
         name: assignment.unwrap_or_else(|| folder.clone()),
         folder: Some(folder),
         weight: Weight::ONE,
+        exercises,
         standings: standings.unwrap_or_else(|error| {
             Standings::unknown(msg!("term-unreadable", reason = error.to_string()))
         }),
@@ -126,6 +133,24 @@ fn withhold_repeated(columns: &mut [Column]) {
         if earlier.any(|other| other.name == columns[index].name) {
             let name = columns[index].folder.clone().unwrap_or_default();
             columns[index].standings = Standings::unknown(msg!("term-repeated", name = name));
+        }
+    }
+}
+
+/// Withholds the marks of each class whose assignment has another name now, and a new class under
+/// that name. They would count twice.
+fn withhold_renamed(columns: &mut [Column], term: &Term) {
+    let is_planned = |column: &Column| term.assignments.iter().any(|it| it.name == column.name);
+    for index in 0..columns.len() {
+        let old = &columns[index];
+        if is_planned(old) || old.exercises.is_none() {
+            continue;
+        }
+
+        let mut planned = columns.iter().filter(|it| is_planned(it));
+        if let Some(new) = planned.find(|it| it.exercises == old.exercises) {
+            let reason = msg!("term-renamed", name = new.name.as_str());
+            columns[index].standings = Standings::unknown(reason);
         }
     }
 }

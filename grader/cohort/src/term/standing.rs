@@ -22,7 +22,7 @@ pub(super) enum Standing {
     Absent,
     /// The assignment is left out, because the student is excused.
     Excused,
-    /// The assignment is left out, because the student still has time.
+    /// The assignment is left out, because it is not due yet, or because an extension runs.
     NotDue,
     /// The student has no total, for this reason.
     Open(Status, Message),
@@ -104,7 +104,11 @@ impl Reader<'_> {
         if status == Status::Excused {
             return Ok(Standing::Excused);
         }
-        if self.has_time(student) {
+
+        // An extension leaves the assignment out only while the student has done no work.
+        let has_time = self.has_time(student);
+        let has_no_work = matches!(status, Status::Absent | Status::Empty);
+        if has_time && (has_no_work || self.has_time(&Student::default())) {
             return Ok(Standing::NotDue);
         }
         if self.disputed.contains(&student.id) {
@@ -130,7 +134,8 @@ impl Reader<'_> {
         };
 
         // A collection before the due time has a remark, unless the instructor has accepted it.
-        let is_stale = state.period_of(student) == Some(Period::OnTime)
+        let is_stale = !has_time
+            && state.period_of(student) == Some(Period::OnTime)
             && outcome.is_some_and(|it| it.concerns.contains(&Concern::Time));
         if is_stale {
             return Ok(Standing::Open(

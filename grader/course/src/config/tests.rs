@@ -331,7 +331,7 @@ fn misplaced_keys_are_told_where_they_belong() {
             (
                 "release = 2027-01-18",
                 "floor = 20",
-                "`floor` belongs in `[late]`",
+                "`floor` belongs in `[assignment.late]` or in `[late]`",
             ),
             (
                 "critical_cap = 55",

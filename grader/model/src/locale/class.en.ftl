@@ -131,7 +131,7 @@ remark-several-attempts = the upload has several attempts, oldest first: { $text
 ## Repositories
 
 remark-fetch-failed = cannot fetch `{ $name }` ({ $reason }); check the address and your access, and collect again
-remark-not-collected = `{ $name }` was not collected yet; run `cohort` without a download
+remark-not-collected = `{ $name }` was not collected yet; `cohort` does that when it is given no download
 remark-no-default-branch = `{ $name }` has several branches, and none is its default branch; set one on the server
 remark-no-repository = the roster has no `repository` for the student
 remark-shared-repository = { $ids } have the same repository; correct the address, or give them one `team`
@@ -141,7 +141,7 @@ remark-git-link = `{ $path }` is a link or a submodule, which is not followed; a
 remark-unreadable-commit = cannot read the commit { $name }: { $reason }
 remark-unmerged-branch = { $id } has newer work on the branch { $branch }, which is not the default branch; if that work should count, have the student push it there, and collect again
 remark-collected-early = last collected before the due time, so the work may still change; collect again after that time
-remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }; check the time of its push on the server, or set `trust_commit_dates = true` in course.toml
+remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }; check the time of its push on the server, and use `rescore` with `--accept unverified`
 
 ## Uploads that cannot be read
 
@@ -279,7 +279,7 @@ term-summary = Students with a total: { $count } of { $total }, as of { $date }.
 term-marks = Marks out of { $scale }
 term-total = Total
 term-weight = weight { $count }
-term-help = The total is the weighted mean of the marks. An assignment is left out if the student is excused, or still has time. A mark links to its report.
+term-help = The total is the weighted mean of the marks. An assignment is left out if the student is excused, or if it is not due yet. A mark links to its report.
 term-without-total = Students without a total
 term-nothing-counts = no assignment counts yet
 term-absent = no work, and no 0 yet: late work may still come, or the class page has a remark; `rescore` with `--accept absent` gives the 0 now
@@ -289,3 +289,4 @@ term-no-class = the assignment is due, but has no class yet; grade it with `coho
 term-no-materials = the class lacks `materials.json`; `rescore` with `--apply` writes it again
 term-unreadable = the class cannot be read: { $reason }
 term-repeated = `{ $name }` is a second class of this assignment; move one of the two out of the term
+term-renamed = the course no longer has this assignment, and `{ $name }` has its exercises; move one of the two classes out of the term

@@ -131,7 +131,7 @@ remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus a
 ## Uploads that cannot be read
 
 remark-fetch-failed = impossible de récupérer `{ $name }` ({ $reason }) ; vérifiez l'adresse et vos droits d'accès, puis relancez le ramassage
-remark-not-collected = `{ $name }` n'a pas encore été ramassé ; lancez `cohort` sans téléchargement
+remark-not-collected = `{ $name }` n'a pas encore été ramassé ; `cohort` s'en charge s'il ne reçoit pas de téléchargement
 remark-no-default-branch = `{ $name }` a plusieurs branches, mais pas de branche par défaut ; choisissez-en une sur le serveur
 remark-no-repository = la liste ne donne pas de « dépôt git » pour cet étudiant
 remark-shared-repository = { $ids } ont le même dépôt git ; corrigez l'adresse, ou mettez-les dans la même équipe
@@ -141,7 +141,7 @@ remark-git-link = `{ $path }` est un lien ou un sous-module, qui n'est pas suivi
 remark-unreadable-commit = impossible de lire le commit { $name } : { $reason }
 remark-unmerged-branch = { $id } a du travail plus récent sur la branche { $branch }, qui n'est pas la branche par défaut ; si ce travail doit compter, demandez à l'étudiant de l'y pousser, puis relancez le ramassage
 remark-collected-early = le dernier ramassage précède l'échéance, et le travail peut donc encore changer ; relancez le ramassage après l'échéance
-remark-unverified = le commit { $name } est daté du { $time }, mais n'a été vu que le { $date } ; vérifiez sur le serveur quand il a été poussé, ou écrivez `trust_commit_dates = true` dans course.toml
+remark-unverified = le commit { $name } est daté du { $time }, mais n'a été vu que le { $date } ; vérifiez sur le serveur quand il a été poussé, puis utilisez `rescore` avec `--accept unverified`
 
 remark-no-attempt = `{ $name }` n'est pas une tentative, et la note porte sur un autre travail : { $text }
 remark-no-files = le téléchargement ne contient aucun fichier pour ce dépôt ; consultez-le sur la plateforme
@@ -287,3 +287,4 @@ term-no-class = l'échéance est passée, mais le devoir n'a pas encore de class
 term-no-materials = il manque `materials.json` à la classe ; `rescore` avec `--apply` le récrit
 term-unreadable = impossible de lire la classe : { $reason }
 term-repeated = `{ $name }` est une seconde classe de ce devoir ; sortez l'une des deux du dossier
+term-renamed = le cours n'a plus ce devoir, et `{ $name }` en a les exercices ; sortez l'une des deux classes du dossier

@@ -806,8 +806,9 @@ deadline-grace =
     }
 late-rule-none = Late work loses nothing
 late-rule-refused = Late work scores 0
-late-rule-percent = Late work loses { $percent }% of its own mark per day, and keeps at least { $floor }% of that mark
-late-rule-points = Late work loses { $points } of { $scale } points per day { $place }, and keeps at least { $floor }% of its own mark
+late-rule-percent = Late work loses { $percent }% of its own mark per day
+late-rule-points = Late work loses { $points } of { $scale } points per day { $place }
+late-rule-floor = { $loss }, and keeps at least { $floor }% of its own mark
 late-rule-exercise = in each exercise
 late-rule-mark = from the overall mark
 late-rule-then-zero = { $loss }, but scores 0 from day { $day }

@@ -875,8 +875,9 @@ deadline-grace =
     } est toléré
 late-rule-none = Un retard ne coûte rien
 late-rule-refused = Un travail en retard vaut 0
-late-rule-percent = Un travail en retard perd { $percent } % de sa note par jour entamé, et en garde au moins { $floor } %
-late-rule-points = Un travail en retard perd { $points } sur { $scale } par jour entamé, { $place }, et garde au moins { $floor } % de sa note
+late-rule-percent = Un travail en retard perd { $percent } % de sa note par jour entamé
+late-rule-points = Un travail en retard perd { $points } sur { $scale } par jour entamé, { $place }
+late-rule-floor = { $loss }, et garde au moins { $floor } % de sa note
 late-rule-exercise = dans chaque exercice
 late-rule-mark = sur la note globale
 late-rule-then-zero = { $loss }, mais vaut 0 à partir du jour { $day }

@@ -57,7 +57,10 @@ enum Part {
 impl Case {
     fn part(&self, age: i64) -> Part {
         let hours_past_due = age - 24 * self.extension;
-        if self.is_excused || hours_past_due < 0 {
+        let has_no_work =
+            self.work == Work::None || (self.work == Work::Unread && self.is_unread_accepted);
+        let is_awaited = hours_past_due < 0 && has_no_work && self.set_percent.is_none();
+        if self.is_excused || age < 0 || is_awaited {
             return Part::LeftOut;
         }
 

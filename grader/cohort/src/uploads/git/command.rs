@@ -62,7 +62,10 @@ impl GitError {
         match self {
             Self::Failed(output) => {
                 let output = clean(&output);
-                let lines = output.lines().filter(|line| !line.trim().is_empty());
+
+                // The refusal to ask for a password is ours, and git's next line names the cause.
+                let is_telling = |line: &&str| !line.trim().is_empty() && !line.contains("askpass");
+                let lines = output.lines().filter(is_telling);
                 let start = Vec::from_iter(lines.take(2)).join(" ");
                 let text = escape::truncate(&escape::line(&start), MAX_MESSAGE_CHARS);
                 Ok(Message::from(text))

@@ -179,6 +179,12 @@ impl Resolver<'_, '_> {
         }
 
         let late_path = format!("{path}.late");
+        if table.late.as_ref().is_some_and(LateTable::says_nothing) {
+            let message = "this policy does not say whether late work counts";
+            let remedy =
+                "write `max_days = 0` if it scores 0, or `percent_per_day = 0` if it loses nothing";
+            self.source.report(&late_path, message, remedy);
+        }
         let late = table
             .late
             .map(|it| self.resolve_late(&late_path, it, percentages));
@@ -229,5 +235,12 @@ fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<
             let remedy = "name a file or a module, or remove the key to count all tests";
             source.report(&path, "the list selects no test", remedy);
         }
+    }
+}
+
+impl LateTable {
+    /// Returns whether the table has neither a deduction nor a last day.
+    fn says_nothing(&self) -> bool {
+        self.percent_per_day.is_none() && self.points_per_day.is_none() && self.max_days.is_none()
     }
 }
