@@ -559,7 +559,11 @@ fn large_counts_are_cut(count: Slot) -> Vec<Step> {
     script.extend([total_groups(), total_messages(), messages_per_topic()]);
 
     // A new topic may rebalance every group, so the topics get a broker of their own.
-    script.extend([limit_size(DEFAULT_MAX_SIZE), create(TOPIC, count)]);
+    script.push(limit_size(DEFAULT_MAX_SIZE));
+
+    // This topic has settings of its own, because `get_topic_config` may show the broker's for `None`.
+    let topic_with_settings = create_with(TOPIC, count, Some(DEFAULT_RETENTION_MS), Some(DEFAULT_MAX_SIZE));
+    script.push(topic_with_settings);
     script.extend((TOPIC_B..count).map(|topic| create(topic, 1)));
     script.extend([total_topics(), total_partitions(), list_topics(), topic_settings(TOPIC)]);
     script
