@@ -140,6 +140,9 @@ fn forgotten_members_leave_traces(retention: u16) -> Scenario {
     Scenario::configured(PEERS, |config| {
         config.interval = SHORT_INTERVAL;
         config.retention = retention;
+
+        // A member may keep the dead until it has gossiped their deaths, so these all fit into one `Gossip`.
+        config.piggyback = 2 * PEERS;
     })
     .then([gossip(P1, all_in(Dead, P2..=PEERS)), pass(32)])
     .returns(members(), Response::members(alive([P1])))

@@ -84,7 +84,14 @@ fn relays_are_miscounted(live: Peer, gone: Peer, indirect_probes: u16) -> Scenar
         }
 
         let has_asked = expected_count == 0 || !relays_by_target.is_empty();
-        let are_counts_right = relays_by_target.values().all(|relays| relays.len() == expected_count);
+
+        // A tick may probe several peers. The other targets may then be suspects, and need not count as alive.
+        let unprobed_count = usize::from(live).saturating_sub(relays_by_target.len());
+        let allowed_counts = expected_count.min(unprobed_count)..=expected_count;
+        let are_counts_right = relays_by_target
+            .values()
+            .all(|relays| allowed_counts.contains(&relays.len()));
+
         let expected = format!("a PingReq to exactly {expected_count} of the other live peers");
         let actual = show_actions(response, |action| matches!(action, Action::PingReq { .. }));
         ensure!(has_asked && are_counts_right, Violation::new(at, expected, actual));
