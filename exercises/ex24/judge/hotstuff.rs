@@ -295,13 +295,16 @@ pub fn hotstuff_handles_later_views(property: &mut PropertyRunner<Script>) -> Ve
         locking(NODE).into_iter().chain(later).collect()
     };
 
-    // A replica need not follow a leader into a view that skips others.
-    let distant_view = convention.until(Phase::Commit, view + 3, NODE);
-    let follows_any_view = property.every(shrink::never([distant_view]), votes_in_each_phase) == Verdict::Passed;
+    // A replica need not follow a leader into a view that skips others. Its lock then never changes,
+    // because only a view in which it has not voted can certify another node.
+    let distant_start = convention.until(Phase::Commit, view + 3, NODE);
+    let later_gap = [locking(NODE), convention.later_view(view + 2, NODE)].concat();
+    let skipping = shrink::never([distant_start, later_gap]);
+    let follows_any_view = property.every(skipping, votes_in_each_phase) == Verdict::Passed;
     let views = if follows_any_view {
         boundary_values(view..=u64::MAX / 2)
     } else {
-        vec![view]
+        Vec::new()
     };
 
     let mut valid = vec![locking(GENESIS)];
