@@ -1,13 +1,14 @@
 //! Checks of unusual IDs, terms, commands and sizes. The critical checks run the same helpers, each
 //! with its own property.
 
-use ex27_protocol::{Change, Entry, Position, Script, Step, steps::*};
+use ex27_protocol::{Change, Entry, Position, Response, Script, Step, steps::*};
 use judge::generators::{boundary_values, sizes};
 use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference, shrink};
 
 use crate::judge::Case;
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::election_histories::{agrees_if_possible, histories};
+use crate::judge::election_model::election_is_safe;
 use crate::judge::election_scripts::{OWN_ID, ask_for_vote, grant, refuse};
 use crate::judge::log::hints_go_back;
 use crate::judge::log_observations::observed;
@@ -47,9 +48,33 @@ pub fn election_handles_unusual_ids_terms_and_sizes(property: &mut PropertyRunne
         Aspect::VoterTerm,
         Aspect::Victory,
     ]);
+    let is_right = |case: &Case<'_>| {
+        if refuses_a_stranger(case) {
+            election_is_safe(case)
+        } else {
+            agrees(case)
+        }
+    };
 
-    election_corners(property, &agrees)
+    election_corners(property, &is_right)
         .and_then(|| property.corners(|property| property.cases(32).forall(histories(), &agrees)))
+}
+
+/// Returns whether the first vote request is refused, and has an ID outside 1 to `cluster_size`. A
+/// design may take such a candidate for no member.
+fn refuses_a_stranger(case: &Case<'_>) -> bool {
+    let mut cluster_size = 0;
+    for (_, step, response) in case.steps() {
+        match (step, response) {
+            (&Step::new_node { size, .. }, _) => cluster_size = u64::from(size),
+            (Step::request_vote { from, .. }, Response::request_vote(vote)) => {
+                let is_member = (1..=cluster_size).contains(from);
+                return !is_member && !vote.granted;
+            }
+            _ => {}
+        }
+    }
+    false
 }
 
 /// Helper: checks `holds` on elections with unusual IDs and terms, with many nodes, and with many terms.
