@@ -139,11 +139,18 @@ struct Users(Vec<(UserNumber, UserView)>);
 
 impl Users {
     /// Checks the `answer` to a creation, and records the new user if there is one.
-    fn create(&mut self, number: UserNumber, user: UserView, answer: &Answer) -> Checked {
+    fn create(&mut self, number: UserNumber, mut user: UserView, answer: &Answer) -> Checked {
         let is_email_taken = self.0.iter().any(|(_, other)| other.email == user.email);
         let is_plain = user.name.starts_with('n') && user.email.ends_with("@example.com");
         if answer.is_err() && (is_email_taken || !is_plain) {
             return Ok(());
+        }
+
+        // The statement leaves open an e-mail with white space, so a service may trim it.
+        if let Ok(created) = answer
+            && user.email.contains(char::is_whitespace)
+        {
+            user.email.clone_from(&created.email);
         }
 
         require_user(answer, &user)?;
