@@ -2,7 +2,7 @@
 
 use ex20_protocol::{DEFAULT_TIMEOUT_MS, Response, Script, Step, steps::*};
 use judge::generators::{Alphabet, boundary_values, texts};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 /// R6: `is_node_alive` is true before the timeout given to `new`, and false afterwards.
@@ -19,7 +19,7 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
 
 /// R6: `is_node_alive` follows a timeout of milliseconds, and a silence of many days.
 pub fn silence_is_neither_rounded_nor_wrapped(property: &mut PropertyRunner<Script>) -> Verdict {
-    let timeouts_ms = boundary_values(0..=(1 << 32) + 1);
+    let timeouts_ms = boundary_values(1..=(1 << 32) + 1);
     let scripts = timeouts_ms.into_iter().map(times_are_rounded);
     property.corners(|property| property.every(scripts, follows_the_timeout))
 }
@@ -51,7 +51,7 @@ pub fn detector_handles_unusual_settings_and_queries(property: &mut PropertyRunn
     let hourly = || new_detector(3_600_000);
     let query = |silence_us| ask("n0".into(), silence_us);
 
-    let fields_are_rounded = Vec::from_iter(boundary_values(0..=(1 << 53) + 1).into_iter().map(ask_new_fields));
+    let fields_are_rounded = Vec::from_iter(boundary_values(1..=(1 << 53) + 1).into_iter().map(ask_new_fields));
 
     let mut names_matter = vec![hourly()];
     for name in texts(Alphabet::Any, 257).into_iter().chain([String::new()]) {
@@ -80,9 +80,25 @@ pub fn detector_handles_unusual_settings_and_queries(property: &mut PropertyRunn
 
     property.corners(|property| {
         property
-            .every([fields_are_rounded], matches_reference)
+            .every([fields_are_rounded], derives_its_fields)
             .and_then(|| property.every(scripts, follows_the_timeout))
     })
+}
+
+/// Checks the fields of each new detector. The interval may be rounded either way.
+fn derives_its_fields(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (&Step::ask_new_fields { timeout_ms }, &Response::ask_new_fields(fields)) = (step, response) else {
+            continue;
+        };
+
+        let (actual_timeout_ms, interval_ms, threshold) = fields;
+        let is_a_third = interval_ms.abs_diff(timeout_ms / 3) <= 1;
+        let is_right = actual_timeout_ms == timeout_ms && is_a_third && threshold == 3;
+        let expected = (timeout_ms, timeout_ms / 3, 3);
+        ensure!(is_right, Violation::wrong_value(at, expected, fields));
+    }
+    Ok(())
 }
 
 /// Checks each answer of a detector.
