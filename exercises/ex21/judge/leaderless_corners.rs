@@ -115,7 +115,8 @@ pub fn hints_handle_many_writes_and_outages(property: &mut PropertyRunner<Script
         scripts.push([spelling, script(Quorums { n: 3, r: 1, w: 3 }, Vec::new(), &calls)].concat());
     }
     let calls = [SetAvailable(1, false), Write(0, 1), SetAvailable(1, true), Read(0)];
-    let hint_loses_to_initial_data = script(PAIR, vec![vec![], vec![1 << 16]], &calls);
+    // Both nodes hold the initial value. Without a shared node, that value could win.
+    let hint_loses_to_initial_data = script(PAIR, vec![vec![1 << 16]; 2], &calls);
     scripts.push(hint_loses_to_initial_data);
     let repeated_outages = with_outages(Quorums { n: 3, r: 1, w: 3 }, &[0, 2]);
 
