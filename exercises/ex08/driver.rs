@@ -135,20 +135,32 @@ fn client(address: SocketAddr) -> Client {
 
 /// Waits for `event`, or returns `None` if polling gives up.
 async fn wait_for<T>(event: impl Future<Output = T>) -> Option<T> {
+    let output = poll_for(event).await;
+    if output.is_none() {
+        polling::give_up();
+    }
+    output
+}
+
+/// Like [`wait_for`], for an event that need not happen. Later waits keep their full length.
+async fn poll_for<T>(event: impl Future<Output = T>) -> Option<T> {
     let mut event = std::pin::pin!(event);
     for _ in polling::polls() {
         if let Ok(output) = tokio::time::timeout(polling::INTERVAL, &mut event).await {
             return Some(output);
         }
     }
-    polling::give_up();
     None
 }
 
 /// Waits for the result of a call. Gives `NoResponse` if polling gives up.
 async fn await_response<T>(answer: impl Future<Output = Result<T, Status>>) -> Result<T, Code> {
     let answer = wait_for(answer).await.ok_or(Code::NoResponse)?;
+    from_answer(answer)
+}
 
+/// Converts the result of a call, or resumes the panic of its handler.
+fn from_answer<T>(answer: Result<T, Status>) -> Result<T, Code> {
     // A handler that panics sends no status, so the client reports an error of the transport.
     let transport_has_failed = answer.as_ref().is_err_and(|status| status.source().is_some());
     if transport_has_failed {

@@ -364,8 +364,8 @@ runner::protocol! {
         fn events_until_final(watcher: u8) -> Events => "w{watcher}.message() // until COMPLETED or FAILED";
         /// Drops a watch.
         fn unwatch(watcher: u8) => "drop(w{watcher});";
-        /// Watches a new task, changes it `count` times, the last time to `Completed`, and only
-        /// then reads the watch to its end. Returns the changes read, or `None` if a call fails.
+        /// Watches a new task, changes it `count` times, the last time to `Completed`. Reads the
+        /// watch once the updates end or block. Returns the changes read, or `None` if a call fails.
         fn lag(count: u16) -> Option<(u16, Code)> => "let w = client.watch_task(/* a new task */); \
                 client.stream_updates(/* {count} changes of that task, while w is not read */); \
                 w.message() // to the end: (changes read, final code)";

@@ -17,8 +17,32 @@ const DAY_MS: u64 = 86_400_000;
 
 /// Makes the same call several `times` through one client. Attempts fail with `codes`, then succeed.
 pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<RetriedCall> {
+    let call_in_turn = async |client: &GrpcClient<()>| {
+        let mut calls = Vec::new();
+        for _ in 0..times {
+            calls.push(timed_call(client, codes.clone()).await);
+        }
+        calls
+    };
+    with_client(&policy, call_in_turn).await
+}
+
+/// Like [`retry`], but makes two calls at once.
+pub(super) async fn retry_concurrently(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
+    let call_at_once = async |client: &GrpcClient<()>| {
+        let (first, second) = tokio::join!(timed_call(client, codes.clone()), timed_call(client, codes.clone()));
+        vec![first, second]
+    };
+    with_client(&policy, call_at_once).await
+}
+
+/// Connects a client with this `policy`, and runs `make_calls` on the paused clock.
+async fn with_client(
+    policy: &Policy,
+    make_calls: impl AsyncFnOnce(&GrpcClient<()>) -> Vec<RetriedCall>,
+) -> Vec<RetriedCall> {
     let (_listeners, endpoints) = listen(1);
-    let client = match connect(retrying_config(&policy, endpoints)).await {
+    let client = match connect(retrying_config(policy, endpoints)).await {
         Ok(client) => client,
         Err(failed_call) => return vec![failed_call],
     };
@@ -26,29 +50,10 @@ pub(super) async fn retry(policy: Policy, codes: Vec<Code>, times: u8) -> Vec<Re
     // The runner must know of the pause, so that a wait in a loop of `yield_now` ends.
     tokio::time::pause();
     let _paused = std_hooks::set_clock_paused(true);
-    let mut calls = Vec::new();
-    for _ in 0..times {
-        calls.push(timed_call(&client, codes.clone()).await);
-    }
+    let calls = make_calls(&client).await;
     tokio::time::resume();
 
     calls
-}
-
-/// Like [`retry`], but makes two calls at once.
-pub(super) async fn retry_concurrently(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
-    let (_listeners, endpoints) = listen(1);
-    let client = match connect(retrying_config(&policy, endpoints)).await {
-        Ok(client) => client,
-        Err(failed_call) => return vec![failed_call],
-    };
-
-    tokio::time::pause();
-    let _paused = std_hooks::set_clock_paused(true);
-    let (first, second) = tokio::join!(timed_call(&client, codes.clone()), timed_call(&client, codes));
-    tokio::time::resume();
-
-    vec![first, second]
 }
 
 /// Returns whether a call succeeds whose first attempts fail at once with `Unavailable`. After these

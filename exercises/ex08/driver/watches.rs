@@ -1,8 +1,8 @@
 //! Watches of tasks.
 
 use super::events::next_task;
-use super::tasks::{create, titled, update_at_once, update_message};
-use super::{Client, await_response, status_number};
+use super::tasks::{create, titled, update_message};
+use super::{Client, await_response, from_answer, poll_for, status_number};
 use ex08::proto::{Task, TaskEvent, WatchTaskRequest};
 use ex08_protocol::{Code, State};
 use tonic::Streaming;
@@ -18,7 +18,9 @@ pub(super) async fn watch(mut client: Client, id: String) -> Result<(Task, Strea
 
 /// Lets the watch of a new task fall `count` changes behind. Returns the number of changes that the
 /// watch then delivers and its final code, or `None` if another call fails.
-pub(super) async fn lag(client: Client, count: u16) -> Option<(u16, Code)> {
+///
+/// If the updates wait for the watcher, the watch is read while they go on.
+pub(super) async fn lag(mut client: Client, count: u16) -> Option<(u16, Code)> {
     // Large events fill the HTTP/2 window early, so that the later events wait in the server.
     let mut request = titled("a".into());
     request.description = "d".repeat(1024);
@@ -33,11 +35,24 @@ pub(super) async fn lag(client: Client, count: u16) -> Option<(u16, Code)> {
     }
     updates.push(update_message(task.id, State::Completed));
 
-    let answered = update_at_once(client, updates).await;
-    if answered != Ok(usize::from(count)) {
-        return None;
+    let response = await_response(client.stream_updates(tokio_stream::iter(updates))).await;
+    let mut answers = response.ok()?.into_inner();
+    let blocked = await_answers(&mut answers, count).await?;
+
+    let (changes, unanswered) = tokio::join!(count_changes(events), await_answers(&mut answers, blocked));
+    (unanswered == Some(0)).then_some(changes)
+}
+
+/// Reads the answers to `count` updates, until they block. Returns the number of missing answers, or
+/// `None` if the stream ends early.
+async fn await_answers(answers: &mut Streaming<TaskEvent>, count: u16) -> Option<u16> {
+    for answered in 0..count {
+        let Some(answer) = poll_for(answers.message()).await else {
+            return Some(count - answered);
+        };
+        from_answer(answer).ok().flatten()?;
     }
-    Some(count_changes(events).await)
+    Some(0)
 }
 
 /// Reads the watch of a pending task until `Completed`. Returns the number of events that changed

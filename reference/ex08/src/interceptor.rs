@@ -47,6 +47,8 @@ pub trait Interceptor: Send + Sync {
 pub struct LoggingInterceptor {}
 
 impl LoggingInterceptor {
+    const NAME: &str = "logging";
+
     /// Creates a logging interceptor.
     #[must_use]
     pub fn new() -> Self {
@@ -56,7 +58,7 @@ impl LoggingInterceptor {
 
 impl Interceptor for LoggingInterceptor {
     fn intercept_request(&self, request: &mut Request<()>) -> Result<(), Status> {
-        eprintln!("[{}] a request with {} metadata", self.name(), request.metadata().len());
+        eprintln!("[{}] a request with {} metadata", Self::NAME, request.metadata().len());
         Ok(())
     }
 
@@ -65,10 +67,10 @@ impl Interceptor for LoggingInterceptor {
     }
 
     fn name(&self) -> &str {
-        "logging"
+        Self::NAME
     }
 
     fn completed(&self, method: &str, status: Code, duration: Duration) {
-        eprintln!("[{}] {method}: {status:?} after {duration:?}", self.name());
+        eprintln!("[{}] {method}: {status:?} after {duration:?}", Self::NAME);
     }
 }
