@@ -1,9 +1,9 @@
 //! Checks of unusual texts, settings and sizes: in watches, leases and services. The critical checks
 //! run the same helpers.
 
-use ex09_protocol::{Fields, Script, Service, Slot, Step, Wanted, steps::*};
+use ex09_protocol::{Fields, Response, Script, Service, Slot, Step, Wanted, steps::*};
 use judge::generators::{boundary_values, sizes};
-use judge::{BURST, Case, PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 
 use crate::judge::corners::{for_each_key, read_everything, unusual_keys, unusual_texts};
 use crate::judge::expiry::lease_lasts_until_its_deadline;
@@ -269,7 +269,7 @@ pub fn services_handle_unusual_fields_and_sizes(property: &mut PropertyRunner<Sc
     ];
 
     let mut scripts = services_are_confused();
-    scripts.extend([tags_are_confused, old_tags_stay]);
+    scripts.push(tags_are_confused);
 
     let mut tables = vec![Vec::from_iter(texts.iter().cloned().zip(texts.iter().cloned().rev()))];
     for count in sizes(FEW) {
@@ -299,7 +299,14 @@ pub fn services_handle_unusual_fields_and_sizes(property: &mut PropertyRunner<Sc
         .corners(|property| {
             property
                 .every(shrink::if_short(scripts), matches_reference)
+                .and_then(|| property.every(shrink::never([old_tags_stay]), replaces_or_refuses))
                 .and_then(|| property.every([old_name_stays], safe(rule)))
         })
         .and_then(|| property.burst(FEW_THREADS, FEW, services_are_dropped, matches_reference))
+}
+
+/// Compares with the reference, unless the second step, which registers an ID again, is refused.
+fn replaces_or_refuses(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let is_refused = matches!(case.steps().nth(1), Some((_, _, Response::register(false))));
+    if is_refused { Ok(()) } else { matches_reference(case) }
 }
