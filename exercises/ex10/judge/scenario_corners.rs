@@ -60,9 +60,10 @@ pub fn scenarios_handle_unusual_names_waits_and_sizes(property: &mut PropertyRun
     let branches_are_dropped = |count| vec![run_built(vec![Plan::Parallel(branches(count))])];
 
     let loop_or_log_is_cut = |rounds| vec![run_plan(&[long_loop(rounds)]), event_log()];
+    // A run may clear the events of earlier runs, so the log is read before the second run.
     let repeated_events_are_merged = |count: u16| {
         let checks = run_plan(&[Plan::Loop(count.into(), vec![check_invariant(HOLDS)])]);
-        vec![holding(HOLDS), checks, run_plan(&[brief_fault(0)]), event_log()]
+        vec![holding(HOLDS), checks, event_log(), run_plan(&[brief_fault(0)])]
     };
 
     property
