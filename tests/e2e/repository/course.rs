@@ -1,4 +1,4 @@
-//! The rules that keep the built-in course true to its text. See docs/course.md.
+//! The rules that keep the built-in course true to its text. See reference/docs/course.md.
 
 use std::fs;
 
@@ -73,8 +73,8 @@ fn every_exercise_has_a_budget_without_its_extensions() {
 }
 
 #[test]
-fn the_manual_and_the_statements_have_the_current_completions() {
-    let page = without_layout(&read("docs/completions.md"));
+fn the_page_and_the_statements_have_the_current_completions() {
+    let page = without_layout(&read("reference/docs/completions.md"));
     for Package { exercise, .. } in packages() {
         let id = exercise.id;
         let Some(completion) = exercise.completion else {
@@ -89,7 +89,7 @@ fn the_manual_and_the_statements_have_the_current_completions() {
         let is_current = page.contains(&without_layout(&wording));
         assert!(
             is_current,
-            "copy the completion of {id} to docs/completions.md"
+            "copy the completion of {id} to reference/docs/completions.md"
         );
 
         let statement = read(&format!("exercises/{id}/statement.md"));
@@ -99,12 +99,12 @@ fn the_manual_and_the_statements_have_the_current_completions() {
 
 #[test]
 fn the_completions_list_the_general_crates() {
-    let completions = read("docs/completions.md");
+    let completions = read("reference/docs/completions.md");
     for general in moulinette_course::config::crates::general(checkout()).unwrap() {
         let name = format!("`{}`", general.package);
         assert!(
             completions.contains(&name),
-            "add {name} to docs/completions.md"
+            "add {name} to reference/docs/completions.md"
         );
     }
 }

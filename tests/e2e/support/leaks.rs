@@ -95,6 +95,11 @@ fn private_lines() -> String {
                 continue;
             }
 
+            // The pages about the course quote the statements and the starters.
+            if path.starts_with("reference/docs/") {
+                continue;
+            }
+
             let lines = str::from_utf8(bytes)
                 .unwrap_or_default()
                 .lines()

@@ -133,7 +133,7 @@ fn an_edit_of_the_course_builds_nothing() {
     assert!(checkout.builds());
 
     for path in [
-        "docs/course.md",
+        "docs/grading.md",
         "exercises/ex00/judge.rs",
         "reference/ex00/src/lib.rs",
         "rubrics/ex00.toml",
