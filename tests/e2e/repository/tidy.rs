@@ -21,7 +21,7 @@ const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 
 /// The entries allowed at the top level, besides hidden ones.
 const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml Dockerfile LICENSE POLICY.md README.md \
-    SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
+    SECURITY.md clippy.toml docs exercises grader reference rubrics rustfmt.toml templates tests";
 
 /// Returns whether a relative path lies in an entry that is allowed at the top level.
 fn is_in_allowed_entry(path: &Path) -> bool {

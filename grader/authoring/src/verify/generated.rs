@@ -266,6 +266,7 @@ fn mutate(reference: &Sources, mutant: &Listed) -> Option<Sources> {
         None => "",
     };
     let diff = format!("--- reference\n+++ mutant\n{hunks}");
+    // The hunks must keep their context: without any, diffy 0.5.2 can delete the wrong line.
     let mutated = diffy::apply(original, &diffy::Patch::from_str(&diff).ok()?).ok()?;
 
     let mut sources = reference.clone();
