@@ -51,7 +51,7 @@ pub struct Cohort {
     /// The exercises that every student submits
     #[arg(long = "exercise", default_values = ["ex00", "ex01", "ex02", "ex03", "ex09"])]
     exercises: Vec<String>,
-    /// Have the measured program grade the extensions too, as version 2.0 always does
+    /// Have the measured program grade the extensions too
     #[arg(long)]
     extensions: bool,
     /// Generate the other builds' class from this checkout, if their exercises have another API
