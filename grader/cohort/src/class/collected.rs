@@ -1,4 +1,4 @@
-//! What a class knows about the collections of its students' repositories.
+//! A class's record of the collections of its students' repositories.
 
 use std::collections::BTreeSet;
 
