@@ -166,7 +166,7 @@ async fn run_hidden(
     options: &RunOptions,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let mut jobs = Vec::new();
-    for batch in batches::hidden(ids, context.package.exercise.network) {
+    for batch in batches::hidden(ids, &context.package) {
         let work = move |job: &CheckJob<'_>| job.hidden(&batch);
         jobs.push(run_in_slot(context, programs, options, work));
     }

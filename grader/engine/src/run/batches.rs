@@ -17,9 +17,9 @@ const PUBLIC_BATCHES: usize = 2;
 /// during the last batch.
 const MAX_HIDDEN_BATCHES: usize = 4;
 
-/// The most judges that check one submission at once if the exercise has a network. Such checks
-/// mostly sleep, so more of them can overlap.
-const MAX_NETWORK_BATCHES: usize = 5;
+/// The most judges for the checks of invariants, and again for the other checks, if the exercise has a
+/// network or real deadlines. Such checks mostly sleep, so more of them can overlap.
+const MAX_SLEEPING_BATCHES: usize = 5;
 
 /// The IDs of the checks that one job runs in order.
 type Batch = Vec<CheckId>;
@@ -46,13 +46,24 @@ fn may_split_public(package: &Package) -> bool {
     !uses_network && !has_secret_tests && !has_hidden_checks
 }
 
-/// Splits hidden checks into batches, each for one judge process.
-pub(super) fn hidden(ids: &[CheckId], network: Network) -> Vec<Batch> {
-    let count = match network {
-        Network::None => ids.len().div_ceil(FAIL_FAST_BATCH).min(MAX_HIDDEN_BATCHES),
-        Network::Loopback => ids.len().min(MAX_NETWORK_BATCHES),
-    };
-    round_robin(ids, count)
+/// Splits hidden checks into batches, each for one judge process. Batches start in order.
+pub(super) fn hidden(ids: &[CheckId], package: &Package) -> Vec<Batch> {
+    let sleeps = package.exercise.network != Network::None || package.has_real_deadlines();
+    if !sleeps {
+        let count = ids.len().div_ceil(FAIL_FAST_BATCH).min(MAX_HIDDEN_BATCHES);
+        return round_robin(ids, count);
+    }
+
+    // The checks of invariants have the most scripts, and so sleep longest. Nothing waits behind them.
+    let of_invariants = package.invariant_checks();
+    let (long, short): (Vec<_>, Vec<_>) = ids
+        .iter()
+        .cloned()
+        .partition(|id| of_invariants.contains(id));
+
+    let mut batches = round_robin(&long, long.len().min(MAX_SLEEPING_BATCHES));
+    batches.extend(round_robin(&short, short.len().min(MAX_SLEEPING_BATCHES)));
+    batches
 }
 
 /// Deals `ids` out to `count` batches in turn, because slow checks tend to be adjacent.
