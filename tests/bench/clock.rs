@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek};
-use std::process::{Command, Output, Stdio};
+use std::os::unix::fs::FileExt;
+use std::process::{Child, Command, Output, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::signal::{Signal, kill};
 use nix::sys::time::TimeVal;
 use nix::unistd::Pid;
 
@@ -16,6 +18,9 @@ use crate::Result;
 
 /// The memory sampling interval. The kernel tracks the peak, so only the last interval is missed.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
+
+/// The interval at which a running command's output is read.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The resource usage of a command.
 #[derive(Debug, Clone, Default)]
@@ -40,6 +45,58 @@ impl Usage {
     }
 }
 
+/// A command that is being measured.
+pub struct Running<'a> {
+    child: &'a mut Child,
+    stdout: &'a File,
+    /// The length of the output that [`Self::wait_for`] has passed.
+    read_bytes: usize,
+}
+
+impl Running<'_> {
+    /// Waits for the next line of standard output that contains `text`, and returns that line. Fails
+    /// if the command ends first.
+    pub fn wait_for(&mut self, text: &str) -> Result<String> {
+        loop {
+            let has_ended = self.has_ended()?;
+
+            // The command shares the file's offset, so this must not seek.
+            let mut unread = vec![0; self.stdout.metadata()?.len() as usize - self.read_bytes];
+            self.stdout
+                .read_exact_at(&mut unread, self.read_bytes as u64)?;
+
+            let lines = unread.split_inclusive(|&byte| byte == b'\n');
+            for line in lines.filter(|line| line.ends_with(b"\n")) {
+                self.read_bytes += line.len();
+                let line = String::from_utf8_lossy(line);
+                if line.contains(text) {
+                    return Ok(line.into_owned());
+                }
+            }
+
+            if has_ended {
+                return Err(format!("the command ended without printing `{text}`").into());
+            }
+            thread::sleep(POLL_INTERVAL);
+        }
+    }
+
+    /// Returns whether the command has ended.
+    pub fn has_ended(&mut self) -> Result<bool> {
+        Ok(self.child.try_wait()?.is_some())
+    }
+
+    /// Sends `signal` to the command, and returns the seconds until the command has ended.
+    pub fn stop(&mut self, signal: Signal) -> Result<f64> {
+        let start = Instant::now();
+        if !self.has_ended()? {
+            kill(Pid::from_raw(i32::try_from(self.child.id())?), signal)?;
+            self.child.wait()?;
+        }
+        Ok(start.elapsed().as_secs_f64())
+    }
+}
+
 /// Runs a command and returns its usage and standard output. Fails if the command fails.
 pub fn run(command: &mut Command) -> Result<(Usage, Vec<u8>)> {
     let (used, output) = measure(command)?;
@@ -59,6 +116,15 @@ pub fn describe_failure(command: &Command, output: &Output) -> String {
 
 /// Like [`run`], but accepts any exit status.
 pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
+    measure_while(command, |_| Ok(()))
+}
+
+/// Like [`measure`], and calls `act` while the command runs. `act` must stop a command that does not
+/// end by itself. If `act` fails, the command is killed.
+pub fn measure_while(
+    command: &mut Command,
+    act: impl FnOnce(&mut Running<'_>) -> Result<()>,
+) -> Result<(Usage, Output)> {
     let stdout = tempfile::tempfile()?;
     let stderr = tempfile::tempfile()?;
     command
@@ -89,12 +155,21 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
             }
             (largest, together)
         });
+        let acted = act(&mut Running {
+            child: &mut child,
+            stdout: &stdout,
+            read_bytes: 0,
+        });
+        if acted.is_err() {
+            let _ = child.kill();
+        }
+
         let ended = child.wait();
         let wall = started.elapsed();
         over.store(true, Ordering::Relaxed);
         watch.thread().unpark();
         let largest = watch.join().unwrap_or_default();
-        ended.map(|status| (status, wall, largest))
+        acted.and_then(|()| Ok((ended?, wall, largest)))
     })?;
     let used = Usage {
         wall: wall.as_secs_f64(),

@@ -264,7 +264,7 @@ fn warm_up(stage: &Stage, program: &Program, workspace: &Path) -> Result<()> {
 }
 
 /// Copies a student's `src` folders. The starters' manifests stay, so no dependency is rebuilt.
-fn replace_sources(workspace: &Path, student: &Path, exercises: &[String]) -> Result<()> {
+pub fn replace_sources(workspace: &Path, student: &Path, exercises: &[String]) -> Result<()> {
     for id in exercises {
         let from = student.join(id).join("src");
         let to = workspace.join(id).join("src");
@@ -275,7 +275,7 @@ fn replace_sources(workspace: &Path, student: &Path, exercises: &[String]) -> Re
 }
 
 /// `timeout` stops cargo's whole process group, and so the test program too.
-fn cargo_test(workspace: &Path, seconds: &str) -> Command {
+pub fn cargo_test(workspace: &Path, seconds: &str) -> Command {
     let mut command = Command::new("timeout");
     command.args([
         seconds,
@@ -291,7 +291,7 @@ fn cargo_test(workspace: &Path, seconds: &str) -> Command {
 }
 
 /// Keeps `command` from inheriting settings, such as those of the cargo that started the benchmark.
-fn reset_cargo_settings(command: &mut Command) {
+pub fn reset_cargo_settings(command: &mut Command) {
     for (name, _) in env::vars_os() {
         let text = name.to_string_lossy();
         let prefixes = ["CARGO_", "RUSTFLAGS", "RUSTC", "RUST_BACKTRACE"];

@@ -121,7 +121,7 @@ impl Collect {
     }
 }
 
-fn git(folder: &Path, arguments: &[&str]) -> Result<()> {
+pub fn git(folder: &Path, arguments: &[&str]) -> Result<()> {
     let mut command = Command::new("git");
     command.args([
         "-c",

@@ -18,6 +18,7 @@ mod class;
 mod clock;
 mod cohort;
 mod collect;
+mod commands;
 mod comparison;
 mod experiments;
 mod faults;
@@ -42,6 +43,8 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
+    /// Time every command at the usual size and at ten times that size
+    Commands(commands::Commands),
     /// Check that killed or stopped processes and shortages never change a mark
     Faults(faults::Campaign),
     /// Check that one misbehaving student neither stalls a class nor changes its marks
@@ -77,6 +80,7 @@ fn main() -> ExitCode {
     }
 
     let done = match Cli::parse().command {
+        Command::Commands(commands) => commands.run(),
         Command::Faults(campaign) => campaign.run(),
         Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),

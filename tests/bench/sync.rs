@@ -183,11 +183,11 @@ impl Drop for Service {
     }
 }
 
-fn source(version: &str) -> String {
+pub fn source(version: &str) -> String {
     format!("// Version {version}.\npub fn double(x: u32) -> u32 {{\n    2 * x\n}}\n")
 }
 
-fn upload(site: &mut Site, user: u64, name: &str, source: &str) {
+pub fn upload(site: &mut Site, user: u64, name: &str, source: &str) {
     let manifest = MANIFEST.replace("alpha", name);
     site.upload(
         user,
@@ -208,7 +208,7 @@ fn write(home: &Path, folder: &str, source: &str) -> Result<()> {
 }
 
 /// Writes the starter and the solution of the exercise `name`.
-fn write_crates(home: &Path, name: &str) -> Result<()> {
+pub fn write_crates(home: &Path, name: &str) -> Result<()> {
     write(
         home,
         &format!("starters/{name}"),
