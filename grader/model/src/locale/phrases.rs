@@ -134,7 +134,7 @@ impl<'p> Translator<'p> {
         candidates.into_iter().find_map(|pattern| {
             let rest = text.strip_prefix(&pattern.original.start)?;
             let values = self.capture(pattern, 0, rest, depth)?;
-            Some(pattern.fill(&values))
+            Some(pattern.fill(&values, self.language))
         })
     }
 

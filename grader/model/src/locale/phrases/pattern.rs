@@ -1,5 +1,10 @@
 //! Parses a phrase and its translation, which are written like Rust's format strings.
 
+use crate::language::Language;
+
+/// Ends a word of a translation that agrees with the number in the preceding variable.
+const OPTIONAL_PLURAL: &str = "(s)";
+
 /// A phrase with its translation.
 pub(super) struct Pattern {
     pub(super) original: Template,
@@ -58,15 +63,28 @@ impl Pattern {
         })
     }
 
-    /// Returns the translation with `values`, which are in the order of the original's variables.
-    pub(super) fn fill(&self, values: &[String]) -> String {
+    /// Returns the translation into `language` with `values`, which are in the order of the
+    /// original's variables.
+    pub(super) fn fill(&self, values: &[String], language: Language) -> String {
         let mut text = self.translation.start.clone();
         for (variable, &source) in self.translation.variables.iter().zip(&self.sources) {
-            text += &values[source];
-            text += &variable.following;
+            let value = &values[source];
+            let ending = plural_ending(value, language).unwrap_or(OPTIONAL_PLURAL);
+            text += value;
+            text += &variable.following.replace(OPTIONAL_PLURAL, ending);
         }
         text
     }
+}
+
+/// Returns the ending of a word that follows `value`, or `None` if `value` is no number.
+fn plural_ending(value: &str, language: Language) -> Option<&'static str> {
+    let number: f64 = value.parse().ok()?;
+    let is_singular = match language {
+        Language::English => value == "1",
+        Language::French => number.abs() < 2.0,
+    };
+    Some(if is_singular { "" } else { "s" })
 }
 
 impl Template {

@@ -10,6 +10,7 @@ fn phrases() -> Phrases {
         "{} or {}" = "{} ou {}"
         "{} nodes" = "{} nœuds"
         "at most {} nodes" = "{} nœuds au plus"
+        "{} slow peers of {}" = "{} pair(s) lent(s) sur {} nœud(s)"
         "{owner} holds {key:?}" = "{key:?} est à {owner}"
         "only {{{}}}" = "seulement {{{}}}"
         'key "{}"' = 'clé "{}"'
@@ -52,6 +53,19 @@ fn phrases_are_found_in_rules_values_comments_and_lists() {
             "assertion `left == right` failed: 2 nodes",
             "les deux valeurs diffèrent : 2 nœuds",
         ),
+    ] {
+        assert_eq!(translate(english), french);
+    }
+}
+
+#[test]
+fn a_word_agrees_with_the_number_before_it() {
+    for (english, french) in [
+        ("0 slow peers of 2", "0 pair lent sur 2 nœuds"),
+        ("1 slow peers of 1", "1 pair lent sur 1 nœud"),
+        ("1.50 slow peers of 3", "1.50 pair lent sur 3 nœuds"),
+        ("21 slow peers of 30", "21 pairs lents sur 30 nœuds"),
+        ("[1] slow peers of 1", "[1] pair(s) lent(s) sur 1 nœud"),
     ] {
         assert_eq!(translate(english), french);
     }
