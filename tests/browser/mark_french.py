@@ -41,7 +41,7 @@ class French(mark_scale.OutOfTwentyTest):
 
     def test_page_and_dialogs_are_in_french(self) -> None:
         page = self.open(self.serve())
-        expect(page.locator("#next-unmarked")).to_have_text("Prochain à corriger n")
+        expect(page.locator("#next-unmarked")).to_have_text("Prochain à noter n")
         expect(page.locator("#results h3")).to_have_text("Résultats automatiques")
         expect(page.locator("#results")).to_contain_text("9,33 sur 14 points")
         expect(page.locator(".left-out")).to_contain_text("ce n'est pas du texte en UTF-8")
@@ -49,7 +49,7 @@ class French(mark_scale.OutOfTwentyTest):
         page.keyboard.type("p7,5\nt1")
         expect(self.scores(page)).to_have_text(["7,5", "7"])
         expect(page.locator(".worth").first).to_have_text("Dans le rapport, ramené à 1,5 sur 4 points.")
-        expect(page.locator("#progress-text")).to_have_text("1 corrigé sur 4")
+        expect(page.locator("#progress-text")).to_have_text("1 noté sur 4")
         expect(page.locator("#saving")).to_have_text("Tout est enregistré")
 
         page.locator(".line", has_text="unwrap()").first.click()

@@ -506,7 +506,7 @@ mod tests {
                 }
                 assert!(text.contains("* | × 80/100 | R"), "{id}");
                 assert_eq!(
-                    text.contains("ne passe pas* |"),
+                    text.contains("ne réussit pas* |"),
                     language == Language::French,
                     "{id}"
                 );

@@ -9,13 +9,13 @@ remark-comma = { $first }, { $second }
 ## Statuses
 
 remark-empty = le dépôt ne contient aucun des exercices ; vérifiez qu'il concerne ce devoir
-remark-unsteady = { $check } a tantôt échoué, tantôt réussi, sans incident de la machine ; la note est donc un intervalle ; cherchez du code qui dépend du temps ou du hasard avant de relancer la correction
+remark-unsteady = { $check } a tantôt échoué, tantôt réussi, sans incident de la machine ; la note est donc un intervalle ; cherchez du code qui dépend du temps ou du hasard avant de relancer la notation
 remark-check-of = `{ $check }` de { $id }
-remark-inconclusive = une vérification est indécise ; la note est donc un intervalle ; la prochaine correction réessaiera
+remark-inconclusive = une vérification est indécise ; la note est donc un intervalle ; la prochaine notation réessaiera
 remark-completion = il manque à { $id } les déclarations de son complément ; la note est donc un intervalle ; demandez un nouveau dépôt, ou donnez à `rescore` l'option `--require-completions` pour rendre la borne basse définitive
 remark-excused = dispense : { $text }
-remark-pending = pas encore corrigé
-remark-added-exercise = le dépôt a été enregistré avant l'ajout de { $id } à la classe ; corrigez un téléchargement qui contient cet exercice
+remark-pending = pas encore noté
+remark-added-exercise = le dépôt a été enregistré avant l'ajout de { $id } à la classe ; notez un téléchargement qui contient cet exercice
 remark-attempt-option = `attempt = { $number }` pour `{ $name }` (note { $mark })
 remark-add-choice = ajoutez un `[[choice]]` à adjustments.toml avec { $options }
 remark-unknown-latest = on ne sait pas quel dépôt est le dernier ; { $choice }
@@ -32,15 +32,15 @@ remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vé
 
 remark-held = pas de note tant que la remarque « { $name } » n'est pas réglée ; sinon, acceptez la note avec `{ $command }` ; pour un seul étudiant, écrivez `{ $kind }:ID`
 remark-accept-decision = une décision écartée reste alors sans effet
-remark-nothing-to-accept = `--accept` n'a eu aucun effet, faute de remarque de type `{ $kind }` qui puisse être acceptée ; un étudiant dont le travail ne peut pas être corrigé a besoin d'une `mark` dans adjustments.toml
-remark-unread = { $problem }. Le travail s'y trouve peut-être : corrigez un nouveau dépôt, ou un dépôt réparé
+remark-nothing-to-accept = `--accept` n'a eu aucun effet, faute de remarque de type `{ $kind }` qui puisse être acceptée ; un étudiant dont le travail ne peut pas être noté a besoin d'une `mark` dans adjustments.toml
+remark-unread = { $problem }. Le travail s'y trouve peut-être : notez un nouveau dépôt, ou un dépôt réparé
 remark-past-limit = { $id } : `{ $path }` n'a pas été lu : { $reason }
 remark-submodule = `{ $path }` est un dépôt git à part, dont le clone n'a pas les fichiers ; lancez `git submodule update --init`, ou demandez les fichiers à l'étudiant
-remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; fusionnez cette branche ou passez sur elle, et corrigez à nouveau le clone
+remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; fusionnez cette branche ou passez sur elle, et notez à nouveau le clone
 remark-unread-branches = les branches du dépôt git n'ont pas été comparées ({ $reason }) ; vérifiez que le clone est sur la bonne branche
 remark-dropped-work = { $problem } ; demandez un dépôt complet, ou choisissez la tentative qui compte avec un `[[choice]]` dans adjustments.toml
 note-dropped-exercise = le dépôt ne contient aucun travail sur { $id }, alors qu'un dépôt précédent en contenait
-note-dropped-files = il manque au dépôt { $files } de { $id }, que contenait un dépôt précédent ; c'est donc le code de départ qui a été corrigé
+note-dropped-files = il manque au dépôt { $files } de { $id }, que contenait un dépôt précédent ; c'est donc le code de départ qui a été noté
 note-upload-everything = { $problem } ; déposez à nouveau tous vos fichiers, sans quoi votre note risque d'attendre la décision de votre enseignant
 remark-starter = { $id } est encore le code de départ
 remark-later-without-time = le dépôt est arrivé après les autres, et n'a pas de date de remise ; donnez `submitted_at` dans une liste
@@ -71,8 +71,8 @@ remark-signature = { $id } : lisez le code avant d'accepter la note ; le rapport
 
 remark-withheld = le rapport omet les vérifications cachées ; lancez `{ $command }` après { $time }
 remark-unlisted = absent de la dernière liste, et conservé ; `--remove ID` retire un étudiant de la classe
-remark-not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour corriger un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
-remark-new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine correction, nommez les exercices qui comptent avec `--exercise`
+remark-not-uploads = ces entrées ne sont pas des dépôts : { $text } ; pour noter un fichier isolé, déplacez-le vers ÉTUDIANT/EXERCICE/src/lib.rs
+remark-new-exercises = le cours contient désormais aussi { $ids }, que cette classe omet ; à la prochaine notation, nommez les exercices qui comptent avec `--exercise`
 remark-no-due-date = les prolongations sont sans effet, car course.toml ne fixe aucune échéance
 remark-removed = { $id } a été retiré, mais figure dans le dernier téléchargement ou la dernière liste ; `--reinstate { $id }` annule ce retrait
 remark-former-member = { $id } est absent de la dernière liste, mais compte encore dans l'équipe { $text }
@@ -96,7 +96,7 @@ remark-same-time = la tentative qui compte porte la date d'une tentative précé
 remark-changed-setting = { $setting } du cours a changé depuis la lecture de la liste ou de la feuille d'évaluation ; donnez-la de nouveau
 remark-time-zone = le fuseau horaire
 remark-due-date = l'échéance
-remark-unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; corrigez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
+remark-unused-time = la liste donne la date { $time }, mais la classe n'a aucun dépôt de cette date ; notez un téléchargement qui le contient, ou donnez la liste sans téléchargement pour rectifier la date du dernier dépôt
 remark-unlisted-commit = scores.csv ne contient pas le commit du clone, qui est peut-être postérieur à la date retenue ; collectez les scores et téléchargez de nouveau, ou indiquez la date dans la colonne « rendu le » de la liste
 remark-check-zone = si le fuseau horaire de votre profil Moodle n'est pas { $zone }, indiquez-le avec `--time-zone` ; sinon, vérifiez l'échéance
 remark-zone-of-course = celui du cours
@@ -110,7 +110,7 @@ remark-later-for-moodle = plus en retard d'après Moodle que d'après l'échéan
 ## Attempts
 
 remark-later-attempt = la tentative { $chosen } compte selon votre choix, bien que la tentative { $number } soit arrivée plus tard
-remark-incomplete-attempt = la meilleure tentative compte, mais l'une d'elles a été enregistrée avant l'ajout de { $id }, et ne rapporte rien pour cet exercice ; corrigez un téléchargement qui le contient, ou ajoutez un `[[choice]]` à adjustments.toml
+remark-incomplete-attempt = la meilleure tentative compte, mais l'une d'elles a été enregistrée avant l'ajout de { $id }, et ne rapporte rien pour cet exercice ; notez un téléchargement qui le contient, ou ajoutez un `[[choice]]` à adjustments.toml
 remark-left-team = `{ $name }` compte, mais ses autres auteurs ont rendu `{ $other }` sans cet étudiant ; vérifiez l'équipe
 remark-earlier-attempt = le dernier téléchargement contient la tentative antérieure { $earlier }, et la tentative { $counted } compte toujours ; un `[[choice]]` dans adjustments.toml permet de changer cela
 remark-team-uploads = l'équipe { $team } a plusieurs dépôts, et le { $rule } compte : tentative { $number } (`{ $name }`)
@@ -119,13 +119,13 @@ remark-best = meilleur
 remark-missing-later = les fichiers d'une tentative ultérieure ({ $time }) manquent au téléchargement
 remark-missing-earlier = la meilleure tentative compte, mais les fichiers d'une tentative antérieure manquent au téléchargement
 remark-activate-attempt = activez-la dans Gradescope et exportez de nouveau
-remark-check-out-attempt = placez le clone sur son commit et corrigez de nouveau le téléchargement
-remark-missing-attempt = { $problem } ; pour corriger cette tentative, { $remedy }
+remark-check-out-attempt = placez le clone sur son commit et notez de nouveau le téléchargement
+remark-missing-attempt = { $problem } ; pour noter cette tentative, { $remedy }
 remark-choose-attempt = choisissez `attempt = { $number }`
 remark-give-zero = ajoutez un ajustement avec `mark = 0`
 remark-unaccepted = la tentative { $last } est arrivée après le premier rapport final, et ne compte pas ; pour accepter ce dépôt, ajoutez un `[[choice]]` avec `attempt = { $last }` à adjustments.toml, ou accordez une prolongation ; pour le refuser, { $refusal }
 remark-several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique la plus récente : { $text }
-remark-other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été corrigées ; vérifiez qu'il ne s'agit pas du travail
+remark-other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été notées ; vérifiez qu'il ne s'agit pas du travail
 remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus ancienne à la plus récente : { $text }
 
 ## Uploads that cannot be read
@@ -167,7 +167,7 @@ remark-more-work = `{ $name }` est peut-être aussi un travail de { $id } ; si o
 remark-placeholder-team = `{ $team }` n'est pas considéré comme une équipe ; ses dépôts ne sont donc pas partagés ; si c'en est une, renommez-la ou remplissez la colonne `upload` de la liste
 remark-unknown-upload = le dépôt `{ $name }` n'existe pas ; corrigez la colonne `upload` de la liste
 remark-number-alone = attribué d'après le seul numéro, qui peut être celui d'un groupe de Moodle ; ajoutez la colonne « nom » à la liste pour confirmer
-remark-other-repository = Classroom 50 a des scores de `{ $other }`, mais c'est `{ $name }` qui est corrigé ; pour changer cela, remplissez la colonne `upload` de la liste
+remark-other-repository = Classroom 50 a des scores de `{ $other }`, mais c'est `{ $name }` qui est noté ; pour changer cela, remplissez la colonne `upload` de la liste
 remark-overridden-score = le score est remplacé dans Classroom 50, ce qui est sans effet ici ; utilisez adjustments.toml
 remark-unknown-columns = colonnes inconnues de la liste, ignorées : { $text } ; les colonnes connues sont { $names }
 remark-nameless-column = colonne { $number } (sans en-tête)
@@ -179,15 +179,15 @@ remark-other-group = l'équipe de la liste n'est pas le groupe de la dernière f
 
 remark-given-mark = aucun dépôt ; la note est donc celle que vous avez donnée
 remark-unused-comments = sans dépôt ni note, les commentaires des correcteurs ne figurent dans aucun rapport
-remark-disputed = en attente de la correction manuelle : des points sont en désaccord, erronés ou à redonner
-remark-awaiting = en attente de la correction manuelle : { $tasks }, puis lancez `{ $command }`
+remark-disputed = en attente de la notation manuelle : des points sont en désaccord, erronés ou à redonner
+remark-awaiting = en attente de la notation manuelle : { $tasks }, puis lancez `{ $command }`
 remark-fill-in = notez { $names } avec `{ $command }`
 remark-waiting-points = vérifiez les points en attente pour { $names }
 remark-unusable-points = les points de { $marker } pour { $criterion } sont en attente : { $problem }
 remark-serve-page = { $text } ; `{ $command }` ouvre cette page
 remark-points-from = { $points } de { $marker }
 remark-disagreement = { $criterion } a reçu { $opinions } ; tranchez avec `{ $command }`
-remark-changed-work = { $id } a changé depuis sa correction ; ses { $marks } sont donc en attente ; avec `{ $command }`, reportez la correction ou refaites-la
+remark-changed-work = { $id } a changé depuis sa notation ; ses { $marks } sont donc en attente ; avec `{ $command }`, reportez la notation ou refaites-la
 remark-points-and-comments = points et commentaires
 remark-points = points
 remark-comments = commentaires
@@ -196,7 +196,7 @@ remark-other-maximum = ils sont sur { $marked }, mais le barème donne maintenan
 remark-deduction-maximum = la déduction { $name } est sur { $marked }, mais le barème donne maintenant { $current } ; enregistrez-la de nouveau
 remark-disputed-deduction = deux correcteurs ont donné des points différents à la déduction { $name } ; enregistrez-la de nouveau
 remark-changed-deduction = le barème et un correcteur ont tous deux modifié la déduction { $name } ; enregistrez-la de nouveau
-remark-removed-deduction = le barème ne contient plus la déduction `{ $id }` ; remettez-la, puis supprimez-la sur la page de correction si personne ne doit l'avoir
+remark-removed-deduction = le barème ne contient plus la déduction `{ $id }` ; remettez-la, puis supprimez-la sur la page de notation si personne ne doit l'avoir
 remark-unknown-deduction = une déduction ne figure dans le fichier d'aucun correcteur ; copiez le dossier du correcteur qui l'a créée
 remark-line-of = la ligne { $number } de { $path }
 remark-other-marker = { $place } est de { $author } ; ne la gardez que dans marks/{ $author }
@@ -244,7 +244,7 @@ remark-keep-or-unlock = { $keep } ; sinon, annulez cela dans Moodle, puis renvoy
 remark-send-or-excuse = pour envoyer une note malgré tout, ajoutez `--export-anyway overwrite` ; sinon, saisissez une note sur la plateforme, ou dispensez l'étudiant
 remark-excuse-or-keep = dispensez aussi l'étudiant ici, ou { $keep }
 remark-foreign-grade = la plateforme a la note { $old }, qui n'est pas celle du dernier export ; { $new } n'est donc pas envoyé ; ajoutez `--export-anyway overwrite` pour la remplacer ; { $advice }
-remark-later-submission = Moodle affiche un dépôt plus récent que celui qui est corrigé, à la date { $time } ; corrigez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster`, sans téléchargement, pour utiliser sa date
+remark-later-submission = Moodle affiche un dépôt plus récent que celui qui est noté, à la date { $time } ; notez un nouveau téléchargement avec cette feuille d'évaluation. Si les fichiers sont les mêmes, donnez la feuille à `--roster`, sans téléchargement, pour utiliser sa date
 remark-leftover-grade = l'étudiant n'a plus de note, mais la plateforme garde le { $grade } d'un export antérieur ; effacez-y cette note
 remark-outdated-sheet = une exécution précédente a reçu une feuille d'évaluation plus récente ; téléchargez-la de nouveau, ou ajoutez `--export-anyway overwrite`
 remark-group-reopened = la tentative d'un autre membre du groupe a été rouverte, et une note pourrait la consommer ; exportez de nouveau quand le groupe aura rendu son travail
@@ -252,7 +252,7 @@ remark-group-reopened = la tentative d'un autre membre du groupe a été rouvert
 ## Submissions in Moodle
 
 remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place
-remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la correction après la nouvelle remise
+remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la notation après la nouvelle remise
 remark-time-without-upload = la liste donne une date de remise, mais aucun dépôt ne correspond ; ajoutez le dépôt, ou retirez la date
 remark-mixed-lines = la liste donne à { $other } une adresse qui semble être celle de { $id } ; vérifiez qu'aucune colonne n'a été triée seule
 remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
@@ -283,7 +283,7 @@ term-nothing-counts = aucun devoir ne compte pour l'instant
 term-absent = aucun travail, et pas encore de 0 : un travail en retard peut encore arriver, ou la page de la classe porte une remarque ; `rescore` avec `--accept absent` met le 0 dès maintenant
 term-disputed = la plateforme a une autre note ; la page de la classe indique que faire
 term-not-in-class = l'étudiant n'est pas dans cette classe ; ajoutez-le à sa liste, et dispensez-le s'il est arrivé plus tard
-term-no-class = l'échéance est passée, mais le devoir n'a pas encore de classe ; corrigez-le avec `cohort`
+term-no-class = l'échéance est passée, mais le devoir n'a pas encore de classe ; notez-le avec `cohort`
 term-no-materials = il manque `materials.json` à la classe ; `rescore` avec `--apply` le récrit
 term-unreadable = impossible de lire la classe : { $reason }
 term-repeated = `{ $name }` est une seconde classe de ce devoir ; sortez l'une des deux du dossier

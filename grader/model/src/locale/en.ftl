@@ -290,6 +290,7 @@ case-stderr = Standard error:
 returns-normally = returns normally
 hint = Hint: { $text }
 hint-for = Hint for { $requirement }: { $text }
+requirement = { $id }: { $text }
 invariant = Invariant { $id }: { $text }
 several-requirements = Requirements tested together: { $ids }
 likely-requirements = other failures point to { $ids }

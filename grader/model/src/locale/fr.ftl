@@ -28,10 +28,10 @@ concepts-to-review = Notions à revoir
 
 ## The whole grading
 
-no-mark = Pas de note : la correction est incomplète
+no-mark = Pas de note : la notation est incomplète
 no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `{ $command }`
 mark = Note { $mark } / { $scale }
-mark-automatic = Partie automatique { $mark } / { $scale } (ramenée au maximum ; en attente de la correction manuelle)
+mark-automatic = Partie automatique { $mark } / { $scale } (ramenée au maximum ; en attente de la notation manuelle)
 mark-letter = lettre { $letter }
 mark-passed = validé (seuil { $threshold })
 mark-not-passed = non validé (seuil { $threshold })
@@ -39,7 +39,7 @@ mark-undecided = indécis (seuil { $threshold })
 range = { $first } à { $last }
 card-written = fichier `{ $file }` écrit
 card-has-students-view = `{ $file }` contient la vue de l'étudiant, contrairement au rapport ; `--output` écrit celle de l'enseignant
-card-is-earlier = `{ $file }` n'a pas été supprimé, et peut contenir la note d'une correction précédente
+card-is-earlier = `{ $file }` n'a pas été supprimé, et peut contenir la note d'une notation précédente
 card-not-written = `{ $file }` n'a pas été écrit : { $reason } ; choisissez un fichier avec `--output`
 card-is-in-course = ce fichier ferait partie du cours
 card-is-link = c'est un lien
@@ -48,7 +48,7 @@ card-is-other-file = ce fichier existe et contient autre chose que des résultat
 card-is-read-only = ce fichier est en lecture seule
 submitted-mean = Moyenne des exercices rendus ({ $submitted } sur { $total }) : { $mark } / { $scale }
 not-submitted = Non rendu : { $names }
-not-graded = Non corrigé : { $names } : { $reason }
+not-graded = Non noté : { $names } : { $reason }
 warning = Avertissement : { $text }
 note = Remarque : { $text }
 ignored = Ignoré (ne contient aucun exercice noté) : { $names }
@@ -57,37 +57,37 @@ without-hidden = sans les vérifications masquées
 withheld = Les résultats des vérifications cachées et des tests secrets sont masqués jusqu'au { $time }. Cette note ramène les autres vérifications au maximum, et n'est pas définitive.
 withheld-watch = les vérifications cachées sont omises jusqu'à leur date limite
 provisional-cause = Note provisoire : { $text }
-provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; sauf autre conseil d'une de ces vérifications, relancez la correction
+provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; sauf autre conseil d'une de ces vérifications, relancez la notation
 own-error = erreur : { $text }
 own-error-place = dans { $place }
 completion-missing = ajoutez ces déclarations, dont les vérifications ont besoin
 completion-cut = La commande `explain` affiche la suite.
 completion-cause = Cause : { $cause }
-completion-notice = Note provisoire : il manque à { $exercise } des déclarations dont ses vérifications ont besoin ; la borne basse compte ces vérifications comme échouées, la borne haute comme réussies si leurs fonctions sont écrites ; ajoutez les déclarations et relancez la correction
+completion-notice = Note provisoire : il manque à { $exercise } des déclarations dont ses vérifications ont besoin ; la borne basse compte ces vérifications comme échouées, la borne haute comme réussies si leurs fonctions sont écrites ; ajoutez les déclarations et relancez la notation
 lacks-crate = Note provisoire : le cours ne propose pas { $names }
 lacks-crate-student = Étudiant : utilisez les crates que l'énoncé indique, ou demandez à votre enseignant
-lacks-crate-instructor = Enseignant : relancez la correction avec `{ $allow }` ; avec `--refuse-crate` à la place, la borne basse est définitive
+lacks-crate-instructor = Enseignant : relancez la notation avec `{ $allow }` ; avec `--refuse-crate` à la place, la borne basse est définitive
 lacks-folder = Note provisoire : le rendu n'a pas de dossier lisible pour { $names }
-lacks-folder-student = Étudiant : donnez au correcteur un dossier parent qui contient toutes vos crates, chacune sous un nom distinct
-lacks-source = Note provisoire : le correcteur n'a que crates.io et son propre compilateur, et il lui manque donc { $names }
+lacks-folder-student = Étudiant : donnez à la moulinette un dossier parent qui contient toutes vos crates, chacune sous un nom distinct
+lacks-source = Note provisoire : la moulinette n'a que crates.io et son propre compilateur, et il lui manque donc { $names }
 lacks-source-student = Étudiant : modifiez Cargo.toml pour utiliser ce que l'énoncé indique
 lacks-excluded = Note provisoire : une crate partagée utilise { $names }, que l'exercice exclut
 lacks-excluded-student = Étudiant : déplacez ce code dans une crate que cet exercice n'utilise pas, ou demandez à votre enseignant
-lacks-excluded-instructor = Enseignant : modifiez `excluded_crates` et relancez la correction, ou rendez la borne basse définitive avec `{ $refuse }`
+lacks-excluded-instructor = Enseignant : modifiez `excluded_crates` et relancez la notation, ou rendez la borne basse définitive avec `{ $refuse }`
 lacks-edition = Note provisoire : aucun test ne compile, peut-être parce que le cours n'est pas écrit pour l'édition { $names }
 lacks-edition-student = Étudiant : reprenez la valeur de `edition` du Cargo.toml fourni
 lacks-upload-instructor = Enseignant : demandez un autre rendu, ou rendez la borne basse définitive avec `{ $refuse }`
 extra-crates-notice = { $exercise } a été compilé avec des crates autorisées sur demande : { $names }
 weight-zero = aucun point dans le barème
-hand-marked = Corrigé à la main : { $exercise } { $title } : { $points }
-hand-awaited = À corriger à la main : { $exercise } { $title } ({ $points })
+hand-marked = Noté à la main : { $exercise } { $title } : { $points }
+hand-awaited = À noter à la main : { $exercise } { $title } ({ $points })
 hand-comment = { $place } : { $text }
 hand-cost = { $title } : −{ $points }
 hand-bonus = { $title } : +{ $points }
-hand-assessment = Appréciation d'ensemble du correcteur, hors commentaires
+hand-assessment = Appréciation d'ensemble, hors commentaires
 hand-floor = Un critère ne descend pas en dessous de 0
 hand-ceiling = Un critère ne dépasse pas son maximum
-hand-notice = Ces notes ne comptent que la partie automatique, ramenée au maximum. La note finale inclut la correction manuelle.
+hand-notice = Ces notes ne comptent que la partie automatique, ramenée au maximum. La note finale inclut la notation manuelle.
 late-deduction = Rendu avec { $days } de retard : la note globale passe de { $before } à { $after }
 adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }
@@ -113,7 +113,7 @@ gate-critical = des vérifications critiques échouent dans { $names }
 gate-regressions = des vérifications ne réussissent plus dans { $names }
 gate-undecided-mark = l'issue dépend de vérifications indécises, qui ne vous sont pas reprochées
 gate-undecided = l'issue dépend de vérifications indécises dans { $names }
-gate-nothing-compared = rien n'a été comparé, car le relevé de référence ne contient aucune réussite à ces vérifications ; prenez le relevé de cette correction comme référence
+gate-nothing-compared = rien n'a été comparé, car le relevé de référence ne contient aucune réussite à ces vérifications ; prenez le relevé de cette notation comme référence
 gate-no-checks = ce rapport n'a aucune vérification critique ; seule l'option `--fail-under` peut juger le travail
 gate-no-mark = il n'y a pas de note à juger tant que les résultats sont masqués
 gate-untested = cette archive du cours vérifie seulement que { $exercise } compile ; sa note ne juge donc pas le travail
@@ -121,7 +121,7 @@ gate-untested = cette archive du cours vérifie seulement que { $exercise } comp
 ## One exercise
 
 state-missing = non rendu
-state-unfinished = non corrigé
+state-unfinished = non noté
 state-refused = refusé
 state-build-failed = ne compile pas
 late = retard
@@ -137,8 +137,8 @@ cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } avant plafond, { $s
 before-cap = { $mark } avant plafond
 capped =
     { $count ->
-        [one] { $effect } car { $count } vérification critique ne passe pas
-       *[other] { $effect } car { $count } vérifications critiques ne passent pas
+        [one] { $effect } car { $count } vérification critique ne réussit pas
+       *[other] { $effect } car { $count } vérifications critiques ne réussissent pas
     }
 capped-unfinished = { $effect } car une opération de base est inachevée
 capped-undecided =
@@ -171,9 +171,9 @@ penalty-capped = { $cause } : { $points } en moins (le maximum)
 compile-errors = code qui ne compile pas
 replaced-functions = Noté avec `todo!()` à la place de : { $names }
 removed-items = Noté sans : { $names }
-compiler-version = Le correcteur utilise Rust { $rust }
-compiler-and-release = Le correcteur utilise Rust { $rust } et `{ $release }`
-compiler-later-release = { $text }. Si cargo compile ce travail, l'enseignant peut relancer la correction avec `--allow-crate { $name }`
+compiler-version = La moulinette utilise Rust { $rust }
+compiler-and-release = La moulinette utilise Rust { $rust } et `{ $release }`
+compiler-later-release = { $text }. Si cargo compile ce travail, l'enseignant peut relancer la notation avec `--allow-crate { $name }`
 days =
     { $count ->
         [one] { $count } jour
@@ -183,11 +183,11 @@ days-of-24-hours = jours de 24 heures
 calendar-days = jours calendaires, fuseau { $zone }
 lateness = rendu avec { $days } de retard : { $points } en moins, il reste { $kept } % de la note ({ $kind }, tout jour entamé compte ; échéance { $due })
 lateness-without-penalty = rendu avec { $days } de retard ({ $kind }, tout jour entamé compte ; échéance { $due })
-breakdown-awaited = pas encore corrigé
-breakdown-by-hand = corrigé à la main
+breakdown-awaited = pas encore noté
+breakdown-by-hand = noté à la main
 breakdown-comments = Lire les commentaires
 breakdown-lower-bound = au moins ces points, car une vérification est indécise
-breakdown-rescaled = Ramené au maximum en attendant la correction manuelle
+breakdown-rescaled = Ramené au maximum en attendant la notation manuelle
 breakdown-largest-penalty = le maximum pour cette pénalité
 breakdown-floor = Une note ne descend pas en dessous de 0
 breakdown-bonus-limit = Limité à { $scale }, bonus compris
@@ -232,10 +232,10 @@ label-location = ligne :
 label-test = test :
 label-warning = alerte :
 expected-working-code = du code qui fonctionne, seul à pouvoir valider un budget
-actual-needed-check-fails = ce budget exige la vérification `{ $check }`, qui ne passe pas
-actual-budget-unmeasured = ce budget n'a pas été mesuré, car il exigeait une vérification qui a dépassé son délai ; relancez la correction
+actual-needed-check-fails = ce budget exige la vérification `{ $check }`, qui ne réussit pas
+actual-budget-unmeasured = ce budget n'a pas été mesuré, car il exigeait une vérification qui a dépassé son délai ; relancez la notation
 actual-needed-check-undecided = ce budget exige la vérification `{ $check }`, qui est indécise
-actual-private-input = masqué jusqu'au rapport final, car l'entrée peut être privée ; corrigez votre travail avec l'archive du cours pour voir une entrée qui échoue
+actual-private-input = masqué jusqu'au rapport final, car l'entrée peut être privée ; notez votre travail avec l'archive du cours pour voir une entrée qui échoue
 expected-no-panic = aucune panique
 expected-panic = la panique que le test demande
 expected-equal = les valeurs de gauche et de droite sont égales
@@ -247,7 +247,7 @@ expected-within-limits = le code respecte les limites
 expected-written = les fonctions nécessaires sont écrites, avec les signatures demandées
 expected-compiles = la vérification compile avec votre code
 actual-panic = panique : { $text }
-actual-error = le test a renvoyé une erreur : { $text }
+actual-error = le test a rendu une erreur : { $text }
 case-status = code de sortie { $status }
 case-error-status = le code de sortie d'une erreur
 case-output = la sortie
@@ -286,7 +286,7 @@ budget-allocations =
 budget-at-size = { $limit } (mesure à la taille { $size })
 budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesure de la taille { $first } à { $last })
 budget-limit-too-low = la limite de { $limit } est trop basse, car la solution de référence atteint { $value } ; l'enseignant doit relever `{ $check }` dans le barème de { $exercise }
-budget-limit-too-close = la solution de référence atteint { $value }, ce qui n'est pas nettement sous la limite de { $limit } ; relancez la correction sur une machine au repos, ou demandez à l'enseignant de relever `{ $check }` dans le barème de { $exercise }
+budget-limit-too-close = la solution de référence atteint { $value }, ce qui n'est pas nettement sous la limite de { $limit } ; relancez la notation sur une machine au repos, ou demandez à l'enseignant de relever `{ $check }` dans le barème de { $exercise }
 budget-count-limit = au plus { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = attendu -, obtenu +
@@ -296,14 +296,15 @@ case-input = Entrée :
 case-diff = Sortie (attendue -, obtenue +) :
 case-stderr = Sortie d'erreur :
 returns-normally = se termine normalement
-hint = Indice : { $text }
-hint-for = Indice pour { $requirement } : { $text }
-invariant = Invariant { $id } : { $text }
+hint = Indice. { $text }
+hint-for = Indice pour { $requirement }. { $text }
+requirement = { $id }. { $text }
+invariant = Invariant { $id }. { $text }
 several-requirements = Exigences vérifiées ensemble : { $ids }
 likely-requirements = d'autres échecs désignent { $ids }
 hint-reread = Relisez l'exigence { $requirement } dans `{ $command }`.
 hint-reread-statement = Relisez l'exigence { $requirement } dans l'énoncé.
-hint-race = Indice : c'est une situation de compétition. Les appels sont justes l'un après l'autre, et faux si l'un interrompt l'autre. Cherchez une valeur lue sous un verrou, et utilisée une fois ce verrou relâché.
+hint-race = Indice. C'est une situation de compétition. Les appels sont justes l'un après l'autre, et faux si l'un interrompt l'autre. Cherchez une valeur lue sous un verrou, et utilisée une fois ce verrou relâché.
 hint-concepts = Notions du cours à revoir : { $concepts }.
 
 runtime-phrases =
@@ -347,7 +348,7 @@ runtime-phrases =
     .stack = débordement de pile (cherchez une récursion infinie ou très profonde)
     .disk = trop d'écritures sur le disque : la limite est de { $size } Mio, ou de { $count } fichiers et dossiers, sur { $depth } niveaux au plus
     .statics = ne peut pas démarrer : ses variables statiques ou locales aux threads dépassent la mémoire permise
-    .reply = a envoyé au correcteur une réponse invalide ou trop longue
+    .reply = a envoyé à la moulinette une réponse invalide ou trop longue
     .early-exit = s'est arrêté avant la fin du test
     .exit = s'est arrêté avec le code { $status }
     .signal = a été tué par le signal { $signal }
@@ -376,7 +377,7 @@ runtime-phrases =
     .build = le rendu ne compile pas
     .optimised-build = le rendu ne compile pas sans les assertions de débogage
     .missing = l'exercice n'a pas été rendu
-    .rejected = le rendu a été refusé ; voyez les remarques
+    .rejected = le rendu a été refusé ; voir les remarques
     .unimplemented = panique : un `unimplemented!()` reste à remplacer{ $text }
     .test-unwrap = `unwrap()` appelé sur `None`
     .test-unwrap-error = `unwrap()` appelé sur une erreur : { $text }
@@ -389,16 +390,16 @@ runtime-phrases =
     .compiler = le compilateur n'a pas terminé : { $cause }
     .compiler-cause = il { $phrase }
     .manifest = Cargo.toml est invalide : { $text }
-    .crate-cfg = un attribut `#![cfg]` de `{ $file }` retire toute la crate, avec ses tests ; du code pour une autre cible, ou sous une feature désactivée, ne peut pas être corrigé
-    .proto = le correcteur génère du code à partir de la version du cours de ce fichier, absente de votre travail ; reprenez le fichier fourni
-    .crate-version = `{ $package }` { $wanted } est demandé, mais le correcteur a { $version } ; si cargo compile votre code, écrivez la version "={ $version }" et adaptez le code
+    .crate-cfg = un attribut `#![cfg]` de `{ $file }` retire toute la crate, avec ses tests ; du code pour une autre cible, ou sous une feature désactivée, ne peut pas être noté
+    .proto = la moulinette génère du code à partir de la version du cours de ce fichier, absente de votre travail ; reprenez le fichier fourni
+    .crate-version = `{ $package }` { $wanted } est demandé, mais la moulinette a { $version } ; si cargo compile votre code, écrivez la version "={ $version }" et adaptez le code
     .no-edition = aucune édition n'est indiquée, ce qui signifie Rust 2015 ; ajoutez `edition = "{ $edition }"`
     .not-loaded = ce fichier n'a pas été chargé : { $cause }
     .outside-file = la règle `{ $rule }` interdit un fichier hors du dossier de la crate ; déplacez le fichier, ou partagez-le sous forme de crate
-    .build-script = les scripts de build ne sont pas exécutés ; retirez cette ligne et placez le code généré dans `src/`
+    .build-script = les scripts de compilation ne sont pas exécutés ; retirez cette ligne et placez le code généré dans `src/`
     .no-workspace = le manifeste du workspace est introuvable, l'édition du cours a donc servi ; écrivez l'édition ici
-    .crate-source = le correcteur prend `{ $package }` sur crates.io ; remplacez cette source par `version = "={ $version }"`
-    .crate-features = le correcteur compile `{ $package }` { $version } sans { $phrase }
+    .crate-source = la moulinette prend `{ $package }` sur crates.io ; remplacez cette source par `version = "={ $version }"`
+    .crate-features = la moulinette compile `{ $package }` { $version } sans { $phrase }
     .default-features = ses features par défaut ; écrivez `default-features = false`
     .named-features = les features { $names } ; retirez-les
     .crate-cycle = `{ $package }` dépend à son tour de cette crate ; supprimez le cycle
@@ -410,17 +411,17 @@ runtime-phrases =
     .accepted = une réponse conforme à l'exigence
     .model-panic = la vérification n'a pas pu juger ces réponses, ce qui est un défaut de la vérification : { $text }
     .progress = une progression, puisqu'il n'y a aucune panne
-    .no-progress = Une implémentation qui ne progresse pas échoue à cette propriété.
+    .no-progress = une implémentation qui ne progresse pas échoue à cette propriété.
     .one-leader = au plus un leader par terme
     .two-leaders = { $first } et { $second } sont tous deux leaders du terme { $term }
-    .equal-logs = des journaux égaux jusqu'à l'index { $index }, où tous deux ont le terme { $term }
-    .first-replica = { $value }, comme sur la réplique lue en premier
+    .equal-logs = des logs égaux jusqu'à l'index { $index }, où tous deux ont le terme { $term }
+    .first-replica = { $value }, comme sur le réplica lu en premier
     .elements = un résultat conforme aux éléments { $values }
     .winner = l'écriture qui l'a emporté lors d'une lecture précédente
-    .received = une valeur écrite ici et parvenue à cette réplique
-    .latest = la dernière écriture reçue par cette réplique
+    .received = une valeur écrite ici et parvenue à ce réplica
+    .latest = la dernière écriture reçue par ce réplica
     .replaced = { $value }, qu'une écriture ultérieure a remplacé
-    .present = une valeur, car cette réplique a reçu une écriture qu'aucune suppression n'annule
+    .present = une valeur, car ce réplica a reçu une écriture qu'aucun retrait n'annule
     .any-order = { $value }, quel que soit le thread qui commence
     .either = { $one } si le thread 1 commence, ou { $other } si le thread 2 commence
     .order = { $value } si le thread { $thread } commence
@@ -433,8 +434,8 @@ runtime-phrases =
     .workload = la charge `{ $name }`, de taille { $size }
     .same-result = le même résultat que la référence à chaque répétition
     .later-result = le premier résultat est juste, mais un des suivants diffère
-    .wrong-result = Un code qui rend des résultats faux n'est pas mesuré.
-    .coarse-clock = pas de mesure : l'horloge de cette machine est trop imprécise ; corrigez sur une autre machine
+    .wrong-result = un code qui rend des résultats faux n'est pas mesuré.
+    .coarse-clock = pas de mesure : l'horloge de cette machine est trop imprécise ; notez sur une autre machine
     .slow-setup = pas de mesure : les appels qui préparent l'entrée ont atteint la limite de temps CPU
     .still-clock = pas de mesure : l'horloge du processeur n'a pas avancé
     .too-quick = pas de mesure : l'opération est trop brève par rapport à la préparation de son entrée ; le budget devrait travailler davantage sur chaque entrée
@@ -445,9 +446,9 @@ runtime-phrases =
     .forbidden-call = { $count } (appel système interdit)
     .payload = (la valeur de la panique n'est pas un texte)
     .missed-deadline = un cas a manqué une échéance en temps réel à chaque répétition, car la machine est chargée ou le code est très lent
-    .no-races = les situations de compétition ne peuvent pas être vérifiées, car cette version de Rust en a manqué une connue à la construction du kit ; lancez `moulinette kit clean`, puis corrigez avec une version citée dans docs/checks.md
-    .stale = le contre-exemple enregistré ne s'applique plus à cette vérification ; relancez la correction
-    .omitted-lines = { $count } lignes omises
+    .no-races = les situations de compétition ne peuvent pas être vérifiées, car cette version de Rust en a manqué une connue à la construction du kit ; lancez `moulinette kit clean`, puis notez avec une version citée dans docs/checks.md
+    .stale = le contre-exemple enregistré ne s'applique plus à cette vérification ; relancez la notation
+    .omitted-lines = { $count } ligne(s) omise(s)
     .omitted-variant = { $count } caractères, variante { $variant }
     .omitted-characters = { $count } caractères
     .times = { $count } fois
@@ -457,21 +458,21 @@ runtime-phrases =
     .many-orders = un historique de { $count } opérations a trop d'ordres possibles pour être vérifié
     .some-order = un ordre des { $count } opérations qui explique chaque résultat
     .no-order = { $call } du client { $client } ne peut pas rendre { $result } : le plus long ordre valide mène à { $state }
-    .linearizable = Chaque opération prend effet à un instant entre son appel et son retour (linéarisabilité).
+    .linearizable = chaque opération prend effet à un instant entre son appel et son retour (linéarisabilité).
     .different-entries = { $left } a { $left_entry }, mais { $right } a { $right_entry }
-    .commutative = La fusion est commutative : fusionner b dans a donne le même état que fusionner a dans b.
-    .delivery-order = L'ordre de livraison est sans effet : fusionner b puis c revient à fusionner c puis b.
-    .associative = La fusion est associative : merge(merge(a, b), c) égale merge(a, merge(b, c)).
-    .idempotent = La fusion est idempotente : fusionner un état avec lui-même ne change rien.
-    .delivered-twice = Un état livré deux fois ne change rien la seconde fois.
-    .old-state = Fusionner un ancien état dans un état qui l'inclut déjà ne change rien.
-    .same-answers = Des répliques qui ont reçu les mêmes écritures donnent les mêmes réponses.
-    .same-winner = Des répliques qui ont reçu les mêmes écritures concurrentes retiennent la même.
-    .observed-remove = Un ensemble contient une valeur si et seulement s'il en a reçu une insertion qu'aucune suppression n'a vue.
+    .commutative = la fusion est commutative : fusionner b dans a donne le même état que fusionner a dans b.
+    .delivery-order = l'ordre de livraison est sans effet : fusionner b puis c revient à fusionner c puis b.
+    .associative = la fusion est associative : merge(merge(a, b), c) est égal à merge(a, merge(b, c)).
+    .idempotent = la fusion est idempotente : fusionner un état avec lui-même ne change rien.
+    .delivered-twice = un état livré deux fois ne change rien la seconde fois.
+    .old-state = fusionner un ancien état dans un état qui l'inclut déjà ne change rien.
+    .same-answers = des réplicas qui ont reçu les mêmes écritures donnent les mêmes réponses.
+    .same-winner = des réplicas qui ont reçu les mêmes écritures concurrentes retiennent la même.
+    .observed-remove = un set contient une valeur si et seulement s'il en a reçu une insertion qu'aucun retrait n'a observée.
     .no-value = aucune valeur
     .last-read = dernière lecture : { $value }
     .read = lecture : { $value }
-    .replica = réplique { $count }
+    .replica = réplica { $count }
     .copy = copie { $count }
 
 ## Terminal summary and explain
@@ -520,8 +521,8 @@ html-assignment = Devoir
 html-upload = Dépôt
 html-submitted = Remis le
 html-time-unknown = date inconnue, compté comme remis à temps
-html-hand-marks = Corrigé à la main
-html-hand-awaited = pas encore corrigé ({ $points })
+html-hand-marks = Noté à la main
+html-hand-awaited = pas encore noté ({ $points })
 html-comments = Commentaires sur { $exercise }
 note-panic = { $count ->
         [0] `{ $check }`
@@ -579,16 +580,16 @@ class-students = Étudiants
 class-passed = Validés
 class-not-passed = Non validés
 class-undecided = Indécis
-class-awaiting = À corriger à la main
+class-awaiting = À noter à la main
 class-excused = Dispensés
 class-no-mark = Sans note
 class-unmatched = Dépôts non attribués
 class-histogram = Étudiants par note. Les tirets marquent le seuil, { $mark }.
-class-awaiting-note = En attendant la correction manuelle, un étudiant compte avec sa partie automatique, ramenée au maximum, ici comme dans chaque exercice.
+class-awaiting-note = En attendant la notation manuelle, un étudiant compte avec sa partie automatique, ramenée au maximum, ici comme dans chaque exercice.
 class-student = Étudiant
 class-days-late = Jours de retard
 class-submitted-mean = Moyenne des rendus
-class-cell-awaiting = à corriger à la main
+class-cell-awaiting = à noter à la main
 class-cell-held = en suspens ({ $mark })
 class-cell-excused = dispense
 class-row-adjusted = ajusté
@@ -602,7 +603,10 @@ class-percent = { $value } %
 class-kind = Type
 class-details = Détails
 class-everybody = La classe
-class-student-count = { $count } étudiants
+class-student-count = { $count ->
+        [one] { $count } étudiant
+       *[other] { $count } étudiants
+    }
 class-group =
     { $count ->
         [one] { $count } étudiant :
@@ -620,7 +624,10 @@ class-failures-help = Les étudiants d'un groupe échouent exactement aux mêmes
 class-with-failures = ({ $count } avec des échecs)
 class-failed-checks = Non réussies :
 class-no-group = Hors de tout groupe :
-class-all-checks = les { $count } vérifications
+class-all-checks = { $count ->
+        [one] la seule vérification
+       *[other] les { $count } vérifications
+    }
 class-example = Exemple tiré du rendu de
 class-uncounted-help = Ces vérifications ont été lancées, mais ne changent aucune note. Comparez les échecs à l'énoncé avant de faire compter une vérification.
 class-reason = Motif : { $text }
@@ -640,7 +647,7 @@ similarity-title = Similarité
 similarity-placeholder = Les rendus n'ont pas été comparés. Lancez `{ $command }` dans le dossier de la classe.
 similarity-help = Un code similaire invite à lire les deux rendus, mais ne prouve pas une copie et ne change aucune note. Le code fourni, les tests publics, les commentaires, la mise en page et les noms sont ignorés.
 similarity-compared = Comparaison de { $exercises }, le { $time }. Les dépôts ultérieurs n'y figurent pas. Réservé à l'équipe enseignante : ces pages montrent des solutions.
-similarity-not-graded = Non comparés, car non corrigés :
+similarity-not-graded = Non comparés, car non notés :
 similarity-too-expensive = Trop coûteux à comparer, à lire vous-même : { $exercise } de
 similarity-identical = Sources identiques
 similarity-no-identical = Aucune, hormis le code fourni.
@@ -671,7 +678,7 @@ class-concern =
         [unverified] date non vérifiée
         [identity] identité
         [starter] code de départ
-        [awaiting] à corriger
+        [awaiting] à noter
         [provisional] provisoire
         [uncompiled] compilation
         [refused] refusé
@@ -717,7 +724,7 @@ grades-value =
         [excused] dispensé
         [not_due] à venir
         [held] en suspens
-        [awaiting] à corriger
+        [awaiting] à noter
         [pending] en attente
         [failed] incident
         [conflict] conflit
@@ -733,9 +740,12 @@ github-result = résultat
 github-missing = exercices non rendus
 github-notes = remarques
 github-summary = résumé
-github-omitted = { $count } autres annotations de niveau `{ $level }` ne tiennent pas ici.
+github-omitted = { $count ->
+        [one] { $count } autre annotation de niveau `{ $level }` ne tient pas ici.
+       *[other] { $count } autres annotations de niveau `{ $level }` ne tiennent pas ici.
+    }
 gradescope-not-final = La note ne compte que les points acquis et n'est pas définitive.
-gradescope-regrade = La correction est incomplète : relancez-la avant de publier
+gradescope-regrade = La notation est incomplète : relancez-la avant de publier
 
 ## Replay
 
@@ -745,7 +755,7 @@ replay-nothing = le dernier rapport ne montre aucun résultat faux : il n'y a r
 replay-name-a-check = { replay-nothing } ; nommez une autre vérification avec `--check`
 replay-offer-test = Pour rejouer ce cas sur votre code actuel (`--write-test` en fait un test Rust) :
 replay-whole-check = Aucun contre-exemple n'est enregistré : toute la vérification a été relancée.
-replay-without-seed = le relevé d'un étudiant ne contient pas la graine : la vérification reçoit d'autres entrées que lors de la notation
+replay-without-seed = le relevé d'un étudiant ne contient pas la seed : la vérification reçoit d'autres entrées que lors de la notation
 replay-omitted = (lignes précédentes omises : { $count })
 replay-case-passes = ✓ Ce cas réussit maintenant. Lancez `{ $command }` pour les autres cas.
 replay-passes = ✓ La vérification réussit.
@@ -753,7 +763,7 @@ replay-inconclusive = ? Le résultat est indécis.
 replay-now-fails = ✗ La vérification échoue maintenant.
 replay-still-fails = ✗ La vérification échoue toujours.
 replay-rejected = ✗ Les sources actuelles ne peuvent pas être exécutées.
-replay-did-not-recur = l'échec ne s'est pas reproduit, mais le code n'a pas changé : cherchez un résultat qui dépend du hasard, du temps ou d'un `static`, puis relancez la correction
+replay-did-not-recur = l'échec ne s'est pas reproduit, mais le code n'a pas changé : cherchez un résultat qui dépend du hasard, du temps ou d'un `static`, puis relancez la notation
 replay-other-sources = Ces sources diffèrent de celles qui ont été notées.
 replay-written =
     Test écrit dans { $path }
@@ -769,10 +779,10 @@ kit-progress = compilation des vérifications, paquet { $done } sur { $total }
 kit-ready = compilation terminée
 progress-count = { $done } sur { $total }
 progress-seconds = { $whole },{ $tenths } s
-waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
-waiting-lock = en attente d'un autre correcteur, qui détient `{ $path }`
-waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qui détient `{ $path }`
-waiting-lock-suspended = en attente d'un correcteur suspendu (processus { $pid }), qui détient `{ $path }` ; relancez-le avec `fg`, arrêtez-le, ou utilisez un autre --cache-dir
+waiting-slots = en attente d'autres moulinettes, qui occupent tous les processeurs de cette machine
+waiting-lock = en attente d'une autre moulinette, qui détient `{ $path }`
+waiting-lock-process = en attente d'une autre moulinette (processus { $pid }), qui détient `{ $path }`
+waiting-lock-suspended = en attente d'une moulinette suspendue (processus { $pid }), qui détient `{ $path }` ; relancez-la avec `fg`, arrêtez-la, ou utilisez un autre --cache-dir
 graded = noté
 graded-from-cache = inchangé, repris du cache
 phase-load = lecture
@@ -789,14 +799,14 @@ watch-progress = { $done ->
     [0] Compilation
    *[other] Vérifications effectuées : { $done } sur { $total }
 }
-watch-fixed = réparé
+watch-fixed = corrigé
 watch-broke = cassé
 watch-failing = échoue
 watch-stopped = Arrêt anticipé après plusieurs dépassements de délai. Vérifications non exécutées : { $count }. La commande `grade` les exécute toutes.
 watch-skipped = non exécutée, car `watch` s'arrête après plusieurs dépassements de délai
 watch-public = Tests publics réussis : { $passed } sur { $total }.
-watch-replayed = Contre-exemples précédents réparés : { $passed } sur { $total }.
-watch-all-fixed = Échecs réparés : { $count }.
+watch-replayed = Contre-exemples précédents qui réussissent : { $passed } sur { $total }.
+watch-all-fixed = Échecs corrigés : { $count }.
 watch-all-broke = Régressions : { $count }.
 watch-cancelled = Annulé, car un fichier a changé.
 watch-waiting = Enregistrez un exercice pour le vérifier. Ctrl-C pour quitter.
@@ -817,7 +827,7 @@ watch-finished = { $exercise } est terminé. Passez à l'exercice suivant.
 watch-all-finished = Tout est terminé. Pour votre note, lancez : { $command }
 watch-hint-pending = L'indice suivra dès la fin des vérifications.
 watch-hint-errors = Corrigez d'abord les erreurs ci-dessus, en commençant par la première.
-watch-hint-solved = Toutes les vérifications passent : il n'y a pas d'indice.
+watch-hint-solved = Toutes les vérifications réussissent : il n'y a pas d'indice.
 watch-hint-none = Le cours n'a pas d'indice pour cet échec. Appuyez sur s pour l'énoncé.
 
 ## Statements, list and show
@@ -827,15 +837,15 @@ statement-stages = Ordre de travail
 statement-extensions-counted = Les extensions comptent dans votre note.
 statement-extensions-uncounted = Les extensions ne comptent pas dans votre note. Vous pouvez ne pas les écrire.
 statement-uncounted = ne compte pas
-statement-cap = Si une vérification critique ne passe pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de { $scale }.
-statement-by-hand = corrigé à la main
-cap-row = Coefficient appliqué aux points si une vérification critique ne passe pas
+statement-cap = Si une vérification critique ne réussit pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de { $scale }.
+statement-by-hand = noté à la main
+cap-row = Coefficient appliqué aux points si une vérification critique ne réussit pas
 warning-row = Chaque avertissement du compilateur (au plus { $cap } en tout)
 missing-docs-row = Chaque commentaire de documentation manquant (au plus { $cap } en tout)
 policy-row = Chaque infraction aux règles (au plus { $cap } en tout)
 compile-error-row = Erreurs de compilation (une fois ; une fonction fautive compte comme `todo!()`)
 cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de { $scale } :
-uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
+uncapped-invariants = Ces invariants doivent être respectés, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
 cap-side = Toute autre fonction peut être absente ou inachevée. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. La fonction ne plafonne le travail que si ses effets violent un invariant.
 exercise-candidates = `{ $name }` ne suffit pas à désigner un exercice ; donnez l'un de ces identifiants :
@@ -845,7 +855,7 @@ exercise-not-named = nommez l'un des exercices de `{ $command }`, ou passez `--a
 exercise-not-in-handout = cette archive du cours n'a pas d'exercice { $names } ; elle contient { $known }
 exercise-not-in-course = le cours n'a pas d'exercice { $names } ; il contient { $known }
 exercise-not-built-in = { exercise-not-in-course }. Pour votre propre cours, passez `--course`
-exercise-not-in-card = le relevé ne contient pas { $name } ; corrigez d'abord cet exercice, ou donnez un autre relevé
+exercise-not-in-card = le relevé ne contient pas { $name } ; notez d'abord cet exercice, ou donnez un autre relevé
 exercise-not-assigned = { $id } ne fait pas partie du devoir `{ $name }` ; voyez `{ $command }`
 exercise-has-other-folder =
     `{ $path }` est le dossier de { $own }, et non de { $id }
@@ -856,8 +866,8 @@ assignment-not-in-handout = cette archive du cours ne contient pas { $id }, du d
 submission-not-found = le fichier ou dossier `{ $path }` n'existe pas ; donnez le dossier, l'archive ou le fichier Rust qui contient le travail
 submission-is-one-file = `{ $path }` est un seul fichier, donc un seul exercice ; ne nommez que cet exercice, comme dans `{ $command }`, ou donnez un dossier
 submission-is-no-folder = `{ $path }` n'est pas un dossier ; donnez le dossier dans lequel vous modifiez les exercices
-submission-is-empty = impossible de corriger `{ $path }` : { $reason }
-submission-needs-name = Pour corriger une crate seule, nommez son exercice avec `--exercise`.
+submission-is-empty = impossible de noter `{ $path }` : { $reason }
+submission-needs-name = Pour noter une crate seule, nommez son exercice avec `--exercise`.
 submission-lacks-selection = aucun des exercices choisis ne s'y trouve
 list-title = Titre
 list-checks = Vérif.
@@ -942,7 +952,7 @@ init-separate =
        *[other] { $count } crates, dont `{ $first }`, sont des workspaces cargo à part ; lancez `cargo test` dans leurs dossiers
     }
 init-next =
-    ensuite : `{ $watch }` corrige à chaque enregistrement et indique l'étape suivante
+    ensuite : `{ $watch }` note à chaque enregistrement et indique l'étape suivante
     `cargo test` dans une crate lance ses tests publics, et `{ $command }` donne la note
 work-in-handout = vous avez modifié `{ $file }`, que la prochaine archive du cours écraserait ; sortez le dossier `{ $folder }` de l'archive, et travaillez-y ensuite
 handout-all-checks = tests publics, vérifications cachées et budgets
@@ -952,17 +962,17 @@ extension-not-graded = Extension, non notée. Supprimez cette ligne pour lancer 
 # The prose in repository/templates/. `init` replaces each English phrase by its translation, so a
 # translation must be valid at that place in the script.
 template-phrases =
-    .workflow = Corrige chaque push. Le devoir et le seuil se règlent dans
+    .workflow = Note chaque push. Le devoir et le seuil se règlent dans
     .namespaces = Activer les espaces de noms pour le bac à sable
-    .no-namespaces = La correction continue sans espaces de noms.
+    .no-namespaces = La notation continue sans espaces de noms.
     .look-up = Identifier l'archive du cours
     .install = Installer l'archive du cours
     .save = Enregistrée ici, car actions/cache ne garde rien quand une note basse fait échouer le job.
     .loopback = Retirez --allow-host-loopback si le runner n'est pas jetable.
-    .grade = name: Corriger
+    .grade = name: Noter
     .publish = Publier le résumé
-    .failed = La correction a échoué, il n'y a donc pas de note. Consultez le journal.
-    .grade-script = Corrige ce dépôt avec l'archive obtenue par install.sh et écrit les rapports dans
+    .failed = La notation a échoué, il n'y a donc pas de note. Consultez le log.
+    .grade-script = Note ce dépôt avec l'archive obtenue par install.sh et écrit les rapports dans
     .arguments = Les arguments sont transmis à
     .baseline = Le relevé précédent sert peut-être de référence.
     .install-script = Télécharge, vérifie et extrait l'archive du cours, puis installe le compilateur requis.
@@ -983,27 +993,27 @@ template-phrases =
     .settings = Réglages de install.sh et grade.sh. `init` modifie ceux qu'il reçoit en option.
     .url = L'adresse de l'archive du cours. {"{arch}"} y représente le résultat de
     .checksum = Les empreintes acceptées, une par architecture. Par défaut, celle publiée à la même adresse suivie de
-    .assignment = Le devoir que la CI corrige. Par défaut, tous les exercices publiés de l'archive.
+    .assignment = Le devoir que la CI note. Par défaut, tous les exercices publiés de l'archive.
     .options = Autres options de
 
 ## Stored messages
 
 # `msg!` stores these IDs and variables in scorecards. Variables are text, and select no plurals.
-note-advisory = Cette note est indicative. La note officielle utilise la graine et les poids de l'équipe enseignante pour les vérifications cachées.
-note-advisory-public = Cette note est indicative. Seule celle de l'équipe enseignante fait foi.
-note-unpublished = cette archive du cours ne contient pas { $exercises } ; pour corriger ce travail, téléchargez l'archive de son devoir
-note-public-only = Cette note ne couvre que les tests publics. La note officielle compte aussi les vérifications cachées et les budgets.
-note-secret-tests = Cette note ne compte pas les tests secrets de { $exercises }. La note officielle les compte.
+note-advisory = cette note est indicative. La note officielle utilise la seed et les poids de l'équipe enseignante pour les vérifications cachées.
+note-advisory-public = cette note est indicative. Seule celle de l'équipe enseignante fait foi.
+note-unpublished = cette archive du cours ne contient pas { $exercises } ; pour noter ce travail, téléchargez l'archive de son devoir
+note-public-only = cette note ne couvre que les tests publics. La note officielle compte aussi les vérifications cachées et les budgets.
+note-secret-tests = cette note ne compte pas les tests secrets de { $exercises }. La note officielle les compte.
 note-unreleased = exercices omis car pas encore publiés : { $exercises }
 note-unreleased-tests = tests omis car pas encore publiés : ceux de { $assignments }
 note-completed = { $exercise } : le rendu a été complété par le code de départ. Fichiers du rendu : { $uploaded }. Fichiers de départ : { $starter }
-note-single-exercise = seul { $exercise } compte dans cette note, car son dossier a été indiqué ; corrigez le dossier parent pour tous les exercices
+note-single-exercise = seul { $exercise } compte dans cette note, car son dossier a été indiqué ; notez le dossier parent pour tous les exercices
 note-no-exercise = aucun exercice dans le rendu : placez chaque exercice dans un dossier à son nom, par exemple `{ $example }/src/`
-note-other-exercises = le rendu contient { $found }, mais aucun des exercices à corriger, comme { $example } ; vérifiez qu'il correspond à ce devoir
-note-unassigned-code = ce code n'a pas été corrigé, car aucun dossier ne nomme son exercice : { $files } ; placez chaque exercice dans un dossier à son nom, par exemple `{ $example }/src/`
-note-other-package = { $exercise } : dossier corrigé : `{ $folder }`, mais son Cargo.toml nomme { $other } ; s'il contient cet exercice, renommez le dossier
-note-chosen-folder = { $exercise } : dossier corrigé : `{ $folder }` ; ignoré : { $others }
-note-renamed-folder = { $exercise } : dossier corrigé : `{ $folder }`
+note-other-exercises = le rendu contient { $found }, mais aucun des exercices à noter, comme { $example } ; vérifiez qu'il correspond à ce devoir
+note-unassigned-code = ce code n'a pas été noté, car aucun dossier ne nomme son exercice : { $files } ; placez chaque exercice dans un dossier à son nom, par exemple `{ $example }/src/`
+note-other-package = { $exercise } : dossier noté : `{ $folder }`, mais son Cargo.toml nomme { $other } ; s'il contient cet exercice, renommez le dossier
+note-chosen-folder = { $exercise } : dossier noté : `{ $folder }` ; ignoré : { $others }
+note-renamed-folder = { $exercise } : dossier noté : `{ $folder }`
 note-unreadable = impossible de lire `{ $folder }` : { $reason }
 archive-unsupported = quel que soit son nom, ce n'est pas une archive .zip, .7z, .tar, .tar.gz ou .tar.xz ; rendez une telle archive, ou un dossier
 archive-other-format = le format { $format } n'est pas pris en charge ; rendez une archive .zip, .7z, .tar, .tar.gz ou .tar.xz, ou un dossier
@@ -1022,18 +1032,18 @@ note-moodle-penalty = si Moodle considère que votre travail est en retard, il r
 note-no-files = le dépôt ne contient aucun fichier
 note-upload-too-large = les fichiers n'ont pas été lus, car ils dépassent { $limit } Mio
 note-invalid-file-name = les fichiers n'ont pas été lus, car le nom de l'un d'eux ne peut pas être enregistré
-upload-not-graded = Votre dépôt du { $time } n'a pas été corrigé
+upload-not-graded = Votre dépôt du { $time } n'a pas été noté
 upload-unreadable = Ses fichiers n'ont pas pu être lus : { $reason }. Déposez à nouveau votre travail.
-upload-grader-failed = Le correcteur a échoué, et ce n'est pas de votre faute. Il va réessayer, et votre enseignant peut en voir la cause.
+upload-grader-failed = La moulinette a échoué, et ce n'est pas de votre faute. Elle va réessayer, et votre enseignant peut en voir la cause.
 upload-without-group = Vous n'êtes dans aucun groupe, ou dans plusieurs : Moodle ne dit donc pas à qui est ce travail. Demandez à votre enseignant de vous placer dans un seul groupe, puis déposez à nouveau votre travail.
 reason-teachers-grade = Un enseignant a saisi cette note dans Moodle.
 reason-withheld = seules les vérifications cachées rapportent des points, et leurs résultats sont masqués
-reason-deadline = le temps imparti à la correction est écoulé ; augmentez `--deadline` ou corrigez moins d'exercices
-reason-deadline-after-test = le temps imparti à la correction est écoulé, et le code se bloque : `{ $check }` ne s'est pas terminé ; corrigez la boucle infinie ou l'interblocage, ou augmentez `--deadline`
-reason-deadline-after-call = le temps imparti à la correction est écoulé, et le code se bloque : `{ $call }` n'a pas rendu la main dans `{ $check }` ; corrigez la boucle infinie ou l'interblocage, ou augmentez `--deadline`
+reason-deadline = le temps imparti à la notation est écoulé ; augmentez `--deadline` ou notez moins d'exercices
+reason-deadline-after-test = le temps imparti à la notation est écoulé, et le code se bloque : `{ $check }` ne s'est pas terminé ; supprimez la boucle infinie ou l'interblocage, ou augmentez `--deadline`
+reason-deadline-after-call = le temps imparti à la notation est écoulé, et le code se bloque : `{ $call }` n'a pas rendu la main dans `{ $check }` ; supprimez la boucle infinie ou l'interblocage, ou augmentez `--deadline`
 reason-no-loopback = cette machine ne peut pas créer de réseau local privé ; activez les espaces de noms utilisateur, ou passez `--allow-host-loopback` dans un conteneur jetable
 reason-strict-memory = cette machine ne peut pas limiter la mémoire totale de processus fils ou de nombreux threads, comme l'exige `--sandbox strict` ; fournissez un groupe de contrôle modifiable, ou utilisez `--sandbox auto`
-reason-strict-signals = cette machine ne peut pas confiner les signaux de processus fils, comme l'exige `--sandbox strict` ; corrigez en tant que root ou sous Linux 6.12, ou utilisez `--sandbox auto`
+reason-strict-signals = cette machine ne peut pas confiner les signaux de processus fils, comme l'exige `--sandbox strict` ; notez en tant que root ou sous Linux 6.12, ou utilisez `--sandbox auto`
 reason-no-tool = { $tool } n'est pas installé pour le compilateur `{ $rustc }` ; lancez `{ $command }`, ou installez le paquet de votre distribution
 lint-forbidden = `{ $name }` est interdit ici
 lint-unformatted = ce code n'est pas mis en forme comme par `cargo fmt`
@@ -1057,9 +1067,9 @@ remedy-lint = voyez la documentation du lint `{ $name }`
 unused-future = cet appel ne fait rien sans `.await` ({ $text })
 unused-result = cet appel peut échouer : traitez l'erreur, ou propagez-la avec `?` ({ $text })
 unused-value = cette valeur est perdue : utilisez-la ({ $text })
-sandbox-off = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur
-sandbox-host-loopback = corrigé avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }
-sandbox-emulated = corrigé dans un émulateur, lent et peu isolé ; une vérification qui y est trop lente reste indécise
+sandbox-off = noté sans bac à sable : le rendu avait les mêmes droits que la moulinette
+sandbox-host-loopback = noté avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }
+sandbox-emulated = noté dans un émulateur, lent et peu isolé ; une vérification qui y est trop lente reste indécise
 sandbox-incomplete = le bac à sable était incomplet : { $layers }
 files-ambiguous = plusieurs dossiers peuvent être { $exercise } : { $folders } ; n'en rendez qu'un, ou placez le bon à la racine sous le nom `{ $exercise }`
 files-linked-folder = le dossier de l'exercice est un lien symbolique ; rendez le dossier lui-même
@@ -1096,14 +1106,14 @@ files-extra-crate = le cours ne propose pas la crate `{ $name }`. Le code qui en
 files-repeated-crate = plusieurs de vos crates s'appellent `{ $name }`, donc aucune n'a été lue ; donnez un nom distinct à chaque paquet
 files-invalid-lockfile = ce fichier est invalide ou illisible, donc ses versions ont été ignorées ; supprimez-le, puis lancez `cargo check` pour le recréer
 files-missing-folder = `{ $package }` vient d'un dossier extérieur au rendu ou illisible
-files-other-source = le correcteur ne peut pas obtenir `{ $package }` de la source demandée
+files-other-source = la moulinette ne peut pas obtenir `{ $package }` de la source demandée
 files-excluded-crate = cet exercice exclut `{ $package }`, même dans une crate partagée
 files-other-edition = le cours n'est pas écrit pour l'édition { $package }
 files-unchanged-starter = ce code est encore celui qui était fourni
 compile-replaced-function = `{ $name }` ne compile pas, et a été notée comme `todo!()`
 compile-removed-item = `{ $name }` ne compile pas, et le travail a été noté sans cet élément
 compile-removed-import = cet import ne compile pas, et a été retiré
-compile-remaining-error = aucune vérification n'a été lancée, car le correcteur n'a pas pu écarter le code de cette erreur
+compile-remaining-error = aucune vérification n'a été lancée, car la moulinette n'a pas pu écarter le code de cette erreur
 signature-differs = vous avez écrit `{ $actual }`, mais le cours déclare `{ $required }`
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare
 signature-own-type = `{ $item }` donne aux tests `{ $found }` au lieu de `{ $expected }`, si bien que votre propre type décide de leurs comparaisons ; gardez la signature que donne le cours
@@ -1115,7 +1125,7 @@ policy-unsafe-macro = `{ $word }` dans une macro exportée
 policy-inclusion = { $subject } : seuls les fichiers de l'exercice peuvent être inclus ; déplacez le fichier dans son dossier
 policy-outside-file = la crate inclut un fichier extérieur à son dossier
 policy-macro = { $subject } : les vérifications demandent une bibliothèque ordinaire ; retirez cette ligne et écrivez vos macros avec `macro_rules!`
-policy-processes = { $subject } : cet exercice ne permet ni de terminer le processus ni d'en lancer un autre ; renvoyez une erreur
+policy-processes = { $subject } : cet exercice ne permet ni de terminer le processus ni d'en lancer un autre ; rendez une erreur
 policy-files = { $subject } : cet exercice n'utilise pas de fichiers ; gardez l'état en mémoire
 policy-network = { $subject } : les vérifications s'exécutent sans réseau ; transmettez les messages par valeur ou par des canaux
-policy-panic-hook = { $subject } : les vérifications ont besoin du gestionnaire de panique ; renvoyez une erreur ou utilisez `catch_unwind`
+policy-panic-hook = { $subject } : les vérifications ont besoin du gestionnaire de panique ; rendez une erreur ou utilisez `catch_unwind`

@@ -5,8 +5,8 @@
 
 ## The frame of the page
 
-marking-title = Correction
-marking-title-of = Correction de { $assignment }
+marking-title = Notation
+marking-title-of = Notation de { $assignment }
 marking-all-classes = ← Tous les devoirs
 marking-class = Classe
 marking-marker = Correcteur :
@@ -24,7 +24,7 @@ marking-valid-points = Saisissez un nombre de { $minimum } à { $maximum }, avec
 
 ## The list of students
 
-marking-criteria-to-mark = Critères à corriger
+marking-criteria-to-mark = Critères à noter
 marking-all-criteria = Tous les critères
 marking-only-criterion = Seulement { $title }
 marking-find-student = Chercher un nom
@@ -32,17 +32,17 @@ marking-hide-names = Masquer les noms
 marking-unfold-starter = Déplier le code de départ
 marking-student-alias = Étudiant { $code }
 marking-team-alias = Équipe { $code }
-marking-status-unmarked = Non corrigé
-marking-status-started = Corrigé en partie
-marking-status-marked = Corrigé
+marking-status-unmarked = Non noté
+marking-status-started = Noté en partie
+marking-status-marked = Noté
 marking-status-disputed = Les points diffèrent
-marking-status-outdated = Modifié depuis la correction
-marking-status-absent = Rien à corriger
+marking-status-outdated = Modifié depuis la notation
+marking-status-absent = Rien à noter
 marking-status-excused = Dispensé
 marking-progress =
     { $count ->
-        [one] { $count } corrigé sur { $total }
-       *[other] { $count } corrigés sur { $total }
+        [one] { $count } noté sur { $total }
+       *[other] { $count } notés sur { $total }
     }
 marking-progress-disputed = { $progress }, { $count } en désaccord
 marking-comments-only = Commentaires seulement
@@ -53,18 +53,18 @@ marking-also-open-for = Aussi ouvert chez { $names }
 
 marking-previous = Étudiant précédent
 marking-next = Étudiant suivant
-marking-next-unmarked = Prochain à corriger
+marking-next-unmarked = Prochain à noter
 marking-attempt = tentative { $number }
 marking-new-upload = Cet étudiant a un nouveau dépôt.
-marking-earlier-upload = Vous corrigez encore le dépôt précédent.
+marking-earlier-upload = Vous notez encore le dépôt précédent.
 marking-open-upload = Ouvrir le nouveau dépôt
 marking-cannot-open = Impossible d'ouvrir cet étudiant
 marking-cannot-open-reason = La raison : { $reason }.
-marking-nobody-left = Aucun autre étudiant à corriger
+marking-nobody-left = Aucun autre étudiant à noter
 marking-skipped =
     { $count ->
-        [one] { $count } étudiant non corrigé est ouvert chez un autre correcteur.
-       *[other] { $count } étudiants non corrigés sont ouverts chez d'autres correcteurs.
+        [one] { $count } étudiant non noté est ouvert chez un autre correcteur.
+       *[other] { $count } étudiants non notés sont ouverts chez d'autres correcteurs.
     }
 marking-go-back = Appuyez sur ← pour revenir, ou choisissez un étudiant dans la liste.
 
@@ -198,7 +198,7 @@ marking-other-exercise = Cette déduction concerne { $exercise }, et les lignes 
 
 ## Resubmissions
 
-marking-resubmitted = Déposé de nouveau depuis la correction
+marking-resubmitted = Déposé de nouveau depuis la notation
 marking-earlier = Auparavant : { $marks }
 marking-comment-count =
     { $count ->
@@ -206,7 +206,7 @@ marking-comment-count =
        *[other] { $count } commentaires
     }
 marking-earlier-comments = Commentaires précédents
-marking-afresh = Recorriger
+marking-afresh = Noter de nouveau
 marking-carry-over = Reporter
 
 ## Actions that can be undone
@@ -221,14 +221,14 @@ marking-applied-deduction = Déduction appliquée
 marking-removed-deduction = Déduction retirée
 marking-deleted-deduction = Déduction supprimée
 marking-removed-comment = Commentaire retiré
-marking-set-aside = Correction précédente mise de côté
+marking-set-aside = Notation précédente mise de côté
 
 ## The mark so far
 
 marking-mark = Note
 marking-mark-so-far = Note à ce stade
 marking-range = { $lowest } à { $highest }
-marking-about-range = De zéro au maximum des points pour les critères qui restent à corriger
+marking-about-range = De zéro au maximum des points pour les critères qui restent à noter
 marking-unknown = inconnue
 marking-unknown-reason = La note est inconnue : { $reason }.
 marking-unscored-absent = aucun dépôt
@@ -279,7 +279,7 @@ marking-escape = Échap
 marking-enter = Entrée
 marking-click = clic
 marking-keys-students = Étudiants
-marking-key-next-unmarked = Prochain étudiant à corriger
+marking-key-next-unmarked = Prochain étudiant à noter
 marking-key-names = Masquer ou afficher les noms
 marking-key-list = Cette liste
 marking-keys-code = Code
@@ -293,10 +293,10 @@ marking-keys-comments = Commentaires
 marking-key-comment = Commenter la sélection, ou tout le travail
 marking-key-close = Fermer le commentaire, ou annuler la sélection
 marking-key-undo = Annuler des points, une déduction ou un retrait
-marking-key-carry-over = Reporter la correction sur un nouveau dépôt
+marking-key-carry-over = Reporter la notation sur un nouveau dépôt
 marking-keys-criteria = Critères
 marking-key-deduction = Appliquer une déduction, ou la retirer
-marking-key-full-marks = Maximum si le critère n'est pas corrigé, puis critère suivant
+marking-key-full-marks = Maximum si le critère n'est pas noté, puis critère suivant
 marking-key-points = Saisir les points
 marking-key-criterion = Critère suivant
 
@@ -307,7 +307,7 @@ marking-unused-keys = { $reason } ; ces touches sont donc restées sans effet.
 marking-keys-stopped = Les touches suivantes restent sans effet jusqu'à ce que vous repreniez.
 marking-continue = Reprendre
 marking-stop-nobody = Aucun étudiant n'est ouvert
-marking-stop-no-criterion = Aucun critère n'est corrigé à la main
+marking-stop-no-criterion = Aucun critère n'est noté à la main
 marking-stop-no-work = L'étudiant n'a aucun travail à commenter
 marking-stop-new-upload = L'étudiant a un nouveau dépôt
 marking-stop-other-owner = L'onglet a changé de classe ou de correcteur
@@ -340,7 +340,7 @@ marking-foreign-address = Elle concerne une autre classe ou un autre correcteur,
 
 marking-column-assignment = Devoir
 marking-column-uploads = Dépôts
-marking-column-unmarked = À corriger
+marking-column-unmarked = À noter
 marking-column-decisions = Décision attendue
 marking-uploads = { $count } sur { $total }
 marking-nobody = Personne
@@ -355,7 +355,7 @@ marking-decision-conflict = Retenu par un conflit
 marking-decision-unmatched = Auteur inconnu
 marking-decision-draft = Brouillon non remis
 marking-decision-provisional = La note est provisoire
-marking-decision-waiting = Un dépôt tardif, une correction ou un ajustement est en attente
+marking-decision-waiting = Un dépôt tardif, une notation ou un ajustement est en attente
 
 ## Requests that fail
 
@@ -363,7 +363,7 @@ marking-error-no-answer = le serveur ne répond pas
 marking-error-host = ce serveur ne répond qu'en tant que 127.0.0.1, localhost, ou à son `--url` ; un proxy doit transmettre l'en-tête `Host`
 marking-error-origin = ce serveur ne répond qu'à sa propre page ; un proxy doit transmettre l'en-tête `Host`
 marking-error-token = le lien de cet onglet est incomplet, périmé ou révoqué ; demandez un nouveau lien à l'enseignant, ou prenez l'adresse affichée par votre propre serveur, et collez-le dans cet onglet
-marking-error-instructors-name = l'enseignant corrige sous le nom de ce lien ; demandez un lien à un autre nom
+marking-error-instructors-name = l'enseignant note sous le nom de ce lien ; demandez un lien à un autre nom
 marking-error-too-many = il y a trop de requêtes ; patientez un instant
 marking-error-links = le serveur ne peut pas lire son fichier `links.json` ; prévenez l'enseignant
 marking-error-no-page = cette page n'existe pas
@@ -373,7 +373,7 @@ marking-error-bug = moulinette a un bogue ; les détails sont dans le terminal d
 marking-error-no-class = le serveur n'a pas cette classe ; ouvrez de nouveau votre lien
 marking-error-malformed = la requête est invalide : { $reason }
 marking-error-other-class = cet onglet a été ouvert pour une autre classe ou un autre correcteur ; ouvrez votre lien dans un nouvel onglet
-marking-error-other-owner = cet onglet a été ouvert pour une autre classe ou un autre correcteur ; pour enregistrer ses modifications, relancez le serveur comme avant et collez son adresse ici ; pour corriger cette classe, ouvrez votre lien dans un nouvel onglet
+marking-error-other-owner = cet onglet a été ouvert pour une autre classe ou un autre correcteur ; pour enregistrer ses modifications, relancez le serveur comme avant et collez son adresse ici ; pour noter cette classe, ouvrez votre lien dans un nouvel onglet
 marking-error-not-instructor = seul l'enseignant peut ajuster une note
 marking-error-out-of-order = la requête est arrivée deux fois, ou après une requête plus récente
 marking-error-file = le serveur ne peut pas utiliser un fichier de la classe ; prévenez l'enseignant
@@ -383,7 +383,7 @@ marking-error-file = le serveur ne peut pas utiliser un fichier de la classe ; p
 marking-unknown-student = la classe n'a pas d'étudiant `{ $id }`
 marking-unknown-student-key = la classe n'a pas cet étudiant
 marking-unknown-exercise = la classe n'a pas cet exercice
-marking-unknown-criterion = `{ $name }` n'est pas corrigé à la main
+marking-unknown-criterion = `{ $name }` n'est pas noté à la main
 marking-unknown-deduction = cette déduction n'existe pas
 marking-unknown-lines = le dépôt n'a pas ces lignes
 marking-foreign-upload = ce dépôt n'est plus celui de l'étudiant ; ouvrez de nouveau cet étudiant
@@ -393,7 +393,7 @@ marking-outdated-preview = un autre étudiant a reçu la déduction depuis l'ape
 marking-edit-of-foreign-comment = un autre correcteur a écrit ce commentaire
 marking-removal-of-foreign-comment = seul son auteur peut retirer un commentaire
 marking-no-own-points = donnez d'abord vos propres points
-marking-no-earlier-marks = aucun travail antérieur n'a été corrigé
+marking-no-earlier-marks = aucun travail antérieur n'a été noté
 marking-nothing-to-take-back = il n'y a rien à annuler
 marking-invalid-id = un identifiant compte de 1 à { $max_bytes } lettres, chiffres, `-` et `_`
 marking-empty-text = le texte est vide
@@ -419,4 +419,4 @@ left-out-phrases =
     .generated = il est caché, ou créé par un outil
     .binary = ce n'est pas du texte en UTF-8
     .kept = seuls { $size } Mio de texte sont conservés
-    .graded = seuls les fichiers notés ont été conservés ; corrigez de nouveau son téléchargement
+    .graded = seuls les fichiers notés ont été conservés ; notez de nouveau son téléchargement

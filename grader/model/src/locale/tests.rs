@@ -135,7 +135,7 @@ fn literal_text_is_never_translated() {
         let message = msg!("note-renamed-folder", exercise = "ex00", folder = folder);
         assert_eq!(
             in_french(&message),
-            format!("ex00 : dossier corrigé : `{folder}`")
+            format!("ex00 : dossier noté : `{folder}`")
         );
     }
 }

@@ -76,7 +76,7 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
     .unwrap();
 
     assert!(
-        text.contains("Indice : Relisez Lamport.\n  Notions du cours à revoir"),
+        text.contains("Indice. Relisez Lamport.\n  Notions du cours à revoir"),
         "{text}"
     );
     assert!(

@@ -116,7 +116,7 @@ pub(crate) fn stage_requirements(exercise: &ExerciseScore) -> Vec<String> {
 /// Formats a requirement with its ID.
 pub fn requirement(requirement: &RequirementScore) -> String {
     let text = on_one_line(&requirement.text);
-    tr!("labelled", label = requirement.id, text = text)
+    tr!("requirement", id = requirement.id, text = text)
 }
 
 /// Returns the lines of the hint for `requirement`: the course's hint, or else the advice to read

@@ -42,7 +42,7 @@ fn a_slip_in_the_arguments_is_explained_in_french() {
         ("show --assignment x", "le devoir `x` n'existe pas"),
         ("grade absent.rs ex00", "`absent.rs` n'existe pas"),
         ("grade ex00", "le dossier `ex00` n'existe pas"),
-        ("grade empty ex00", "corriger `empty` : aucun exercice"),
+        ("grade empty ex00", "noter `empty` : aucun exercice"),
         ("grade ex01 ex00", "le dossier de ex01, et non de ex00"),
         ("grade ex00 lib.rs", "`moulinette grade lib.rs ex00`"),
         ("grade ex01 lib.rs", "`moulinette grade lib.rs ex01`"),
@@ -87,7 +87,7 @@ fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
     let english = run("explain card.json test_merge --lang en").stdout;
     let french = run("explain card.json test_merge --lang fr").stdout;
     for (original, translation) in [
-        ("Hint: ", "Indice : "),
+        ("Hint: ", "Indice. "),
         ("Lamport clock rules", "Règles de Lamport"),
     ] {
         assert!(
