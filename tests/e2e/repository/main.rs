@@ -4,6 +4,7 @@
 mod support;
 
 mod course;
+mod french;
 mod manual;
 mod teaching;
 mod tidy;
