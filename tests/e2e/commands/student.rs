@@ -62,6 +62,21 @@ fn grade_gives_a_correct_solution_full_marks() {
 }
 
 #[test]
+fn grade_exits_with_1_until_its_gates_are_met() {
+    let site = graded_student();
+    let grade = "grade . ex00 --fail-under 90 --fail-on-critical";
+
+    let missed = site.run(grade).expect(1).stdout;
+    assert_contains(
+        &missed,
+        "failed the gates --fail-under 90, --fail-on-critical",
+    );
+
+    fix_bug(&site);
+    site.run(grade).expect(0);
+}
+
+#[test]
 fn grade_needs_no_arguments_and_writes_a_scorecard() {
     let site = graded_student();
     let outcome = site.run("grade").expect(0);
