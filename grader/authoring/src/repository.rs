@@ -9,7 +9,8 @@
 //! ```
 //!
 //! A later run updates each file of an exercise that the student has not edited, and adds new unit
-//! tests to the edited ones. Outside the exercises, it updates only the lockfile and the settings.
+//! tests to the edited ones. Outside the exercises, it updates only the lockfile and the settings,
+//! and adds its missing lines to `.gitignore` and `.gitattributes`.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -376,7 +377,8 @@ impl Writer<'_> {
             }
             let text = fill(&template.translate(), placeholders);
             self.create(name, text.as_bytes())?;
-            if name == ".gitignore" {
+            // In both files, a later line overrides the earlier ones.
+            if matches!(name, ".gitignore" | ".gitattributes") {
                 self.append_missing_lines(name, &text);
             }
 

@@ -7,9 +7,11 @@ use std::{env, io};
 
 use clap::Args;
 use fs_err as fs;
+use jiff::Timestamp;
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
+use moulinette_course::catalog::Catalog;
 use moulinette_course::files::handout::Handout;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
@@ -71,7 +73,9 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let rust_version = rust_release(course.handout());
     let summary =
         repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
-    update_settings(args, common).map_err(failed)?;
+    let newer_assignment = find_newer_assignment(args, &catalog, common);
+    let assignment = common.assignment.as_deref().or(newer_assignment);
+    update_settings(args, assignment).map_err(failed)?;
     session::record_starters(&course, &catalog, common);
     if args
         .handout_url
@@ -92,7 +96,11 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     }
 
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
-    let changes = describe_changes(&summary, &ids, &args.dir);
+    let mut changes = describe_changes(&summary, &ids, &args.dir);
+    if let Some(name) = newer_assignment {
+        let line = tr!("init-assignment", name = name, path = settings::PATH);
+        changes += &format!("\n{line}");
+    }
     let next_step = tr!(
         "init-next",
         watch = advise!("watch {}", args.dir.display()),
@@ -135,7 +143,7 @@ fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
 /// in the repository's settings.
 fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
     let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
-    let has_url = args.handout_url.is_some() || settings::is_set(&stored, "HANDOUT_URL");
+    let has_url = args.handout_url.is_some() || settings::get(&stored, "HANDOUT_URL").is_some();
     if args.ci.is_some() && !has_url {
         return Err(CliError::Usage(
             "`--ci` needs `--handout-url URL`, the address where the instructor publishes the handout archive"
@@ -179,9 +187,26 @@ fn grade_command(dir: &Path, named: &[ExerciseId]) -> CommandLine {
     command
 }
 
-/// Stores `--handout-url`, `--handout-sha256` and `--assignment` in the repository's settings file.
-/// A setting whose option is not given keeps its value.
-fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
+/// Returns the assignment of `catalog` that CI should grade in place of the stored one, so that the
+/// gate follows the term. Returns `None` if the user has chosen an assignment, or if CI grades all
+/// exercises.
+fn find_newer_assignment<'c>(
+    args: &InitArgs,
+    catalog: &'c Catalog,
+    common: &Common,
+) -> Option<&'c str> {
+    if common.assignment.is_some() {
+        return None;
+    }
+
+    let stored = fs::read_to_string(args.dir.join(settings::PATH)).ok()?;
+    let current = settings::get(&stored, "ASSIGNMENT")?;
+    catalog.newer_assignment(current, Timestamp::now())
+}
+
+/// Stores `--handout-url`, `--handout-sha256` and the `assignment` that CI grades in the
+/// repository's settings file. A setting that is not given keeps its value.
+fn update_settings(args: &InitArgs, assignment: Option<&str>) -> io::Result<()> {
     let path = args.dir.join(settings::PATH);
     let stored = fs::read_to_string(&path)?;
     let mut text = stored.clone();
@@ -194,7 +219,7 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
             text = settings::set(&text, "HANDOUT_SHA256", &args.handout_sha256.join(" "));
         }
     }
-    if let Some(name) = &common.assignment {
+    if let Some(name) = assignment {
         text = settings::set(&text, "ASSIGNMENT", name);
     }
     if text == stored {

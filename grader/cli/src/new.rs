@@ -97,7 +97,9 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 
             let mut files = workflows::missing_in(dir, common);
             files.insert(path.to_owned(), text.into());
-            write_example(dir, exercise, files)
+            let exit = write_example(dir, exercise, files)?;
+            workflows::keep_line_ends(dir).map_err(CliError::failed)?;
+            Ok(exit)
         }
         NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
     }
@@ -176,6 +178,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     let changes = update.apply(root, inputs.runtimes)?;
     if is_new_course {
         write(root, &workflows::missing_in(root, common))?;
+        workflows::keep_line_ends(root).map_err(CliError::failed)?;
     }
     output::print(&format!(
         "{summary}{changes}next: run `{}`",

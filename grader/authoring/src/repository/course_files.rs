@@ -241,7 +241,13 @@ impl Writer<'_> {
             return Ok(digest(bytes));
         };
 
-        // The student has the course's current file, in some language.
+        // The student has the course's current file, but digests ignore the line ends.
+        if student_digest == digest(bytes) {
+            self.restore_line_ends(place, bytes)?;
+            return Ok(student_digest);
+        }
+
+        // The student has the course's current file in another language.
         if current_digests.contains(&student_digest) {
             self.summary.kept += 1;
             return Ok(student_digest);
@@ -281,6 +287,27 @@ impl Writer<'_> {
             return Ok(digest(bytes));
         }
         Ok(recorded_digest.to_owned())
+    }
+
+    /// Gives the student's unedited file `place` the line ends of `bytes`, the course's file. Git or
+    /// an editor may have converted them, and a test may depend on them.
+    fn restore_line_ends(&mut self, place: String, bytes: &[u8]) -> io::Result<()> {
+        let file = self.root.join(&place);
+        let is_converted = fs::read(&file)? != bytes;
+
+        // Git may have converted only the committed copy, under earlier attributes. It reads the
+        // file again only if the file was written since.
+        let has_crlf = bytes.windows(2).any(|pair| pair == b"\r\n");
+        if is_converted || has_crlf {
+            replace(&file, bytes)?;
+        }
+
+        if is_converted {
+            self.summary.updated.push(place);
+        } else {
+            self.summary.kept += 1;
+        }
+        Ok(())
     }
 
     /// Adds to the student's file `place` the tests that only `bytes`, the course's file, has.

@@ -3,15 +3,13 @@
 /// The settings file of a course repository.
 pub const PATH: &str = ".moulinette/settings.sh";
 
-/// Returns whether `text` gives the variable `name` a value that is not empty.
-pub fn is_set(text: &str, name: &str) -> bool {
-    text.lines().any(|line| {
-        let Some((key, value)) = line.split_once('=') else {
-            return false;
-        };
-        let unquoted = value.trim_matches(['\'', '"', ' ']);
-        key == name && !unquoted.is_empty()
-    })
+/// Returns the last value that `text` gives the variable `name`, without the quotes around it.
+/// Returns `None` if that value is empty.
+pub fn get<'t>(text: &'t str, name: &str) -> Option<&'t str> {
+    let prefix = format!("{name}=");
+    let value = text.lines().rev().find_map(|it| it.strip_prefix(&prefix))?;
+    let unquoted = value.trim_matches(['\'', '"', ' ']);
+    (!unquoted.is_empty()).then_some(unquoted)
 }
 
 /// Returns `text` with the variable `name` set to `value`. Other lines are unchanged.

@@ -40,8 +40,11 @@ const COMMON: [Template; 10] = [
         ".gitignore",
         "target/\nscorecard.json\n/.moulinette/local/\n",
     ),
-    // The scripts must still run in the dev container after a checkout on Windows.
-    Template::new(".gitattributes", "* text=auto eol=lf\n"),
+    // A test's data can lie anywhere and needs its exact bytes, so git must convert no line ends.
+    // The scripts must still run in the dev container after an edit on Windows.
+    Template::new(".gitattributes", "* -text\n/.moulinette/*.sh text eol=lf\n"),
+    // A mount fails if its folder is missing, so `initializeCommand` creates the handout's folder.
+    // That command runs on the student's computer, and must suit both `sh` and `cmd.exe`.
     Template::new(
         ".devcontainer/devcontainer.json",
         include_str!("templates/devcontainer.json"),

@@ -1,6 +1,9 @@
-//! The files with which GitHub and GitLab verify a new course on every push.
+//! The files with which GitHub and GitLab verify a new course on every push and pull request.
 
+use std::io::{self, Write};
 use std::path::Path;
+
+use fs_err as fs;
 
 use crate::{Common, init, output};
 use moulinette_authoring::adopt::Files;
@@ -15,7 +18,7 @@ const TEMPLATES: [(&str, &str); 5] = [
 ];
 
 const ATTRIBUTES: &str = "\
-# Scripts and records need exact bytes, so a checkout on Windows must keep the line ends.
+# Scripts, records and the data of tests need exact bytes, so git must convert no line ends.
 * -text
 ";
 
@@ -32,11 +35,20 @@ pub(super) fn missing_in(root: &Path, common: &Common) -> Files {
         } else if path.ends_with(".yml") {
             let warning = format!("kept `{path}`; add a job that runs `bash .ci/verify-course`");
             output::warn(&warning, common);
-        } else if path == ".gitattributes" {
-            let warning =
-                format!("kept `{path}`; without `* -text`, Windows changes the line ends");
-            output::warn(&warning, common);
         }
     }
     files
+}
+
+/// Appends [`ATTRIBUTES`] to the `.gitattributes` in `root`, unless the file ends with their rule.
+/// The last rule wins, so git then converts no line ends.
+pub(super) fn keep_line_ends(root: &Path) -> io::Result<()> {
+    let path = root.join(".gitattributes");
+    let bytes = fs::read(&path)?;
+    if String::from_utf8_lossy(&bytes).lines().last() == ATTRIBUTES.lines().last() {
+        return Ok(());
+    }
+
+    let mut file = fs::OpenOptions::new().append(true).open(path)?;
+    write!(file, "\n{ATTRIBUTES}")
 }

@@ -19,6 +19,30 @@ use moulinette_model::message::Message;
 pub struct NothingReleased;
 
 impl Catalog {
+    /// Returns the assignment that supersedes the assignment `current`, if there is one. That is the
+    /// newest assignment which is released at `time`, and whose exercises and tests are all here.
+    ///
+    /// Assignments are ordered by their release, and then as in `course.toml`. An assignment without
+    /// any date comes before one with a date, and an unknown `current` comes before all.
+    pub fn newer_assignment(&self, current: &str, time: Timestamp) -> Option<&str> {
+        let mut term = Vec::from_iter(&self.rules.assignments);
+        term.sort_by_key(|assignment| (assignment.release, assignment.has_dates()));
+
+        for assignment in term.into_iter().rev() {
+            if assignment.name == current {
+                break;
+            }
+
+            let is_available =
+                |id| self.packages.contains_key(id) && self.rules.releases(assignment, id, time);
+            let has_exercises = assignment.exercises.iter().all(is_available);
+            if has_exercises && !self.lacks_tests_of(&assignment.name) {
+                return Some(&assignment.name);
+            }
+        }
+        None
+    }
+
     /// Removes the exercises that are not released at `time`. Returns a note that names the removed
     /// exercises, if there are any.
     pub fn retain_released(&mut self, time: Timestamp) -> Result<Option<Message>, NothingReleased> {

@@ -860,6 +860,7 @@ init-kept =
        *[other] kept { $count } existing files
     }
 init-updated = updated `{ $path }`
+init-assignment = CI now grades the assignment `{ $name }`; commit `{ $path }` with your work
 init-extended = added the course's new tests to `{ $path }`
 init-doctests = Graded examples, which `cargo test` runs. The grader uses its own copy.
 init-removed = removed `{ $path }`, which the course no longer has
@@ -884,6 +885,7 @@ extension-not-graded = Extension, not graded. Delete this line to run the test.
 # translation must be valid at that place in the script.
 template-phrases =
     .workflow = Grades every push. The assignment and the threshold are set in
+    .feedback = A classroom's pull request for feedback stays open, and would grade each push twice.
     .namespaces = Enable namespaces for the sandbox
     .no-namespaces = Continuing without namespaces.
     .look-up = Look up the handout
@@ -892,6 +894,7 @@ template-phrases =
     .loopback = Remove --allow-host-loopback on a runner that is not disposable.
     .grade = name: Grade
     .publish = Publish the summary
+    .quota = The upload fails once the storage quota is used up, which says nothing about the work.
     .failed = Grading failed, so there is no mark. See the log.
     .grade-script = Grades this repository with the handout from install.sh, and writes reports to
     .arguments = Arguments are passed to
@@ -904,7 +907,7 @@ template-phrases =
     .error = error: $1; check .moulinette/settings.sh or ask your instructor
     .download = cannot download
     .no-url = HANDOUT_URL is not set, and $beside is missing
-    .set-url = To install moulinette, unpack the handout beside this repository and run:
+    .set-url = To install moulinette, unpack the handout beside this repository and rebuild the container.
     .invalid-checksum = invalid checksum (does the address need a login?)
     .wrong-checksum = the downloaded handout does not match the checksum
     .unpinned = the published checksum is not in

@@ -929,6 +929,7 @@ init-kept =
        *[other] { $count } fichiers existants conservés
     }
 init-updated = `{ $path }` mis à jour
+init-assignment = la CI corrige désormais le devoir `{ $name }` ; ajoutez `{ $path }` à votre prochain commit
 init-extended = les nouveaux tests du cours ont été ajoutés à `{ $path }`
 init-doctests = Exemples notés, que `cargo test` exécute. La notation utilise sa propre copie.
 init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
@@ -953,6 +954,7 @@ extension-not-graded = Extension, non notée. Supprimez cette ligne pour lancer 
 # translation must be valid at that place in the script.
 template-phrases =
     .workflow = Corrige chaque push. Le devoir et le seuil se règlent dans
+    .feedback = La pull request de commentaires d'une classe reste ouverte, et chaque push serait corrigé deux fois.
     .namespaces = Activer les espaces de noms pour le bac à sable
     .no-namespaces = La correction continue sans espaces de noms.
     .look-up = Identifier l'archive du cours
@@ -961,6 +963,7 @@ template-phrases =
     .loopback = Retirez --allow-host-loopback si le runner n'est pas jetable.
     .grade = name: Corriger
     .publish = Publier le résumé
+    .quota = L'envoi échoue quand le quota de stockage est épuisé, ce qui ne dit rien du travail.
     .failed = La correction a échoué, il n'y a donc pas de note. Consultez le journal.
     .grade-script = Corrige ce dépôt avec l'archive obtenue par install.sh et écrit les rapports dans
     .arguments = Les arguments sont transmis à
@@ -973,7 +976,7 @@ template-phrases =
     .error = erreur : $1 ; vérifiez .moulinette/settings.sh ou contactez l'équipe enseignante
     .download = impossible de télécharger
     .no-url = HANDOUT_URL n'est pas défini, et $beside est introuvable
-    .set-url = Pour installer moulinette, extrayez l'archive du cours à côté de ce dépôt et lancez :
+    .set-url = Pour installer moulinette, extrayez l'archive du cours à côté de ce dépôt et reconstruisez le conteneur.
     .invalid-checksum = empreinte invalide (l'adresse demande-t-elle de se connecter ?)
     .wrong-checksum = l'archive téléchargée ne correspond pas à l'empreinte
     .unpinned = l'empreinte publiée ne figure pas dans

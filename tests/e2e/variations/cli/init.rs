@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Outcome, command, finish, names, repository, scratch};
+use crate::support::{Outcome, Site, assert_contains, command, finish, names, repository, scratch};
 
 fn init(root: &Path, arguments: &[&str]) -> Outcome {
     let mut command = command();
@@ -62,14 +62,15 @@ fn later_assignments_extend_the_lockfile_and_keep_all_work() {
     .map(|file| {
         let text = read(root, file) + "# edited\n";
         fs::write(root.join(file), &text).unwrap();
-        (file, text.replace("'sample'", "'foundations'"))
+        (file, text)
     });
-    for arguments in [&["--assignment", "foundations", "--ci", "gitlab"][..], &[]] {
+    let second_week = ["--assignment", "foundations", "--ci", "gitlab"];
+    for (arguments, graded) in [(&second_week[..], "'foundations'"), (&[], "'operations'")] {
         assert_eq!(init(root, arguments).expect(0).stderr, "");
         assert_locked(root);
         assert!(read(root, "Cargo.lock").contains("name = \"ex26\""));
         for (file, text) in &edited {
-            assert_eq!(read(root, file), *text);
+            assert_eq!(read(root, file), text.replace("'sample'", graded));
         }
     }
 }
@@ -143,4 +144,139 @@ fn the_dev_container_is_native_only_with_a_handout_for_each_architecture() {
     let url = "https://example.org/{arch}.tgz";
     init(work.path(), &["ex26", "--handout-url", url]).expect(0);
     assert!(dockerfile().starts_with("FROM rust:"));
+}
+
+/// A term whose assignments are not listed in the order of their release.
+const TERM: &str = r#"
+[[assignment]]
+name = "week-2"
+exercises = ["second"]
+release = 2024-01-29T08:00:00Z
+
+[[assignment]]
+name = "week-1"
+exercises = ["first"]
+release = 2024-01-22T08:00:00Z
+
+[[assignment]]
+name = "exam"
+exercises = ["first"]
+release = 2999-01-01T08:00:00Z
+
+[[assignment]]
+name = "revision"
+exercises = ["first", "second"]
+"#;
+
+#[test]
+fn the_gate_moves_on_to_the_newest_released_assignment() {
+    let site = Site::new();
+    site.run("new course course -e first").expect(0);
+    site.run("new exercise second --course course").expect(0);
+    let rules = site.read("course/rubrics/course.toml") + TERM;
+    site.write("course/rubrics/course.toml", rules);
+
+    // Each step has the arguments, the assignment that CI then grades, and whether `init` says so.
+    for (arguments, graded, is_announced) in [
+        ("work", "", false),
+        ("work --assignment week-1", "week-1", false),
+        ("work first", "week-1", false),
+        ("work", "week-2", true),
+        ("work", "week-2", false),
+        ("work first", "week-2", false),
+        ("work --assignment week-1", "week-1", false),
+        ("work second", "week-2", true),
+    ] {
+        let outcome = site.run(&format!("init {arguments} --course course"));
+        let printed = outcome.expect(0).stdout;
+
+        let settings = site.read("work/.moulinette/settings.sh");
+        assert_contains(&settings, &format!("\nASSIGNMENT='{graded}'\n"));
+        let announcement = format!("CI now grades the assignment `{graded}`");
+        assert_eq!(printed.contains(&announcement), is_announced, "{printed}");
+    }
+}
+
+/// Runs a shell script in `site`, in which git converts line ends as it does on Windows.
+fn run_git_script(site: &Site, script: &str) {
+    let settings = "[core]\nautocrlf = true\n[user]\nname = Example\nemail = ada@example.org\n";
+    site.write("gitconfig", settings);
+
+    let mut shell = Command::new("sh");
+    shell.args(["-ec", script]).current_dir(site.path(""));
+    shell.env("GIT_CONFIG_GLOBAL", site.path("gitconfig"));
+    finish(shell).expect(0);
+}
+
+#[test]
+fn git_keeps_the_line_ends_of_data_and_init_repairs_converted_ones() {
+    let site = Site::new();
+    let converting = "* text=auto eol=lf\n";
+    let data = [("dos.txt", "one\r\ntwo\r\n"), ("unix.txt", "one\ntwo\n")];
+    let assert_exact = |folder: &str| {
+        for (name, text) in data {
+            assert_eq!(site.read(&format!("{folder}/first/{name}")), text);
+        }
+    };
+    let commit_and_clone = |folder: &str, clone: &str| {
+        let commit = "git init -q; git add -A; git commit -qm Example";
+        let script = format!("cd {folder}; {commit}; git clone -q . ../{clone}");
+        run_git_script(&site, &script);
+    };
+
+    site.write("course/.gitattributes", converting);
+    site.run("new course course -e first").expect(0);
+    for (name, text) in data {
+        site.write(&format!("course/templates/first/{name}"), text);
+    }
+    commit_and_clone("course", "course-clone");
+    assert_exact("course-clone/templates");
+
+    site.run("init new --course course").expect(0);
+    commit_and_clone("new", "new-clone");
+    assert_exact("new-clone");
+    assert!(!site.read("new-clone/.moulinette/grade.sh").contains('\r'));
+
+    // Git does not read a file again that is older than its index.
+    site.run("init old --course course").expect(0);
+    site.write("old/.gitattributes", converting);
+    run_git_script(&site, "touch -t 202401010000 old/first/dos.txt");
+    commit_and_clone("old", "old-clone");
+    assert_eq!(site.read("old-clone/first/dos.txt"), "one\ntwo\n");
+
+    for folder in ["old", "old-clone"] {
+        site.run(&format!("init {folder} --course course"))
+            .expect(0);
+        let repaired = format!("{folder}-repaired");
+        commit_and_clone(folder, &repaired);
+        assert_exact(&repaired);
+    }
+}
+
+#[test]
+fn the_dev_container_mounts_only_the_repository_and_the_handout() {
+    let site = Site::new();
+    site.run("init work ex26").expect(0);
+    let container = site.json("work/.devcontainer/devcontainer.json");
+    let run = |key: &str| {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", container[key].as_str().unwrap()]);
+        shell.current_dir(site.path("work"));
+        finish(shell).expect(0).stdout
+    };
+
+    let workspace = container["workspaceMount"].as_str().unwrap();
+    assert!(workspace.starts_with("source=${localWorkspaceFolder},"));
+    let handout = "${localWorkspaceFolder}/../moulinette-handout:/workspaces/moulinette-handout:ro";
+    assert_eq!(
+        container["runArgs"],
+        serde_json::json!(["--volume", handout])
+    );
+
+    // The container starts without a handout, and again once the handout's folder exists.
+    for _ in 0..2 {
+        run("initializeCommand");
+        assert!(site.path("moulinette-handout").is_dir());
+        assert_contains(&run("postCreateCommand"), "unpack the handout");
+    }
 }

@@ -1,7 +1,12 @@
 # Grades every push. The assignment and the threshold are set in .moulinette/settings.sh.
 name: moulinette
 
-on: [push, workflow_dispatch]
+on:
+  push:
+  pull_request:
+    # A classroom's pull request for feedback stays open, and would grade each push twice.
+    branches-ignore: [feedback]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -33,6 +38,7 @@ jobs:
 
       - uses: actions/cache/restore@v5
         id: cache
+        continue-on-error: true
         with:
           path: .moulinette/local/handout.tar.gz
           key: moulinette-${{ steps.handout.outputs.checksum }}
@@ -42,7 +48,8 @@ jobs:
 
       # Saved here, because actions/cache saves nothing when a low mark fails the job.
       - uses: actions/cache/save@v5
-        if: steps.cache.outputs.cache-hit != 'true'
+        if: steps.cache.outputs.cache-hit != 'true' && github.event_name != 'pull_request'
+        continue-on-error: true
         with:
           path: .moulinette/local/handout.tar.gz
           key: moulinette-${{ steps.handout.outputs.checksum }}
@@ -60,8 +67,10 @@ jobs:
             echo "Grading failed, so there is no mark. See the log."
           fi >>"$GITHUB_STEP_SUMMARY"
 
+      # The upload fails once the storage quota is used up, which says nothing about the work.
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
+        continue-on-error: true
         with:
           name: scorecard
           path: target/moulinette

@@ -70,7 +70,7 @@ elif [[ -f $beside/handout.json && ${1:-} != --checksum ]]; then
   copy_handout
 else
   [[ ${1:-} == --if-configured ]] || fail "HANDOUT_URL is not set, and $beside is missing"
-  echo "To install moulinette, unpack the handout beside this repository and run: bash $0"
+  echo "To install moulinette, unpack the handout beside this repository and rebuild the container."
   exit
 fi
 
