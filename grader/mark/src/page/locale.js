@@ -36,7 +36,7 @@ export function formatNumber(value) {
  */
 export function tr(id, values = {}) {
   const forms = MESSAGES[language][id];
-  const template = forms[pluralRules.select(values.count)] ?? forms.other;
+  const template = forms[pluralRules.select(Number(values.count))] ?? forms.other;
   return template.replace(/\{\$(\w+)\}/g, (_, name) => {
     console.assert(name in values, id, name);
     return formatNumber(values[name]);
@@ -76,11 +76,13 @@ export function setLanguage(code) {
 
   document.documentElement.lang = code;
   for (const element of document.querySelectorAll("[data-text]")) {
-    element.replaceChildren(...withCode(tr(element.dataset.text)));
+    const id = element.getAttribute("data-text") ?? "";
+    element.replaceChildren(...withCode(tr(id)));
   }
   for (const [name, attribute] of Object.entries(ATTRIBUTES)) {
     for (const element of document.querySelectorAll(`[data-${name}]`)) {
-      element.setAttribute(attribute, tr(element.dataset[name]));
+      const id = element.getAttribute(`data-${name}`) ?? "";
+      element.setAttribute(attribute, tr(id));
     }
   }
 }
