@@ -1,54 +1,58 @@
 default:
   image: rust:1.95.0
 
-# Checks the rubrics, and finds out whether an exercise needs verification.
-plan:
+# Builds the program, unless it is cached.
+program:
   stage: build
-  # GitLab cannot compute a key in a script, so `.ci/gate` compares the key itself.
+  # All branches use one key, since an unprotected branch cannot read the cache of a protected one.
+  # `.ci/gate` builds again if the cached program is from other sources. A fork has its own caches.
   cache:
-    key: program-$CI_COMMIT_REF_SLUG
-    fallback_keys: [program-$CI_DEFAULT_BRANCH]
+    key: program
     paths: [target/program]
-    when: always
   script:
-    - plan=$(bash .ci/gate plan)
-    - cp ".ci/gitlab-$plan.yml" target/next.yml
+    - bash .ci/gate program
   artifacts:
-    paths: [target/program, target/next.yml]
+    paths: [target/program]
     expire_in: 1 day
 
+# Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
+# A change of the judge makes every record stale, and one job would then run for hours.
 verify:
-  needs: [plan]
-  variables:
-    PARENT_PIPELINE_ID: $CI_PIPELINE_ID
-    PARENT_PIPELINE_SOURCE: $CI_PIPELINE_SOURCE
-  trigger:
-    include:
-      - artifact: target/next.yml
-        job: plan
-    strategy: depend
+  needs: [program]
+  parallel: 6
+  timeout: 3 hours
+  script:
+    - bash .ci/verify-course --allow-host-loopback --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
 
 # The other jobs run when the grader changes.
 .grader:
   needs: []
   rules:
-    - if: $CI_COMMIT_BRANCH
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes:
-        - "grader/**/*"
-        - "tests/Cargo.toml"
-        - "tests/bench/**/*"
-        - "tests/compare/**/*"
-        - "tests/e2e/**/*"
-        - "Cargo.lock"
-        - "*.toml"
-        - ".cargo/*"
-        - ".ci/*"
-        - ".gitlab-ci.yml"
+        paths: &grader_files
+          - "grader/**/*"
+          - "tests/Cargo.toml"
+          - "tests/bench/**/*"
+          - "tests/browser/**/*"
+          - "tests/compare/**/*"
+          - "tests/e2e/**/*"
+          - "Cargo.lock"
+          - "*.toml"
+          - ".cargo/*"
+          - ".ci/**/*"
+          - ".gitlab-ci.yml"
+    # Without `compare_to`, a new branch always counts as changed, and later only the last push does.
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+      changes:
+        paths: *grader_files
+        compare_to: refs/heads/$CI_DEFAULT_BRANCH
 
 grader:
   extends: .grader
   script:
     - rustup component add clippy rustfmt
+    - bash .ci/install-micromamba
     - bash .ci/run lint
     - cargo test --locked
 

@@ -1,7 +1,7 @@
 # Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
 name: course
 
-on: [push, workflow_dispatch]
+on: [push, pull_request, workflow_dispatch]
 
 permissions:
   contents: read
@@ -37,7 +37,7 @@ jobs:
         run: bash .ci/gate program
 
       - uses: actions/cache/save@v5
-        if: steps.cache.outputs.cache-hit != 'true'
+        if: steps.cache.outputs.cache-hit != 'true' && github.event_name != 'pull_request'
         continue-on-error: true
         with:
           path: target/program
@@ -49,8 +49,10 @@ jobs:
           plan=$(bash .ci/gate plan)
           echo "plan=$plan" >>"$GITHUB_OUTPUT"
 
+      # If the storage quota is used up, each shard builds the program itself.
       - uses: actions/upload-artifact@v6
         if: steps.plan.outputs.plan == 'shards'
+        continue-on-error: true
         with:
           name: program
           path: target/program
@@ -71,7 +73,8 @@ jobs:
         with:
           persist-credentials: false
 
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v7
+        continue-on-error: true
         with:
           name: program
           path: target/program
@@ -84,8 +87,8 @@ jobs:
 
       - name: Verify
         run: |
-          MOULINETTE_PROGRAM=target/program/moulinette bash .ci/verify-course \
-            --allow-host-loopback --shard "${{ matrix.shard }}/${{ strategy.job-total }}"
+          bash .ci/verify-course --allow-host-loopback \
+            --shard "${{ matrix.shard }}/${{ strategy.job-total }}"
 
   # The status check to require. A skipped job counts as passed, so this job always runs.
   verify:

@@ -5,17 +5,21 @@ name: grader
 on:
   workflow_dispatch:
   push:
-    paths:
+    paths: &grader_files
       - "grader/**"
       - "tests/Cargo.toml"
       - "tests/bench/**"
+      - "tests/browser/**"
       - "tests/compare/**"
       - "tests/e2e/**"
       - "Cargo.lock"
       - "*.toml"
       - ".cargo/*"
-      - ".ci/*"
+      - ".ci/**"
       - ".github/workflows/grader.yml"
+  # A push is compared only with the push before it, but a pull request with its base.
+  pull_request:
+    paths: *grader_files
 
 permissions:
   contents: read
@@ -28,7 +32,7 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - bash .ci/run lint
+          - sudo bash .ci/install-micromamba && bash .ci/run lint
           - cargo test --locked
           - bash .ci/run variations other_courses
           # The records of the exercises do not cover the engine.

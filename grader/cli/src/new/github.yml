@@ -1,7 +1,7 @@
 # Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
 name: course
 
-on: [push, workflow_dispatch]
+on: [push, pull_request, workflow_dispatch]
 
 permissions:
   contents: read

@@ -40,7 +40,7 @@ elif [[ -f .ci/moulinette ]]; then
   chmod +x "$program"
 elif ! program=$(command -v moulinette); then
   echo "error: moulinette is missing; commit the program as .ci/moulinette," \
-    "or set MOULINETTE_URL to the address of a release archive" >&2
+    "or set MOULINETTE_URL to the address of a release archive (a fork's run gets no secret)" >&2
   exit 70
 fi
 
