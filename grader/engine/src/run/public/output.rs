@@ -12,6 +12,8 @@ mod lines;
 mod numbers;
 mod patterns;
 #[cfg(test)]
+mod properties;
+#[cfg(test)]
 mod tests;
 mod tokens;
 mod unordered;
@@ -104,8 +106,8 @@ impl Outputs<'_> {
             return output.split_inclusive(is_break).collect();
         }
 
-        let lines = output.trim_ascii_end().split_inclusive(is_break);
-        lines.map(<[u8]>::trim_ascii_end).collect()
+        let lines = trim_end(output).split_inclusive(is_break);
+        lines.map(trim_end).collect()
     }
 }
 
@@ -120,7 +122,13 @@ pub(in crate::run) fn is_same_output(first: &str, second: &str, comparison: Comp
     outputs.find_difference().is_none()
 }
 
-/// Returns whether `byte` separates tokens. These are the bytes of C's `isspace`, which include
+/// Returns `text` without the white space at its end.
+fn trim_end(text: &[u8]) -> &[u8] {
+    let spaces = text.iter().rev().take_while(|byte| is_space(**byte));
+    &text[..text.len() - spaces.count()]
+}
+
+/// Returns whether `byte` is white space. These are the bytes of C's `isspace`, which include
 /// the vertical tab.
 fn is_space(byte: u8) -> bool {
     byte.is_ascii_whitespace() || byte == 0x0b

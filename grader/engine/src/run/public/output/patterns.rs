@@ -1,17 +1,11 @@
 //! Matches an output against the patterns of trycmd, for the mode `pattern`.
 //!
-//! The crate snapbox, which trycmd is built on, matches each line. Two faults of snapbox 1.2.2
-//! would give wrong marks, and are avoided here:
-//!
-//! - Its `...` ends at the first line that matches the next line of the pattern, even if only a
-//!   later line lets the rest match. So this module places the lines itself.
-//! - If the text between two `[..]` is repeated, it may match one place of the line twice.
+//! The crate snapbox, which trycmd is built on, would give wrong marks. In its version 1.2.2, `...`
+//! ends at the first line that lets the next line match, the text between two `[..]` may match one
+//! place twice, and adjacent `[..]` do not match an empty text.
 
-use snapbox::Data;
-use snapbox::filter::NormalizeToExpected;
-
-use super::Outputs;
 use super::difference::{Difference, Place, quote};
+use super::{Outputs, is_space};
 use moulinette_model::locale::msg;
 
 /// The line that stands for any number of lines.
@@ -111,40 +105,56 @@ fn find_best_attempt(
 }
 
 fn matches_line(outputs: &Outputs<'_>, pattern: &[u8], line: &[u8]) -> bool {
-    let to_text = |bytes| {
-        let mut text = String::from_utf8_lossy(bytes).replace(PROGRAM_ENDING, "");
-        if outputs.comparison.ignores_case {
-            text.make_ascii_lowercase();
-        }
-        text
-    };
-    let pattern = to_text(pattern);
-    let line = to_text(line);
+    let mut pattern = decode(pattern);
+    let mut line = decode(line);
 
-    // The line has lost its trailing space, which a pattern such as `Name: [..]` may need.
-    let shortened = pattern.strip_suffix(ANY_TEXT).map(str::trim_end);
-    matches_text(&pattern, &line) || shortened.is_some_and(|it| matches_text(it, &line))
-}
-
-fn matches_text(pattern: &str, line: &str) -> bool {
-    // The line break ties the end of the pattern to the end of the line. The space keeps snapbox
-    // from taking a shortened pattern for `...`.
-    let pattern = format!(" {pattern}\n");
-    let line = format!(" {line}\n");
-    if !has_room_for_each_part(&pattern, &line) {
-        return false;
+    // Where the pattern has this text, the reference may have printed the text literally.
+    if pattern.contains(PROGRAM_ENDING) {
+        pattern = pattern.replace(PROGRAM_ENDING, "");
+        line = line.replace(PROGRAM_ENDING, "");
+    }
+    if outputs.comparison.ignores_case {
+        pattern.make_ascii_lowercase();
+        line.make_ascii_lowercase();
     }
 
-    let expected = Data::text(pattern);
-    let normalizer = NormalizeToExpected::new().redact();
-    normalizer.normalize(Data::text(line), &expected) == expected
+    // The line has lost its trailing space, which a pattern such as `Name: [..]` may need.
+    let mut pattern = pattern.as_str();
+    while !matches_text(pattern, &line) {
+        let Some(shortened) = pattern.strip_suffix(ANY_TEXT) else {
+            return false;
+        };
+        pattern = shortened.trim_end_matches(|c| u8::try_from(c).is_ok_and(is_space));
+    }
+    true
 }
 
-/// Returns whether the literal parts of `pattern` occur in `line` in order and without overlapping.
-/// Snapbox does not check for overlaps.
-fn has_room_for_each_part(pattern: &str, line: &str) -> bool {
-    let mut rest = line;
-    for part in pattern.split(ANY_TEXT) {
+/// Returns `line` as text. Bytes that are not UTF-8 become a line break, which no pattern spells.
+fn decode(line: &[u8]) -> String {
+    let mut text = String::with_capacity(line.len());
+    for chunk in line.utf8_chunks() {
+        text += chunk.valid();
+        if !chunk.invalid().is_empty() {
+            text.push('\n');
+        }
+    }
+    text
+}
+
+/// Returns whether `line` has the literal parts of `pattern` in order, from its start to its end.
+fn matches_text(pattern: &str, line: &str) -> bool {
+    let parts = Vec::from_iter(pattern.split(ANY_TEXT));
+    let [first, middle @ .., last] = parts.as_slice() else {
+        return line == pattern;
+    };
+
+    let after_first = line.strip_prefix(first);
+    let Some(mut rest) = after_first.and_then(|it| it.strip_suffix(last)) else {
+        return false;
+    };
+
+    // Each part takes its earliest place, which leaves the most text for the later parts.
+    for part in middle {
         match rest.split_once(part) {
             Some((_, after)) => rest = after,
             None => return false,
