@@ -6,7 +6,7 @@ use anstyle::{AnsiColor, Style};
 use pulldown_cmark::{Alignment, CodeBlockKind, Event, Parser, Tag};
 use textwrap::core::display_width;
 
-use super::page::{BOLD, MIN_WIDTH, PLAIN};
+use super::page::{BOLD, MIN_WIDTH, PLAIN, wrap_prose};
 use super::{Options, escape};
 
 mod code;
@@ -163,7 +163,7 @@ impl Layout {
     fn end_line(&mut self) {
         let text = mem::take(&mut self.text);
         if !text.is_empty() {
-            for line in wrap(&text, self.room()) {
+            for line in wrap_prose(&text, self.room(), "") {
                 self.push_line(&line);
             }
         }
@@ -175,7 +175,8 @@ impl Layout {
         rows.insert(1, widths.iter().map(|it| "─".repeat(*it)).collect());
 
         for row in rows {
-            let cells = Vec::from_iter(row.iter().zip(&widths).map(|(it, width)| wrap(it, *width)));
+            let sized = row.iter().zip(&widths);
+            let cells = Vec::from_iter(sized.map(|(cell, width)| wrap_prose(cell, *width, "")));
             let height = cells.iter().map(Vec::len).max().unwrap_or(0);
             for index in 0..height {
                 let mut parts = Vec::new();
@@ -225,20 +226,6 @@ fn fit_columns(rows: &[Vec<String>], count: usize, room: usize) -> Vec<usize> {
         }
     }
     widths
-}
-
-/// Wraps prose. The punctuation that French sets off with a space stays beside its word.
-fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut text = text.to_owned();
-    for spaced in [" :", " ;", " ?", " !", " %", " »", "« "] {
-        text = text.replace(spaced, &spaced.replace(' ', "\u{a0}"));
-    }
-    let lines = textwrap::wrap(&text, wrapping(width));
-    lines.iter().map(|it| it.replace('\u{a0}', " ")).collect()
-}
-
-fn wrapping<'a>(width: usize) -> textwrap::Options<'a> {
-    textwrap::Options::new(width).word_splitter(textwrap::WordSplitter::NoHyphenation)
 }
 
 #[cfg(test)]

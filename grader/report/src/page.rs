@@ -16,6 +16,9 @@ pub(crate) const WARNING: Style = AnsiColor::Yellow.on_default();
 /// this width.
 pub(crate) const MIN_WIDTH: usize = 40;
 
+/// Stands for a space at which no line may end. Escaped text never has this character.
+pub(crate) const FIXED_SPACE: char = '\u{ffff}';
+
 /// A terminal report under construction. All text is escaped as it is added.
 pub struct Page {
     text: String,
@@ -149,13 +152,37 @@ fn find_command(text: &str) -> Option<usize> {
 /// Escapes `text`, and wraps it at `width` columns. Each line but the first starts with `indent`.
 pub(crate) fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
     let text = escape::disarm(&escape::line(text));
+    let mut lines = wrap_prose(&text, width, indent);
+
+    // A line that starts with `::` grows by one column when it is disarmed.
+    let outgrows = |line: &String| display_width(&escape::disarm(line)) > width;
+    if lines.iter().any(outgrows) {
+        lines = wrap_prose(&text, width.saturating_sub(1), indent);
+    }
+    lines.iter().map(|line| clip(line, width)).collect()
+}
+
+/// Wraps `text`, which is escaped, like [`wrap`]. The punctuation that French sets off with a space
+/// stays beside its word.
+pub(crate) fn wrap_prose(text: &str, width: usize, indent: &str) -> Vec<String> {
+    let mut bound = String::with_capacity(text.len());
+    for (index, word) in text.split(' ').enumerate() {
+        let sign = word.trim_end_matches([')', ',', '.']);
+        let is_bound = bound.ends_with('«') || matches!(sign, ":" | ";" | "?" | "!" | "%" | "»");
+        if index > 0 {
+            bound.push(if is_bound { FIXED_SPACE } else { ' ' });
+        }
+        bound += word;
+    }
+
     let options = textwrap::Options::new(width)
         .subsequent_indent(indent)
         .word_splitter(textwrap::WordSplitter::NoHyphenation);
-
-    // A line that starts with `::` grows when it is disarmed.
-    let lines = textwrap::wrap(&text, options);
-    lines.iter().map(|line| clip(line, width)).collect()
+    let lines = textwrap::wrap(&bound, options);
+    lines
+        .iter()
+        .map(|it| it.replace(FIXED_SPACE, " "))
+        .collect()
 }
 
 /// Keeps the first `count` of `lines`. An ellipsis within `width` columns marks a cut.

@@ -14,6 +14,7 @@ mod screen;
 mod settings;
 mod summary;
 mod sums;
+mod wrapping;
 
 use insta::assert_snapshot;
 

@@ -2,11 +2,10 @@
 
 use textwrap::core::display_width;
 
+use crate::page::FIXED_SPACE;
+
 /// The columns by which the rest of a line is indented further than its start.
 const CONTINUATION: usize = 4;
-
-/// Stands for a space at which no line may end.
-const FIXED_SPACE: char = '\u{a0}';
 
 /// Wraps one `line` of code in `language` at `width` columns.
 ///
