@@ -166,7 +166,11 @@ impl Command {
 
 /// Returns the definition of the command line, with its help laid out for the terminal.
 pub fn command() -> clap::Command {
+    lay_out(Cli::command())
+}
+
+/// Lays out the help of `program` for the terminal, in the current language.
+pub(crate) fn lay_out(program: clap::Command) -> clap::Command {
     let width = output::width().map_or(100, |width| width.min(MAX_HELP_COLUMNS));
-    let program = help::lay_out_commands(Cli::command());
-    help::group_commands(program, session::handout_root().is_some(), width)
+    help::lay_out_program(program, session::handout_root().is_some(), width)
 }

@@ -4,13 +4,14 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use clap::parser::ValueSource;
-use clap::{ArgMatches, FromArgMatches};
+use clap::{ArgMatches, CommandFactory, FromArgMatches};
 
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, current_rubrics,
-    default_card, doctor, explain, grade, handout, history, init, kit, list, mark, new, output,
-    replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
+    default_card, doctor, explain, grade, handout, help, history, init, kit, list, mark, new,
+    output, replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify,
+    watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -21,23 +22,16 @@ use moulinette_model::locale;
 pub fn main(program: Program) -> ExitCode {
     program.install();
 
-    let mut parser = args::command();
-    let matches = match parser.try_get_matches_from_mut(std::env::args_os()) {
+    let matches = match parse_arguments() {
         Ok(matches) => matches,
-        Err(error) => {
-            // clap also returns `--help` as an error.
-            if error.use_stderr() {
-                default_card::remove_after_usage_error(&parser);
-            }
-            error.exit();
-        }
+        Err(status) => return status,
     };
     let Cli {
         command,
         mut common,
     } = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
 
-    common.default_language = session::handout_language(&common).unwrap_or_default();
+    common.default_language = session::default_language(common.course.is_some());
     if !command.is_untranslated() {
         locale::set_default(common.language());
     }
@@ -60,6 +54,34 @@ pub fn main(program: Program) -> ExitCode {
         }
     };
     ExitCode::from(exit.code())
+}
+
+/// Parses the arguments of this process.
+///
+/// # Errors
+///
+/// Returns the exit status, after printing the help or the usage error that the arguments call for.
+fn parse_arguments() -> Result<ArgMatches, ExitCode> {
+    let mut arguments = Vec::from_iter(std::env::args_os());
+    help::language::allow_option_after_help(&mut arguments);
+
+    let program = Cli::command();
+    let language = help::language::choose(&program, &arguments);
+    locale::with(language, || {
+        let mut parser = args::lay_out(program);
+        let parsed = parser.try_get_matches_from_mut(arguments);
+        parsed.map_err(|error| {
+            // clap also returns `--help` as an error.
+            if error.use_stderr() {
+                default_card::remove_after_usage_error(&parser);
+            }
+            let Some(message) = help::usage_error::translate(&error) else {
+                error.exit();
+            };
+            output::complain(&message);
+            ExitCode::from(Exit::Usage.code())
+        })
+    })
 }
 
 /// Collects the options of this run, such as `--course`, that must be repeated when a message

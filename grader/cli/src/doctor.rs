@@ -15,7 +15,9 @@ use moulinette_course::Course;
 use moulinette_course::config::lint_tools;
 use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::cache::closed_to_others;
-use moulinette_host::{advice, glibc, isolation};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_host::{advice, glibc, isolation, scheduler};
+use moulinette_model::locale::{tr, translate_phrase, translate_stored};
 
 /// The oldest Rust release that can build the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
@@ -74,48 +76,43 @@ impl Diagnosis {
         let toolchain = &machine.toolchain;
         let version = toolchain.version().lines().next().unwrap_or_default();
         let rustc = toolchain.trusted_rustc();
-        self.line("toolchain", toolchain.describe());
+        self.line(&tr!("doctor-label-toolchain"), describe(toolchain));
 
         if release(version) < release(OLDEST) {
             self.fault(
                 "",
-                format!("too old: the course needs {OLDEST}; run `rustup update`"),
+                tr!("doctor-old-rust", needed = format!("Rust {OLDEST}")),
             );
         }
         if toolchain.rustc() != rustc {
-            self.line("", format!("for jobs: {}", toolchain.rustc().display()));
+            self.line(
+                "",
+                tr!("doctor-rustc-for-jobs", path = toolchain.rustc().display()),
+            );
         }
 
         match std_hooks::are_supported_by(toolchain) {
             Ok(true) => {}
-            Ok(false) => {
-                let warning = format!(
-                    "warning: with this Rust, printing and sleeping use up the time of hidden checks, \
-                     which can lower marks; set RUSTC to the compiler of Rust {OLDEST}"
-                );
-                self.line("", warning);
-            }
-            Err(error) => self.fault("", format!("cannot read its standard library: {error}")),
+            Ok(false) => self.line("", tr!("doctor-no-hooks", rust = format!("Rust {OLDEST}"))),
+            Err(error) => self.fault("", tr!("doctor-unreadable-std", reason = error)),
         }
     }
 
     fn check_build_tools(&mut self, machine: &Machine, course: &Course) {
         if course.handout().is_some() {
-            self.line("cargo", "not needed for grading");
+            self.line("cargo", tr!("doctor-no-cargo-needed"));
         } else {
             match kit::cargo_version() {
                 Ok(version) => self.line("cargo", version),
-                Err(error) => self.fault("cargo", format!("missing: {error}")),
+                Err(error) => self.fault("cargo", tr!("doctor-missing", reason = error)),
             }
         }
 
         // The self-test decides whether programs can be linked.
+        let label = tr!("doctor-label-linker");
         match machine.toolchain.linker() {
-            Some(path) => self.line("linker", path.display()),
-            None => self.line(
-                "linker",
-                "missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)",
-            ),
+            Some(path) => self.line(&label, path.display()),
+            None => self.line(&label, tr!("doctor-no-linker")),
         }
     }
 
@@ -124,7 +121,10 @@ impl Diagnosis {
         for tool in lint_tools::needed_tools(course) {
             match machine.toolchain.tool_version(tool) {
                 Ok(version) => self.line(tool.name(), version),
-                Err(reason) => self.fault(tool.name(), format!("missing: {reason}")),
+                Err(reason) => {
+                    let reason = translate_stored(&reason);
+                    self.fault(tool.name(), tr!("doctor-missing", reason = reason));
+                }
             }
         }
     }
@@ -150,16 +150,23 @@ impl Diagnosis {
     }
 
     fn describe_installation(&mut self, machine: &Machine, course: &Course, kit: &Kit) {
-        self.line("scratch", machine.scratch.display());
-        self.line("cores", moulinette_host::scheduler::available_cpus());
-        match course.entries("exercises").len() {
-            0 => self.line("course", "none; pass `--course DIR`"),
-            1 => self.line("course", format!("1 exercise, kit {}", kit.key())),
-            count => self.line("course", format!("{count} exercises, kit {}", kit.key())),
-        }
-        self.line("program", super::handout::version());
+        self.line(&tr!("doctor-label-scratch"), machine.scratch.display());
+        self.line(&tr!("doctor-label-cores"), scheduler::available_cpus());
+
+        let count = course.entries("exercises").len();
+        let contents = tr!(
+            "doctor-course",
+            count = count,
+            kit = format!("kit {}", kit.key())
+        );
+        self.line(&tr!("doctor-label-course"), contents);
+        self.line(
+            &tr!("doctor-label-program"),
+            super::handout::describe_version(),
+        );
         if let Some(handout) = course.handout() {
-            self.line("handout", format!("intact at {}", handout.root.display()));
+            let state = tr!("doctor-handout", path = handout.root.display());
+            self.line(&tr!("doctor-label-handout"), state);
         }
     }
 
@@ -174,8 +181,11 @@ impl Diagnosis {
         if let Some(installed) = glibc::installed()
             && installed < required
         {
-            let problem = format!(
-                "{installed} is too old: this handout needs {required}; use a newer system or a container"
+            // The name keeps a version from being taken for a decimal number.
+            let problem = tr!(
+                "doctor-old-glibc",
+                installed = format!("glibc {installed}"),
+                required = format!("glibc {required}")
             );
             self.fault("glibc", problem);
         }
@@ -186,16 +196,14 @@ impl Diagnosis {
         let outcome = self_test(&machine.toolchain, &machine.sandbox, &machine.scratch);
         self.text += &describe_sandbox(&machine.sandbox, outcome.is_ok());
 
+        let label = tr!("doctor-label-self-test");
         match outcome {
             Ok(()) => {
-                self.line(
-                    "self-test",
-                    "compiled, linked and ran a program in the sandbox",
-                );
+                self.line(&label, tr!("doctor-self-test-passed"));
                 self.check_verdicts(machine);
             }
             Err(error) => {
-                self.fault("self-test", format!("failed: {error}"));
+                self.fault(&label, tr!("doctor-self-test-failed", reason = error));
                 if let Some(remedy) = advice::remedy(&error.to_string(), Some(&machine.cache)) {
                     self.text += &remedy;
                 }
@@ -206,17 +214,28 @@ impl Diagnosis {
     /// Repeats the self-test that a toolchain must pass before it grades.
     fn check_verdicts(&mut self, machine: &Machine) {
         match test_verdicts(&machine.toolchain, &machine.sandbox, &machine.scratch) {
-            Ok(()) => self.line("verdicts", "right for tests, `should_panic` and doctests"),
+            Ok(()) => self.line("verdicts", tr!("doctor-verdicts-right")),
             Err(reason) => {
-                let toolchain = machine.toolchain.describe();
+                let toolchain = describe(&machine.toolchain);
                 self.fault(
                     "verdicts",
-                    format!("cannot grade with {toolchain}: {reason}"),
+                    tr!(
+                        "doctor-verdicts-wrong",
+                        toolchain = toolchain,
+                        reason = reason
+                    ),
                 );
-                self.line("", "set RUSTC to the compiler of another Rust release");
+                self.line("", tr!("doctor-other-rust"));
             }
         }
     }
+}
+
+/// Returns the release of `toolchain`, and the path of its compiler.
+fn describe(toolchain: &Toolchain) -> String {
+    let release = toolchain.version().lines().next().unwrap_or_default();
+    let path = toolchain.trusted_rustc().display();
+    tr!("doctor-toolchain", release = release, path = path)
 }
 
 /// Returns why no kit can be built in the `cache` directory, with the remedy. Returns `None` if the
@@ -228,10 +247,7 @@ fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
 
     let is_read_only = access(cache, AccessFlags::W_OK).is_err();
     if is_read_only && !has_kit {
-        return Some(format!(
-            "the cache `{}` is read-only and holds no kit; choose another directory with --cache-dir",
-            cache.display()
-        ));
+        return Some(tr!("host-read-only-cache", path = cache.display()));
     }
     if !is_read_only && advice::is_full(cache) {
         return Some(advice::full_cache(cache));
@@ -242,26 +258,31 @@ fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
 /// Lists the sandbox's layers with their states. `is_confirmed` says whether the self-test passed;
 /// if not, no layer is reported as active.
 fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
-    let mut text = "sandbox\n".to_owned();
+    let mut text = tr!("doctor-label-sandbox") + "\n";
     for layer in sandbox.layers() {
         let state = match &layer.state {
-            LayerState::Active if !is_confirmed => {
-                "available, but the test build failed".to_owned()
+            LayerState::Active if is_confirmed => tr!("doctor-layer-active"),
+            LayerState::Active => tr!("doctor-layer-untested"),
+            LayerState::Off => tr!("doctor-layer-off"),
+            LayerState::Unavailable(reason) => {
+                tr!(
+                    "doctor-layer-unavailable",
+                    reason = translate_phrase(reason)
+                )
             }
-            state => state.to_string(),
         };
         text += &format!("  {:<20} {state}\n", layer.name);
     }
     let missing = sandbox::missing_isolation(sandbox.layers());
     if !missing.is_empty() && session::handout_root().is_none() {
         let reasons = missing.join("; ");
-        text += &format!("other people's code is refused without `--sandbox auto`: {reasons}\n");
+        text += &(tr!("doctor-weak-isolation", reasons = reasons) + "\n");
     }
     if let Some(reason) = isolation::missing_network(sandbox, Network::Loopback) {
-        text += &format!("network exercises cannot be graded: {reason}\n");
+        text += &(tr!("doctor-no-network", reason = translate_stored(&reason)) + "\n");
     }
     if !isolation::has_exact_cpu_clock(sandbox) {
-        text += "time budgets cannot be measured with this CPU clock, so marks that depend on them are provisional\n";
+        text += &(tr!("doctor-coarse-clock") + "\n");
     }
     text
 }

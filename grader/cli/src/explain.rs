@@ -8,6 +8,7 @@ use super::exercise_names::Names;
 use super::report::{for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, output};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_report::{Options, explain, find_checks};
 use moulinette_score::scorecard::Scorecard;
 
@@ -78,8 +79,9 @@ fn classify_subjects<'a>(
             // An argument that is not an exercise is taken for a check.
             None if check.is_none() && !subject.ends_with(".json") => check = Some(subject),
             _ => {
-                return Err(CliError::Usage(format!(
-                    "unexpected argument `{subject}`; give at most one exercise, one check and one scorecard"
+                return Err(CliError::Usage(tr!(
+                    "usage-surplus-subject",
+                    subject = subject
                 )));
             }
         }

@@ -3,6 +3,7 @@
 
 use std::env::consts::ARCH;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use clap::Args;
 use futures_util::future::try_join_all;
@@ -18,6 +19,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_course::files::handout::{Handout, Options};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::{self, Language, tr};
 use moulinette_model::points::Points;
 
 /// The arguments of `moulinette handout`.
@@ -299,15 +301,20 @@ pub(super) fn needs_solutions(command: &str) -> CliError {
 
 /// Returns this program's version, with a remark that says whether the program is an instructor's
 /// build with solutions, a student's handout, or a build without a course.
-pub(super) fn version() -> &'static str {
+pub(super) fn describe_version() -> String {
+    let version = env!("CARGO_PKG_VERSION");
     if Program::current().embedded.has_course() {
-        concat!(
-            env!("CARGO_PKG_VERSION"),
-            " (instructor build: contains solutions, do not give it to students)"
-        )
+        tr!("version-with-course", version = version)
     } else if session::handout_root().is_some() {
-        concat!(env!("CARGO_PKG_VERSION"), " (student handout)")
+        tr!("version-of-handout", version = version)
     } else {
-        concat!(env!("CARGO_PKG_VERSION"), " (no built-in course)")
+        tr!("version-without-course", version = version)
     }
+}
+
+/// Returns the text of `--version`. Scripts read it, so it is always English.
+pub(super) fn version() -> &'static str {
+    static VERSION: LazyLock<String> =
+        LazyLock::new(|| locale::with(Language::English, describe_version));
+    &VERSION
 }

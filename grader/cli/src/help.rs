@@ -2,10 +2,18 @@
 //!
 //! The program's help groups the commands by the user's role, which clap cannot do by itself. A
 //! command's help starts with examples, and names the global options without describing them.
+//! The help of the students' commands is in the current language.
 
 use clap::{Arg, Command};
 
+use moulinette_model::locale::{self, Language, tr};
+
 mod examples;
+pub(super) mod language;
+mod translation;
+#[cfg(test)]
+mod translation_tests;
+pub(super) mod usage_error;
 
 /// The roles of users, each with its commands in the order in which such a user first needs them.
 /// The help of a handout lists only the commands of the first role, the students.
@@ -45,30 +53,42 @@ pub const ROLES: [(&str, &[&str]); 3] = [
 /// The number of columns before the description of a command in the list of commands.
 const INDENT: usize = 15;
 
+/// Returns whether the command `name` is one of the students' commands.
+fn is_for_students(name: &str) -> bool {
+    let (_, names) = ROLES[0];
+    names.contains(&name)
+}
+
+/// Returns the command-line definition `program` with its help in the current language, in lines of
+/// `width` columns. If `is_handout`, only the students' commands are listed.
+pub(super) fn lay_out_program(program: Command, is_handout: bool, width: usize) -> Command {
+    let program = lay_out_commands(translation::translate(program));
+    group_commands(program, is_handout, width)
+}
+
 /// Returns the command-line definition `program` with a help text that lists the commands by the
 /// user's role, in lines of `width` columns. If `is_handout`, only the students' commands are
 /// listed. The other commands are hidden, but can still be run.
-pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
+fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
     // The first role is that of students, who get the handout.
     let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
 
-    // In a format string, `{header}` turns this text style on, and `{header:#}` turns it off.
-    let header = *program.get_styles().get_header();
-
-    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    let mut template = format!("{{about-with-newline}}\n{}\n", describe_usage(&program));
     for (role, names) in shown {
-        let title = if is_handout {
-            "Commands".to_owned()
-        } else {
-            format!("Commands for {role}")
+        let title = match *role {
+            _ if is_handout => tr!("help-commands"),
+            "students" => tr!("help-commands-for-students"),
+            "instructors" => tr!("help-commands-for-instructors"),
+            _ => tr!("help-commands-for-authors"),
         };
-        template += &format!("\n{header}{title}:{header:#}\n");
+        template += &format!("\n{}", heading(&program, &title));
         for name in *names {
             template += &describe_command(&program, name, width);
         }
     }
-    template += "\nAdd `--help` to a command to see examples of it.\n";
-    template += &format!("\n{header}Options:{header:#}\n{{options}}");
+    template += &format!("\n{}\n\n", tr!("help-see-examples"));
+    template += &heading(&program, &tr!("help-options"));
+    template += "{options}";
 
     for (_, names) in hidden {
         for name in *names {
@@ -78,11 +98,40 @@ pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usiz
     program.help_template(template)
 }
 
+/// Returns a line with `title` in the style of the headings of `command`.
+fn heading(command: &Command, title: &str) -> String {
+    // In a format string, `{style}` turns this text style on, and `{style:#}` turns it off.
+    let style = command.get_styles().get_header();
+    format!("{style}{title}{style:#}\n")
+}
+
+/// Returns the part of a template that shows how `command` is called.
+fn describe_usage(command: &Command) -> String {
+    let style = command.get_styles().get_usage();
+    format!("{style}{}{style:#} {{usage}}", tr!("help-usage"))
+}
+
+/// Returns the part of a template that lists the arguments and the options of `command`.
+fn describe_arguments(command: &Command) -> String {
+    if locale::current() == Language::English || command.has_subcommands() {
+        return "{all-args}".to_owned();
+    }
+
+    // The headings of `{all-args}` cannot be translated.
+    let mut template = String::new();
+    if command.get_positionals().next().is_some() {
+        template += &heading(command, &translation::format("clap-arguments", &[]));
+        template += "{positionals}\n\n";
+    }
+    template + &heading(command, &tr!("help-options")) + "{options}"
+}
+
 /// Returns the lines for the command `name` in the list of commands: the name on the left, and the
 /// description, wrapped at `width` columns, on the right.
 fn describe_command(program: &Command, name: &str, width: usize) -> String {
     let styled_about = program.find_subcommand(name).and_then(Command::get_about);
-    let about = styled_about.map(ToString::to_string).unwrap_or_default();
+    let english = styled_about.map(ToString::to_string).unwrap_or_default();
+    let about = translation::bind_punctuation(&translation::find_about(name).unwrap_or(english));
     let lines = textwrap::wrap(&about, width.saturating_sub(INDENT).max(20));
     let description = lines.join(&format!("\n{:INDENT$}", ""));
 
@@ -92,10 +141,11 @@ fn describe_command(program: &Command, name: &str, width: usize) -> String {
 }
 
 /// Starts the help of each command with its examples, and shortens its list of global options.
-pub(super) fn lay_out_commands(program: Command) -> Command {
+fn lay_out_commands(program: Command) -> Command {
     let globals: Vec<Arg> = program
         .get_arguments()
         .filter(|option| option.is_global_set() && !option.is_hide_set())
+        .filter(|option| option.get_id() != "help")
         .cloned()
         .collect();
     program.mut_subcommands(|command| lay_out(command, "", &globals))
@@ -109,16 +159,21 @@ pub(super) fn lay_out_commands(program: Command) -> Command {
 fn lay_out(mut command: Command, parent: &str, globals: &[Arg]) -> Command {
     let path = format!("{parent} {}", command.get_name());
     let path = path.trim_start();
-    let header = *command.get_styles().get_header();
 
     // clap does not wrap the text of a template, so an example can always be pasted.
-    let examples: Vec<&str> = examples::of(path).collect();
-    let plural = if examples.len() > 1 { "s" } else { "" };
-    let mut template = format!("{{about-with-newline}}\n{header}Example{plural}:{header:#}\n");
+    let translated_examples = translation::find_part(path, "examples");
+    let examples: Vec<&str> = match &translated_examples {
+        Some(lines) => lines.lines().collect(),
+        None => examples::of(path).collect(),
+    };
+    let mut template = "{about-with-newline}\n".to_owned();
+    template += &heading(&command, &tr!("help-examples", count = examples.len()));
     for arguments in examples {
         template += &format!("  moulinette {arguments}\n");
     }
-    template += "\n{usage-heading} {usage}\n\n{all-args}{after-help}";
+    template += &format!("\n{}\n\n", describe_usage(&command));
+    template += &describe_arguments(&command);
+    template += "{after-help}";
 
     // clap would describe each global option here. To prevent that, give the command a hidden copy
     // of the option, which clap then uses instead. The footer names the hidden options.
@@ -134,8 +189,10 @@ fn lay_out(mut command: Command, parent: &str, globals: &[Arg]) -> Command {
         }
     }
     let footer = format!(
-        "{header}Global options:{header:#}\n  {}\n  See `moulinette --help` for their meaning.",
-        names.join(", ")
+        "{}  {}\n  {}",
+        heading(&command, &tr!("help-global-options")),
+        names.join(", "),
+        tr!("help-see-global-options")
     );
 
     command
@@ -153,7 +210,7 @@ mod tests {
     use moulinette_course::files::embedded::{Blob, Embedded};
 
     /// Returns the command line of a program without a course. Its version needs a [`Program`].
-    fn command_line() -> Command {
+    pub(super) fn command_line() -> Command {
         let program = Program {
             embedded: Embedded {
                 runtimes: Blob::default(),

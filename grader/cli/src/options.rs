@@ -41,7 +41,7 @@ pub struct Common {
     /// Without namespaces, run network exercises on the host's network (disposable containers only)
     #[arg(long, global = true)]
     pub(crate) allow_host_loopback: bool,
-    /// Language of statements, starters and reports [default: from the locale or handout]
+    /// Language of statements, starters, reports and help [default: from the locale or handout]
     #[arg(
         long,
         global = true,
@@ -62,11 +62,15 @@ pub struct Common {
 }
 
 impl Common {
-    /// Returns the language of `--lang`, else that of the user's locale, else the default language.
+    /// Returns the language that the options choose.
     pub(crate) fn language(&self) -> Language {
-        let requested = self.lang.or_else(locale::from_env);
-        requested.unwrap_or(self.default_language)
+        choose_language(self.lang, self.default_language)
     }
+}
+
+/// Returns `lang`, the value of `--lang`, else the language of the user's locale, else `default`.
+pub(crate) fn choose_language(lang: Option<Language>, default: Language) -> Language {
+    lang.or_else(locale::from_env).unwrap_or(default)
 }
 
 /// The requested level of isolation. Without a request, the module `isolation` decides whether the

@@ -11,6 +11,7 @@ use std::sync::LazyLock;
 use indicatif::MultiProgress;
 
 use super::{CliError, Common};
+use moulinette_model::locale::tr;
 use moulinette_report::sanitize;
 
 /// The lines of progress that are redrawn at the bottom of the terminal on standard error.
@@ -30,25 +31,23 @@ pub(super) fn print(text: &str) -> Result<(), CliError> {
 
 /// Prints an error message to standard error, ignoring write failures.
 pub(super) fn complain(message: &str) {
-    let mut err = io::stderr().lock();
-    let _ = writeln!(err, "error: {}", sanitize(message.trim_end()));
+    print_to_stderr(&tr!("stderr-error", text = sanitize(message.trim_end())));
 }
 
 /// Prints a warning to standard error, unless `--quiet` is set.
 pub(super) fn warn(message: &str, common: &Common) {
     if !common.quiet {
-        let mut err = io::stderr().lock();
-        let _ = writeln!(err, "warning: {}", sanitize(message.trim_end()));
+        print_to_stderr(&tr!("stderr-warning", text = sanitize(message.trim_end())));
     }
 }
 
 /// Prints a note to standard error, even with `--quiet`.
 pub(super) fn note(message: &str) {
-    let _ = writeln!(
-        io::stderr().lock(),
-        "note: {}",
-        sanitize(message.trim_end())
-    );
+    print_to_stderr(&tr!("stderr-note", text = sanitize(message.trim_end())));
+}
+
+fn print_to_stderr(line: &str) {
+    let _ = writeln!(io::stderr().lock(), "{line}");
 }
 
 /// Prints a line of progress to standard error, above any live line. Ignores write failures.

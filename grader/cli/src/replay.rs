@@ -78,9 +78,9 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let card = read_scorecard(card_path, common)?;
     let (exercise, stored_check) = find_check(&card, args)?;
     if stored_check.id.kind() == CheckKind::Lint {
-        return Err(CliError::Usage(format!(
-            "`{}` runs no code, so there is nothing to replay; `explain` shows its findings",
-            stored_check.id
+        return Err(CliError::Usage(tr!(
+            "usage-replay-of-lint",
+            check = stored_check.id
         )));
     }
 
@@ -385,8 +385,9 @@ fn find_check<'c>(
     for (exercise, check) in candidates {
         choices.push(format!("`-e {} --check {}`", exercise.id, check.id));
     }
-    Err(CliError::Usage(format!(
-        "several checks have that name; give {}",
-        choices.join(" or ")
+    let choices = choices.join(&format!(" {} ", tr!("usage-or")));
+    Err(CliError::Usage(tr!(
+        "usage-ambiguous-check",
+        choices = choices
     )))
 }

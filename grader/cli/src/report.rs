@@ -10,6 +10,7 @@ use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
 use moulinette_host::input;
 use moulinette_model::advise;
+use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 use moulinette_report::classroom50::Submission;
 use moulinette_report::{Format, Options, render};
@@ -346,18 +347,19 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
     let bytes = match input::read(&path, input::SCORECARD_MIB) {
         Ok(bytes) => bytes,
         Err(error) if given.is_none() && error.kind() == io::ErrorKind::NotFound => {
-            return Err(CliError::Usage(format!(
-                "nothing has been graded yet; run `{}` in the submission's folder",
-                advise!("grade .")
+            return Err(CliError::Usage(tr!(
+                "usage-nothing-graded",
+                command = advise!("grade .")
             )));
         }
         Err(error) => return Err(CliError::usage(error)),
     };
 
     let invalid = |error: serde_json::Error| {
-        CliError::Usage(format!(
-            "`{}` is not a valid scorecard: {error}; give one that the `--output` of `grade` wrote",
-            path.display()
+        CliError::Usage(tr!(
+            "usage-no-scorecard",
+            path = path.display(),
+            reason = error
         ))
     };
 

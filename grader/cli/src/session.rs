@@ -23,6 +23,7 @@ use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
 use moulinette_model::command_line;
 use moulinette_model::language::Language;
+use moulinette_model::locale::tr;
 use moulinette_model::progress::Event;
 use moulinette_score::scorecard::Scorecard;
 use sandbox::{ProcessSandbox, SandboxMode};
@@ -42,22 +43,26 @@ pub(super) fn handout_root() -> Option<PathBuf> {
     is_in_handout.then(|| root.to_owned())
 }
 
+/// The handout that this program is part of.
+static HANDOUT: LazyLock<Option<Result<Arc<Handout>, Damaged>>> =
+    LazyLock::new(|| handout_root().map(|root| Handout::open(&root).map(Arc::new)));
+
 /// Returns the handout that this program is part of, unless `--course` overrides it.
 fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
-    static HANDOUT: LazyLock<Option<Result<Arc<Handout>, Damaged>>> =
-        LazyLock::new(|| handout_root().map(|root| Handout::open(&root).map(Arc::new)));
-
     if common.course.is_some() {
         return Ok(None);
     }
     HANDOUT.clone().transpose()
 }
 
-/// Returns the language in which this program's handout was made. A damaged handout has no
-/// language, and is reported when its course is loaded.
-pub(super) fn handout_language(common: &Common) -> Option<Language> {
-    let handout = handout(common).ok()??;
-    Some(handout.index.language)
+/// Returns the language in which this program's handout was made, or else English. A handout that
+/// `--course` overrides has no language. Nor has a damaged handout, which is reported when its
+/// course is loaded.
+pub(super) fn default_language(has_course_option: bool) -> Language {
+    if !has_course_option && let Some(Ok(handout)) = &*HANDOUT {
+        return handout.index.language;
+    }
+    Language::English
 }
 
 /// Returns whether there is a course: `--course`, the built-in one or that of a handout.
@@ -163,11 +168,8 @@ impl Machine {
 
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
-            return Err(CliError::Failed(format!(
-                "the temporary directory `{}` is mounted `noexec`, so compiled programs cannot run there; \
-             set TMPDIR to another directory",
-                scratch.display()
-            )));
+            let path = scratch.display();
+            return Err(CliError::Failed(tr!("host-noexec-scratch", path = path)));
         }
         let (cache, installed_toolchain) = cache_and_toolchain(common)?;
 

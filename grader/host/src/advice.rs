@@ -4,6 +4,8 @@ use std::path::Path;
 
 use nix::sys::statvfs::{FsFlags, statvfs};
 
+use moulinette_model::locale::tr;
+
 /// A disk with less free space than this counts as full.
 const MIN_FREE_BYTES: u64 = 16 << 20;
 /// Files that every program is linked with, as a linker's errors name them.
@@ -34,20 +36,15 @@ const FULL_DISK_SYMPTOMS: [&str; 2] = ["No space left on device", "quota exceede
 /// directory, if there is one.
 pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("linker `cc` not found") {
-        let advice =
-            "this host has no C linker; install one (on Debian: apt-get install gcc libc6-dev)";
-        return Some(advice.to_owned());
+        return Some(tr!("host-no-linker"));
     }
 
     if let Some(file) = missing_runtime_file(message) {
-        return Some(format!(
-            "the linker needs `{file}`; \
-             install the development files of the C library (on Debian: apt-get install gcc libc6-dev)"
-        ));
+        return Some(tr!("host-no-c-library", file = file));
     }
 
     if message.contains("Too many open files") {
-        return Some("raise the limit on open files, for example with `ulimit -n 1024`".to_owned());
+        return Some(tr!("host-open-files"));
     }
 
     // A `noexec` mount forbids running the programs on it. Its symptoms, such as "Permission
@@ -64,11 +61,7 @@ pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     }
     match cache {
         Some(cache) if is_full(cache) => Some(full_cache(cache)),
-        _ => {
-            let advice = "a disk is full; \
-                free some space, or choose other directories with TMPDIR and --cache-dir";
-            Some(advice.to_owned())
-        }
+        _ => Some(tr!("host-full-disk")),
     }
 }
 
@@ -78,20 +71,12 @@ fn contains_any(message: &str, symptoms: &[&str]) -> bool {
 
 /// Describes a cache that is mounted `noexec`, with the remedy.
 pub fn noexec_cache(cache: &Path) -> String {
-    format!(
-        "the cache `{}` is mounted `noexec`, so the checks cannot run there; \
-         choose another directory with --cache-dir",
-        cache.display()
-    )
+    tr!("host-noexec-cache", path = cache.display())
 }
 
 /// Describes a cache on a full disk, with the remedy.
 pub fn full_cache(cache: &Path) -> String {
-    format!(
-        "the disk of the cache `{}` is full; \
-         free some space, or choose another directory with --cache-dir",
-        cache.display()
-    )
+    tr!("host-full-cache", path = cache.display())
 }
 
 /// Returns whether `directory` is on a file system that is mounted `noexec`, so that programs below

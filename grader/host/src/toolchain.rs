@@ -9,6 +9,7 @@ use sandbox::Sandbox;
 
 use super::cache::closed_to_others;
 use super::isolation;
+use moulinette_model::locale::tr;
 
 mod mirror;
 pub mod pinned;
@@ -39,9 +40,7 @@ pub struct Toolchain {
 #[derive(Debug, thiserror::Error)]
 pub enum ToolchainError {
     /// The compiler that a handout requires is not available.
-    #[error(
-        "this handout needs {required}, but found {found}; run `rustup toolchain install {release}` and unset RUSTC, or set RUSTC to that compiler"
-    )]
+    #[error("{}", tr!("host-other-rust", required = required, found = found, release = release))]
     Mismatch {
         /// The required version and platform.
         required: String,
@@ -51,9 +50,7 @@ pub enum ToolchainError {
         found: String,
     },
     /// rustc cannot be started.
-    #[error(
-        "cannot run `{rustc}`: {source}; install Rust with rustup, or set RUSTC to the compiler to use"
-    )]
+    #[error("{}", tr!("host-no-rustc", rustc = rustc, reason = source))]
     NoRustc {
         /// The program name or path.
         rustc: String,

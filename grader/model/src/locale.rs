@@ -121,6 +121,20 @@ pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
     text.into_owned()
 }
 
+/// Returns the message `id` in the current language, or the message's `attribute` if one is named.
+/// Returns `None` if the language has no such text. The text must have no variables.
+pub fn find(id: &str, attribute: Option<&str>) -> Option<String> {
+    let bundle = bundle(current());
+    let message = bundle.get_message(id)?;
+    let pattern = match attribute {
+        Some(name) => message.get_attribute(name)?.value(),
+        None => message.value()?,
+    };
+
+    let text = bundle.format_pattern(pattern, None, &mut Vec::new());
+    Some(text.into_owned())
+}
+
 /// Returns the texts of the Fluent attributes (the `.name = text` lines) of the message `id` in
 /// `language`, in file order.
 pub fn attributes(id: &str, language: Language) -> Vec<String> {
@@ -137,18 +151,29 @@ pub fn attributes(id: &str, language: Language) -> Vec<String> {
     texts
 }
 
+/// Returns the messages that all languages have.
 fn source(language: Language) -> &'static str {
     match language {
         Language::English => concat!(
             include_str!("locale/en.ftl"),
             include_str!("locale/class.en.ftl"),
+            include_str!("locale/cli.en.ftl"),
             include_str!("locale/mark.en.ftl")
         ),
         Language::French => concat!(
             include_str!("locale/fr.ftl"),
             include_str!("locale/class.fr.ftl"),
+            include_str!("locale/cli.fr.ftl"),
             include_str!("locale/mark.fr.ftl")
         ),
+    }
+}
+
+/// Returns the translation of the command line's help, whose English is in the code.
+fn help_source(language: Language) -> &'static str {
+    match language {
+        Language::English => "",
+        Language::French => include_str!("locale/help.fr.ftl"),
     }
 }
 
@@ -160,7 +185,7 @@ fn bundle(language: Language) -> &'static FluentBundle<FluentResource> {
 }
 
 fn parse_bundle(language: Language) -> FluentBundle<FluentResource> {
-    let resource = FluentResource::try_new(source(language).to_owned())
+    let resource = FluentResource::try_new([source(language), help_source(language)].concat())
         .map_err(|(_, errors)| errors)
         .expect("the messages parse");
     let locale = language.code().parse().expect("the code is valid");

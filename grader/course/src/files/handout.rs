@@ -95,9 +95,7 @@ pub struct Handout {
 
 /// A file of a handout is missing, unreadable or changed.
 #[derive(Debug, Clone, thiserror::Error)]
-#[error(
-    "the handout is damaged or incomplete: `{0}` is missing, unreadable or changed; download and unpack it again, and keep `bin/moulinette` inside it (a symbolic link to it works)"
-)]
+#[error("{}", tr!("host-damaged-handout", path = self.0.display()))]
 pub struct Damaged(pub PathBuf);
 
 /// A student has edited a file of the starting repository, which the next handout would overwrite.

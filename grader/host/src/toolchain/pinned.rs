@@ -10,16 +10,17 @@ use std::process::{Command, Stdio};
 
 use super::probe_cache::{Key, ProbeCache};
 use super::{Toolchain, ToolchainError};
+use moulinette_model::locale::tr;
 
 /// The reason why a compiler does not suit a handout. Its text completes the message "this handout
 /// needs ..., but found ...".
 #[derive(Debug, thiserror::Error)]
 enum Unsuitable {
-    #[error("no working rustc")]
+    #[error("{}", tr!("host-no-working-rustc"))]
     Missing,
     #[error("{0}")]
     OtherVersion(String),
-    #[error("{compiler}, which cannot read its libraries ({reason})")]
+    #[error("{}", tr!("host-other-build", compiler = compiler, reason = reason))]
     OtherBuild { compiler: String, reason: LoadError },
 }
 

@@ -254,6 +254,7 @@ fn runtime_patterns(language: Language) -> &'static [Pattern] {
                 attributes("runtime-phrases", it),
                 attributes("file-phrases", it),
                 attributes("left-out-phrases", it),
+                attributes("sandbox-phrases", it),
             ]
             .concat()
         };

@@ -165,6 +165,7 @@ fn every_runtime_phrase_is_in_the_code() {
 
     let mut missing = attributes("runtime-phrases", Language::English);
     missing.extend(attributes("left-out-phrases", Language::English));
+    missing.extend(attributes("sandbox-phrases", Language::English));
     missing.retain(|phrase| !starts_of_rust.iter().any(|it| phrase.starts_with(it)));
     missing.retain(|phrase| {
         let Template { start, variables } = Template::parse(phrase);

@@ -60,7 +60,9 @@ fn the_required_glibc_is_stated_and_checked() {
     doctor.env("PATH", path);
     let report = finish(doctor).expect(70).stdout;
     assert!(
-        report.contains(&format!("2.17 is too old: this handout needs {stated}")),
+        report.contains(&format!(
+            "2.17 is too old: this handout needs glibc {stated}"
+        )),
         "{report}"
     );
 }

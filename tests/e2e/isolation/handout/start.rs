@@ -67,6 +67,12 @@ fn a_handout_speaks_its_language_unless_asked_for_another() {
         let command = format!("{locale} {PROGRAM} show ex00 {option}");
         let statement = shell(home, &command).expect(0).stdout;
         assert_eq!(statement.contains("Objectif"), is_french, "{command}");
+
+        for (arguments, french) in [("grade -h", "Noter un rendu"), ("doctor", "intacte, dans")] {
+            let command = format!("{locale} {PROGRAM} {arguments} {option}");
+            let text = shell(home, &command).expect(0).stdout;
+            assert_eq!(text.contains(french), is_french, "{command}");
+        }
     }
 
     for name in ["README.md", "README.en.md"] {

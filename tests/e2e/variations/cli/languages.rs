@@ -30,6 +30,24 @@ fn the_option_wins_over_the_locale_variables_in_their_order() {
 }
 
 #[test]
+fn the_help_and_doctor_have_the_language_of_reports() {
+    for (locale, arguments, expected) in [
+        ("C", "--help --lang fr", "Commandes pour les étudiants :"),
+        ("C", "help grade --lang=fr", "Noter un rendu"),
+        ("fr_FR", "watch -h", "Utilisation : moulinette watch"),
+        ("fr_FR", "watch -h --lang en", "Usage: moulinette watch"),
+        ("fr_FR", "cohort --help", "Usage: moulinette cohort"),
+        ("fr_FR", "--version", "instructor build"),
+        ("fr_FR", "doctor", "autotest    un programme a été compilé"),
+    ] {
+        let mut program = command();
+        program.args(arguments.split(' ')).env("LC_ALL", locale);
+        let text = finish(program).expect(0).stdout;
+        assert!(text.contains(expected), "{locale} {arguments}: {text}");
+    }
+}
+
+#[test]
 fn a_slip_in_the_arguments_is_explained_in_french() {
     let work = scratch();
     fs::write(work.path().join("lib.rs"), "").unwrap();
@@ -37,6 +55,8 @@ fn a_slip_in_the_arguments_is_explained_in_french() {
     fs::create_dir(work.path().join("empty")).unwrap();
 
     for (arguments, expected) in [
+        ("gade", "erreur : la commande `gade` n'existe pas"),
+        ("explain --scorecard lib.rs", "n'est pas un relevé valide"),
         ("show", "nommez l'un des exercices"),
         ("show 99", "n'a pas d'exercice 99 ; il contient ex00"),
         ("show --assignment x", "le devoir `x` n'existe pas"),
