@@ -230,7 +230,7 @@ fn ask_to_confirm_checks(class: &Class, earlier: &Settings) -> CliError {
     CliError::Usage(format!(
         "{} has changed since `{}` was graded, so this run was only a preview; add `--confirm` to use \
          these marks",
-        setting.as_deref().unwrap_or("the scoring"),
+        setting.as_deref().unwrap_or("the version of moulinette"),
         class.dir.display()
     ))
 }

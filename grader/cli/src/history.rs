@@ -117,10 +117,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     let exports = ExportArgs::default().open(&args.dir)?;
     if update.is_preview() {
         update::preview(&mut update, &scoring.catalog, &exports)?;
-        return Err(CliError::Usage(format!(
-            "state {number} was scored by a version in which caps and budgets counted differently, so \
-             this run was only a preview; add `--confirm` to use these marks"
-        )));
+        return Err(update::ask_to_confirm_version());
     }
 
     let command = format!("restore {number}");

@@ -8,6 +8,7 @@ use clap::{Args, ValueEnum};
 use super::destination::{Destination, Readers};
 use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
+use moulinette_cohort::class::version;
 use moulinette_host::input;
 use moulinette_model::advise;
 use moulinette_model::locale::tr;
@@ -363,15 +364,8 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
         ))
     };
 
-    let fields: serde_json::Value = serde_json::from_slice(&bytes).map_err(invalid)?;
-    let version = fields["grader"].as_str().unwrap_or_default();
-    if let Some(("1" | "2" | "3", _)) = version.split_once('.') {
-        return Err(CliError::Usage(format!(
-            "`{}` is a scorecard of moulinette {version}; use that version, or grade the \
-             submission again",
-            path.display()
-        )));
-    }
+    version::refuse_too_old(&path, &bytes, "grade the submission again")
+        .map_err(CliError::usage)?;
     serde_json::from_slice(&bytes).map_err(invalid)
 }
 

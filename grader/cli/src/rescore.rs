@@ -20,9 +20,6 @@ mod course_change;
 
 use course_change::CourseChange;
 
-const NEW_SCORING: &str = "The class was scored by an earlier version. Caps and budgets now \
-    depend only on which checks pass, so an unwritten critical check caps too.";
-
 #[derive(Debug, Args)]
 pub(super) struct RescoreArgs {
     /// The class directory that `cohort` or `sync` wrote, or a folder of classes
@@ -191,7 +188,9 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
             .unapplied_edits()
             .map_err(CliError::failed)?
             .is_empty();
-        if !has_options && !has_edits && change.as_ref().is_some_and(CourseChange::is_empty) {
+        let is_current = !class.state.is_of_other_version()
+            && change.as_ref().is_some_and(CourseChange::is_empty);
+        if !has_options && !has_edits && is_current {
             output::print(&format!("{name}: unchanged, with {rubrics}"))?;
             return Ok(Exit::Done);
         }
@@ -243,11 +242,6 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         .settings
         .clone()
         .with_verdict_rules(catalog);
-    if pending.class.awaits_new_scoring(catalog) {
-        output::print(NEW_SCORING)?;
-        pending.class.accept_new_scoring();
-    }
-
     let may_change_verdicts = settings != pending.class.state.settings;
     if may_change_verdicts {
         pending.set_settings(settings)?;
@@ -289,15 +283,19 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         if let Some(path) = edited_roster.as_ref().filter(|_| args.apply) {
             return Err(update::ask_to_confirm_roster(path));
         }
+        if args.apply && pending.moves_inherited_marks() {
+            return Err(update::ask_to_confirm_version());
+        }
 
         let unwritten = if needs_grading || change.is_some() {
             "No mark"
         } else {
             "Nothing"
         };
-        let options = match edited_roster {
-            Some(_) => "--apply --confirm",
-            None => "--apply",
+        let options = if edited_roster.is_some() || pending.moves_inherited_marks() {
+            "--apply --confirm"
+        } else {
+            "--apply"
         };
         output::print(&format!(
             "{unwritten} was written. Add `{options}` to use these marks."

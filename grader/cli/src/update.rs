@@ -187,6 +187,14 @@ pub(super) fn ask_to_confirm_roster(path: &Path) -> CliError {
     ))
 }
 
+/// Returns the error that ends the preview of marks which this version computes differently.
+pub(super) fn ask_to_confirm_version() -> CliError {
+    CliError::usage(
+        "another version of moulinette gave other marks, so this run was only a preview; add \
+         `--confirm` to use these marks",
+    )
+}
+
 /// Prints all that `update` would change. Returns the number of students whose work could not be
 /// given a mark.
 pub(super) fn preview(

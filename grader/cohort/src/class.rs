@@ -48,7 +48,7 @@ pub(crate) mod state_diff;
 pub(crate) mod status;
 pub mod synced;
 pub(crate) mod teachers_grades;
-mod version;
+pub mod version;
 pub(crate) mod work_comparison;
 
 pub(super) use error::{ClassError, ResultsError};

@@ -29,6 +29,7 @@ mod stale;
 mod suggestions;
 mod synced;
 mod teachers_grades;
+mod upgrade;
 mod verdict_rules;
 
 pub use acceptance::Remarks;
@@ -50,6 +51,11 @@ pub struct Update {
     saved_state: Option<ClassState>,
     /// The number of the state that is being restored, if this is `history --restore`.
     restored: Option<u32>,
+    /// The saved or restored state that the update starts from, if another version of moulinette has
+    /// computed its marks.
+    inherited_state: Option<ClassState>,
+    /// Whether this version gives other marks than `inherited_state` has. That needs `--confirm`.
+    moves_inherited_marks: bool,
     /// Remarks on this update, for the attention list.
     notes: Vec<Attention>,
     /// The settings that have changed since the marks were last recorded.
@@ -89,6 +95,8 @@ impl Update {
             confirmed: false,
             planned_exports: Vec::new(),
             export_review: None,
+            inherited_state: saved.as_ref().and_then(upgrade::inherit),
+            moves_inherited_marks: false,
             saved_state: saved,
             restored: None,
             notes: Vec::new(),

@@ -198,8 +198,11 @@ impl<'a> Exchange<'a> {
 
     fn begin_round(&mut self) -> Result<Round, SyncError> {
         let class = Class::open(&self.dir)?;
+        let catalog = self.host.catalog(&class)?;
+        class.refuse_moved_marks(&catalog)?;
+
         Ok(Round {
-            catalog: self.host.catalog(&class)?,
+            catalog,
             memory: Memory::open(&self.dir, &self.moodle.client.address)?,
             class,
             depth: Depth::News,

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -13,7 +14,9 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::schema;
-use crate::support::{assert_contains, command, finish, moulinette, names, repository, scratch};
+use crate::support::{
+    Site, assert_contains, command, copy, finish, moulinette, names, repository, scratch,
+};
 
 /// Unpacks each recorded version, and returns its name and folder. One of them is this version, up
 /// to its patch number.
@@ -229,11 +232,7 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
 #[test]
 fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() {
     let site = unpack("5.0.0.tar.gz");
-    let read_record = || {
-        let files = ["class/class.json", "class/grades.csv"];
-        files.map(|file| fs::read(site.path().join(file)).unwrap())
-    };
-    let recorded = read_record();
+    let recorded = read_record(&site, "class");
 
     // With equal values only, the wrong work passes the hidden check, so its mark moves.
     let checks = "course/exercises/example/checks.rs";
@@ -248,11 +247,11 @@ fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() 
 
     let error = run_refused(&site, "cohort --output class --tasks 2");
     assert_contains(&error, "without `--tasks`");
-    assert!(read_record() == recorded);
+    assert!(read_record(&site, "class") == recorded);
 
     let applied = run(&site, "cohort --output class --course course --confirm");
     assert_contains(&applied, preview.stdout.trim_end());
-    assert!(read_record() != recorded);
+    assert!(read_record(&site, "class") != recorded);
     run(&site, "cohort --output class");
 
     // Version 5.1 overwrote the materials of earlier states.
@@ -261,7 +260,7 @@ fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() 
     assert_contains(&error, "the course as it was then");
     replace(&site, checks, "vec(0..1, 0..12)", "vec(0..5, 0..12)");
     run(&site, "history class --restore 2");
-    assert_eq!(read_record()[1], recorded[1]);
+    assert_eq!(read_record(&site, "class")[1], recorded[1]);
 }
 
 /// Returns the contents of every file below `folder`, by path.
@@ -306,7 +305,7 @@ fn an_older_class_is_refused_unchanged() {
     for (old, new) in OLDER_STATES {
         let site = unpack("4.0.0.tar.gz");
         replace(&site, "class/class.json", old, new);
-        assert_refused_unchanged(&site, "use moulinette 4.0");
+        assert_refused_unchanged(&site, "into a new class");
     }
 }
 
@@ -358,7 +357,7 @@ fn an_older_scorecard_is_refused() {
     replace(&site, "scorecard.json", r#""4.0.0""#, r#""3.0.0""#);
 
     let error = run_refused(&site, "report scorecard.json");
-    assert_contains(&error, "scorecard of moulinette 3.0.0; use that version");
+    assert_contains(&error, "too old for this version of moulinette; grade");
 }
 
 /// The class of version 4.0 whose marks depend on a cap, a side function and a budget.
@@ -377,23 +376,35 @@ const MARKS_OF_VERSION_4: [&str; 5] = ["42.00", "100.00", "0.00", "70.00", "90.0
 /// The unwritten function now caps the work, and costs the budget.
 const UPGRADED_MARKS: [&str; 5] = ["42.00", "100.00", "0.00", "42.00", "90.00"];
 
+/// Returns the files of the class in `site` that hold its marks.
+fn read_record(site: &TempDir, class: &str) -> [Vec<u8>; 2] {
+    let read = |file| fs::read(site.path().join(class).join(file)).expect("the file is readable");
+    ["class.json", "grades.csv"].map(read)
+}
+
 #[test]
-fn a_capped_class_keeps_its_marks_until_the_new_scoring_is_applied() {
+fn marks_of_another_version_move_only_after_a_preview() {
     let site = unpack(CAPPED_CLASS);
     assert_eq!(read_marks(&site), MARKS_OF_VERSION_4);
+    let recorded = read_record(&site, "class");
 
     let preview = run(&site, "rescore class --course course");
     assert_contains(&preview, "example-unwritten  70.00 -> 42.00");
     assert_contains(&preview, "Changed: 1 of 5 students");
-    assert_contains(
-        &run_refused(&site, "cohort --output class"),
-        "only a preview",
-    );
-    assert_contains(&run_refused(&site, "mark class"), "preview the new marks");
-    assert_eq!(read_marks(&site), MARKS_OF_VERSION_4);
+    assert_contains(&preview, "Add `--apply --confirm`");
+    for (arguments, expected) in [
+        ("rescore class --apply", "only a preview"),
+        ("cohort --output class", "only a preview"),
+        ("history class --restore 1", "only a preview"),
+        ("mark class", "preview them with"),
+    ] {
+        assert_contains(&run_refused(&site, arguments), expected);
+        assert!(read_record(&site, "class") == recorded, "{arguments}");
+    }
 
-    run(&site, "rescore class --course course --apply");
+    run(&site, "rescore class --course course --apply --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
+    run(&site, "rescore class --apply");
 
     let error = run_refused(&site, "history class --restore 1");
     assert_contains(&error, "only a preview");
@@ -402,13 +413,78 @@ fn a_capped_class_keeps_its_marks_until_the_new_scoring_is_applied() {
 }
 
 #[test]
-fn a_capped_class_waits_even_if_the_course_has_dropped_the_cap() {
-    let site = unpack("4.0.0.tar.gz");
-    let place = "# `moulinette schema rubric` describes every key.";
-    replace(&site, "class/class.json", place, "critical = ['hidden/*']");
+fn a_term_has_the_stored_marks_of_another_version_until_the_new_ones_are_confirmed() {
+    let site = unpack(CAPPED_CLASS);
+    fs::create_dir(site.path().join("term")).unwrap();
+    fs::rename(site.path().join("class"), site.path().join("term/class")).unwrap();
+    let recorded = read_record(&site, "term/class");
+    let read_unwritten = || {
+        let gradebook = fs::read_to_string(site.path().join("term/grades.csv")).unwrap();
+        let line = gradebook.lines().find(|it| it.contains("unwritten"));
+        line.unwrap().to_owned()
+    };
 
-    let error = run_refused(&site, "mark class");
-    assert_contains(&error, "preview the new marks");
+    for arguments in ["cohort --term term", "rescore term --apply"] {
+        assert_contains(&run_refused(&site, arguments), "only a preview");
+        assert!(read_record(&site, "term/class") == recorded, "{arguments}");
+        assert_contains(&read_unwritten(), "70.00");
+    }
+
+    run(&site, "cohort --term term --course course --confirm");
+    assert_contains(&read_unwritten(), "42.00");
+}
+
+#[test]
+fn a_class_whose_marks_stay_opens_for_marking() {
+    for (version, site) in versions() {
+        let recorded = read_record(&site, "class");
+
+        // The class is opened before the server asks for its port.
+        let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+        let port = taken.local_addr().unwrap().port();
+        let error = run_refused(&site, &format!("mark class --marker ada --port {port}"));
+        assert_contains(&error, "cannot listen");
+        assert!(read_record(&site, "class") == recorded, "{version}");
+    }
+}
+
+#[test]
+fn an_edit_of_a_rubric_needs_no_confirmation_in_a_class_of_another_version() {
+    for (version, site) in versions() {
+        let recorded = read_marks(&site);
+        let rules = "course/rubrics/course.toml";
+        replace(&site, rules, "percent_per_day = 10", "percent_per_day = 20");
+
+        run(&site, "rescore class --course course --apply");
+        assert_ne!(read_marks(&site), recorded, "{version}");
+    }
+}
+
+#[test]
+fn a_built_in_rubric_that_comes_with_an_upgrade_is_previewed() {
+    let site = Site::new();
+    copy(
+        &repository().join("reference/ex00"),
+        &site.path("in/ada/ex00"),
+    );
+    let rules = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
+    site.write(
+        "earlier/course.toml",
+        rules.replace("letter = \"A\"", "letter = \"S\""),
+    );
+    site.run("cohort in -e ex00 --output class --rubrics earlier --sandbox auto")
+        .expect(0);
+
+    // These rubrics were built into the version that graded the class.
+    fs::remove_file(site.path("class/.rubrics.json")).unwrap();
+    let mut state = site.json("class/class.json");
+    state["scoring"] = "5".into();
+    site.write("class/class.json", state.to_string());
+
+    let preview = site.run("rescore class --apply").expect(2);
+    assert_contains(&preview.stdout, "S -> A");
+    assert_contains(&preview.stderr, "another version of moulinette");
+    assert_eq!(site.json("class/class.json"), state);
 }
 
 #[test]
@@ -422,7 +498,7 @@ fn a_capped_class_with_other_checks_is_graded_again_by_cohort() {
         "0..13",
     );
 
-    run(&site, "rescore class --course course --apply");
+    run(&site, "rescore class --course course --apply --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
     run(&site, "cohort --output class --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);

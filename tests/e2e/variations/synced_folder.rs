@@ -410,3 +410,33 @@ fn allowed_crate_reaches_a_running_sync_without_other_edits() {
     assert_eq!(site.grades(WEEK, "status mark"), ["graded|100.00"; 3]);
     assert_no_draft(&site, &moodle);
 }
+
+#[test]
+fn a_mark_that_an_upgrade_moves_reaches_moodle_only_once_it_is_confirmed() {
+    let moodle = StandIn::start(testing::Site::new(1));
+    let site = Site::new();
+    adopt(&site, "alpha", 2);
+    upload(&moodle, 11, "alpha");
+    let first = format!("sync class --course course --moodle {}", moodle.address());
+    run(&site, &first).expect(0);
+
+    // Another version has graded the class, and has given half of the points.
+    let mut state = site.json("class/class.json");
+    state["scoring"] = "5".into();
+    state["ignores_seconds"] = true.into();
+    state["settings"]["grader"] = "0123456789abcdef-0123456789abcdef".into();
+    state["marks"]["user-11"]["marks"]["overall"] = 50.into();
+    site.write("class/class.json", state.to_string());
+
+    let refused = run(&site, "sync class --grades --apply").expect(70);
+    assert_contains(&refused.stderr, "the version of moulinette has changed");
+    let preview = run(&site, "rescore class --apply").expect(2);
+    assert_contains(&preview.stdout, "50.00 -> 100.00");
+    run(&site, "sync class --grades --apply").expect(70);
+    assert_eq!(moodle.site().users[&11].gradebook, None);
+    assert_eq!(site.json("class/class.json"), state);
+
+    run(&site, "rescore class --apply --confirm").expect(0);
+    run(&site, "sync class --grades --apply").expect(0);
+    assert_eq!(moodle.site().users[&11].gradebook, Some(20.0));
+}

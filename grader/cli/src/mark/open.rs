@@ -5,6 +5,7 @@ use std::path::Path;
 use crate::{CliError, Common, applied_course, class_course, update};
 use moulinette_cohort::decisions::marking::{FileTimes, Marking};
 use moulinette_cohort::{Class, FolderLink, Materials, Update};
+use moulinette_course::Origin;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
@@ -19,6 +20,8 @@ pub(super) struct Opened {
 struct CourseParts {
     catalog: Catalog,
     materials: Materials,
+    /// Whether the rubrics may have come with an upgrade, and not from the instructor.
+    may_be_upgraded: bool,
 }
 
 /// Opens the class in `dir` for marking. The class is not locked, so other commands can change it
@@ -28,7 +31,7 @@ pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
     let class = Class::open(dir)?;
 
     let (parts, warning) = choose_parts(&class, common)?;
-    class.refuse_old_scoring(&parts.catalog)?;
+    class.refuse_moved_marks(&parts.catalog)?;
     let marking = Marking::open(class, parts.catalog, parts.materials, file_times)?;
     Ok(Opened { marking, warning })
 }
@@ -50,6 +53,7 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
     }
 
     let problem = match &from_course {
+        Ok(parts) if parts.may_be_upgraded => "it came with another version of moulinette",
         Ok(parts) if parts.materials.fit(class) => return Ok((from_course?, None)),
         Ok(_) => "it has other checks or exercises than the class was graded with",
         Err(error) => error.message(),
@@ -78,8 +82,12 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
         )
     });
 
-    let catalog = materials.catalog(class)?;
-    Ok((CourseParts { catalog, materials }, warning))
+    let parts = CourseParts {
+        catalog: materials.catalog(class)?,
+        materials,
+        may_be_upgraded: false,
+    };
+    Ok((parts, warning))
 }
 
 /// Reads the catalog and the materials of `class` from `--course`, or else from the course that the
@@ -91,7 +99,12 @@ fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> 
     let course = applied_course::load_for(class, &common)?;
     let (course, catalog) = update::catalog(&mut preview, course, &common)?;
     let materials = update::collect_materials(class, &course, &catalog);
-    Ok(CourseParts { catalog, materials })
+    let is_built_in = *course.origin() == Origin::Embedded;
+    Ok(CourseParts {
+        catalog,
+        materials,
+        may_be_upgraded: is_built_in && class.state.is_of_other_version(),
+    })
 }
 
 /// Returns the error for a class in `dir` that has no materials. `error` says why its course cannot

@@ -99,7 +99,6 @@ impl<'a> ClassGrader<'a> {
     ) -> Result<Loaded, CliError> {
         let rescore = self.grading.advise_rescore(self.dir);
         let AppliedCourse { course, catalog } = AppliedCourse::read(class, self.common)?;
-        class.refuse_old_scoring(&catalog)?;
 
         let mut common = self.common.clone();
         common.quiet |= self.has_warned.replace(true);

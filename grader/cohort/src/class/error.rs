@@ -3,6 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
+use super::version::TooOld;
 use crate::StudentId;
 use crate::disk::layout::STATE_FILE;
 use moulinette_model::advise;
@@ -10,20 +11,14 @@ use moulinette_model::advise;
 /// An argument names a class, or a part of a class, that cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClassError {
+    #[error(transparent)]
+    TooOld(#[from] TooOld),
     #[error(
-        "`{dir}` was graded by a version that is no longer supported; use moulinette 4.0 to finish \
-         the class, or to grade it again"
-    )]
-    UnsupportedClass { dir: PathBuf },
-    #[error("state {number} was graded by a version before 4.0; choose a later state")]
-    UnsupportedState { number: u32 },
-    #[error(
-        "`{dir}` was scored by an earlier version of moulinette, in which caps and budgets counted \
-         differently; preview the new marks with `{rescore}`, then add `--apply`, or finish the class \
-         with that version (see docs/stability.md)",
+        "another version of moulinette gave the marks of `{dir}`, and this version gives other \
+         marks; preview them with `{rescore}`, then add `--apply --confirm`",
         rescore = advise!("rescore {}", dir.display())
     )]
-    OldScoring { dir: PathBuf },
+    MovedMarks { dir: PathBuf },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

@@ -53,11 +53,9 @@ impl Heading {
 /// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     let (bytes, _) = read_bytes(dir, number)?;
-    if version::predates_version_4(&bytes) {
-        return Err(ClassError::UnsupportedState { number }.into());
-    }
-
     let path = history_file(dir, number);
+    version::refuse_too_old(&path, &bytes, "choose a later state").map_err(ClassError::from)?;
+
     Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)
 }
 

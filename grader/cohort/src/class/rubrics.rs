@@ -79,15 +79,6 @@ impl Rubrics {
         self.0.get(name).map_or("", |file| &file.text)
     }
 
-    /// Returns whether a rubric selects critical checks.
-    pub(crate) fn has_critical_checks(&self) -> bool {
-        self.files().any(|(_, text)| {
-            let rubric: Table = text.parse().unwrap_or_default();
-            let selectors = rubric.get("critical").and_then(Value::as_array);
-            selectors.is_some_and(|selectors| !selectors.is_empty())
-        })
-    }
-
     /// Returns the `time_zone` that `course.toml` sets, or else UTC.
     pub(crate) fn time_zone(&self) -> TimeZone {
         let course: Table = self.text("course.toml").parse().unwrap_or_default();

@@ -14,7 +14,6 @@ use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
 use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
-use super::version::ScoringVersion;
 use crate::disk::storage::StateFormat;
 use crate::uploads::work;
 use crate::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
@@ -33,8 +32,10 @@ use moulinette_report::diff::Marks;
 pub struct ClassState {
     /// The format version.
     pub(crate) format: StateFormat,
-    /// The rules by which the marks are computed.
-    pub(crate) scoring: ScoringVersion,
+    /// The version of moulinette that computes the marks. Some versions wrote only their major
+    /// number.
+    #[serde(rename = "scoring")]
+    pub(crate) scored_by: String,
     /// The last change that was recorded in the history.
     pub revision: Revision,
     /// The settings that a run changed, if the run has saved this state but has not recorded the
@@ -97,10 +98,6 @@ pub struct ClassState {
     /// The time at which `sync` first sent a final report, by Moodle's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_final_report: Option<Timestamp>,
-    /// Whether lateness goes by the minute of an upload, as in Moodle's worksheet. This holds for
-    /// synced classes, except those of version 5.0, whose marks must not move.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) ignores_seconds: bool,
     /// The texts of the files in `marks/`.
     #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
     pub(crate) marks_files: MarkerFiles,

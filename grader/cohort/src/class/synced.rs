@@ -153,7 +153,6 @@ impl ClassState {
     /// Makes this new class a synced class, which has no students yet.
     pub fn start_syncing(&mut self) {
         self.platform = Platform::Moodle;
-        self.ignores_seconds = true;
         self.roster = Some(Roster {
             is_synced: true,
             ..Roster::default()
@@ -165,9 +164,10 @@ impl ClassState {
         self.roster.as_ref().is_some_and(|roster| roster.is_synced)
     }
 
-    /// Returns the time by which an upload that was `submitted_at` is late or on time.
+    /// Returns the time by which an upload that was `submitted_at` is late or on time. A synced
+    /// class goes by the minute, as Moodle's worksheet does.
     pub(crate) fn counted_time(&self, submitted_at: Timestamp) -> Timestamp {
-        if !self.ignores_seconds {
+        if !self.is_synced() {
             return submitted_at;
         }
         dates::round_to_minute(submitted_at, RoundMode::Floor)

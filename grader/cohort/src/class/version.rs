@@ -1,93 +1,128 @@
-//! Upgrades the classes of moulinette 4, and refuses older classes.
+//! The rule for files that another version of moulinette has written.
 //!
-//! Version 5 counts an unwritten check like a failed check, so the same results and rubrics can give
-//! other marks. A class of version 4 keeps its marks until the instructor has applied that rule.
+//! A class opens with its stored marks, and these move only after a preview. No version's rules of
+//! scoring are known here: the class is scored again, and the marks are compared. Files from before
+//! version 4.0 are refused.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use serde::Deserialize;
 use serde::de::IgnoredAny;
-use serde::{Deserialize, Serialize};
 
 use super::{Class, ClassError};
-use crate::CohortError;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
+use crate::scoring::entry::Scorer;
+use crate::scoring::review;
+use crate::{ClassState, CohortError, Materials, Status};
 use moulinette_course::catalog::Catalog;
 
-/// The rules by which a class's marks are computed from its results.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Display,
-)]
-pub(crate) enum ScoringVersion {
-    /// The rules of moulinette 4.
-    #[serde(rename = "4")]
-    #[display("version 4")]
-    V4,
-    /// The present rules.
-    #[default]
-    #[serde(rename = "5")]
-    #[display("version 5")]
-    V5,
+/// The version of this program.
+pub(crate) const CURRENT: &str = env!("CARGO_PKG_VERSION");
+
+/// A state or a scorecard is from before version 4.0.
+#[derive(Debug, thiserror::Error)]
+#[error("`{path}` is too old for this version of moulinette; {remedy}")]
+pub struct TooOld {
+    path: PathBuf,
+    remedy: &'static str,
 }
 
-/// Returns whether the stored `state` was graded before version 4.0. A damaged state was not.
-pub(super) fn predates_version_4(state: &[u8]) -> bool {
-    #[derive(Deserialize)]
-    struct State {
+/// Checks the age of `json`, the state of a class or the scorecard that is stored at `path`.
+///
+/// # Errors
+///
+/// Fails with `remedy` if the file is from before version 4.0. Such a file may have today's name of
+/// its format, but its fields had other meanings. A damaged file is left to its reader.
+pub fn refuse_too_old(path: &Path, json: &[u8], remedy: &'static str) -> Result<(), TooOld> {
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
+    struct Signs {
+        /// The format of a state.
         format: String,
         settings: Settings,
+        /// The version that wrote a scorecard.
+        grader: String,
     }
-    #[derive(Deserialize)]
+    #[derive(Default, Deserialize)]
     struct Settings {
-        /// Version 4.0 keeps this key for as long as a class has results of an older version.
+        /// A state has this key for as long as it has results from before version 4.0.
         expansion: Option<IgnoredAny>,
     }
 
-    let Ok(State { format, settings }) = serde_json::from_slice(state) else {
-        return false;
-    };
-    let has_older_format = matches!(&*format, "moulinette.class/2" | "moulinette.class/3");
-    has_older_format || settings.expansion.is_some()
+    let signs: Signs = serde_json::from_slice(json).unwrap_or_default();
+    let has_old_format = matches!(&*signs.format, "moulinette.class/2" | "moulinette.class/3");
+    let has_old_results = signs.settings.expansion.is_some();
+    let has_old_grader = matches!(signs.grader.split_once('.'), Some(("1" | "2" | "3", _)));
+
+    if has_old_format || has_old_results || has_old_grader {
+        let path = path.to_owned();
+        return Err(TooOld { path, remedy });
+    }
+    Ok(())
+}
+
+impl ClassState {
+    /// Returns whether another version of moulinette has computed the recorded marks.
+    pub fn is_of_other_version(&self) -> bool {
+        !self.marks.is_empty() && self.scored_by != CURRENT
+    }
 }
 
 impl Class {
-    /// Fails if `dir` holds a class that was graded before version 4.0. Nothing is written. A
-    /// missing or damaged `class.json` is reported when the class is opened.
+    /// Fails if `dir` holds a class that is [too old](refuse_too_old). Nothing is written. A missing
+    /// or damaged `class.json` is reported when the class is opened.
     pub fn refuse_unsupported(dir: &Path) -> Result<(), CohortError> {
-        let state = storage::read(&dir.join(STATE_FILE)).unwrap_or_default();
-        if state.is_some_and(|state| predates_version_4(&state)) {
-            let dir = dir.to_owned();
-            return Err(ClassError::UnsupportedClass { dir }.into());
-        }
+        let path = dir.join(STATE_FILE);
+        let Ok(Some(state)) = storage::read(&path) else {
+            return Ok(());
+        };
+
+        let remedy = "grade the class's uploads into a new class";
+        refuse_too_old(&path, &state, remedy).map_err(ClassError::from)?;
         Ok(())
     }
 
-    /// Returns whether the class was scored by version 4, and has a cap, a budget or a side
-    /// function, for which the rules differ. `catalog` has the present rubrics.
-    pub fn awaits_new_scoring(&self, catalog: &Catalog) -> bool {
-        if self.state.scoring == ScoringVersion::V5 {
-            return false;
-        }
-
-        let is_affected = catalog.packages.values().any(|package| {
-            let has_cap = !package.rubric.critical().checks.is_empty();
-            let exercise = &package.exercise;
-            has_cap || !exercise.budgets.is_empty() || !exercise.side.is_empty()
-        });
-        is_affected || self.state.rubrics.has_critical_checks()
-    }
-
-    /// Lets the class be scored by the present rules. Nothing is written.
-    pub fn accept_new_scoring(&mut self) {
-        self.state.scoring = ScoringVersion::V5;
-    }
-
-    /// Fails if the class [awaits the new scoring](Self::awaits_new_scoring).
-    pub fn refuse_old_scoring(&self, catalog: &Catalog) -> Result<(), CohortError> {
-        if self.awaits_new_scoring(catalog) {
+    /// Fails if another version has recorded marks that this version would not give. A command that
+    /// shows or sends marks without a preview must call this first.
+    pub fn refuse_moved_marks(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        if self.state.is_of_other_version() && self.has_moved_marks(catalog) {
             let dir = self.dir.clone();
-            return Err(ClassError::OldScoring { dir }.into());
+            return Err(ClassError::MovedMarks { dir }.into());
         }
         Ok(())
+    }
+
+    /// Returns whether the recorded results, rubrics and decisions now give other marks than the
+    /// recorded ones. `present` stands in for the checks and rubrics of a class without materials.
+    pub(crate) fn has_moved_marks(&self, present: &Catalog) -> bool {
+        let materials = Materials::read(self).ok().flatten();
+        let rubrics = self.list_recorded_rubrics();
+        let recorded = materials.and_then(|it| it.to_catalog(self, rubrics).ok());
+        !self.keeps_marks_with(recorded.as_ref().unwrap_or(present))
+    }
+
+    /// Returns whether scoring with `catalog` gives every student the recorded marks. That is not
+    /// so if the scoring fails, for a reason that a preview then reports.
+    pub(crate) fn keeps_marks_with(&self, catalog: &Catalog) -> bool {
+        let Ok(scorer) = Scorer::new(self, catalog) else {
+            return false;
+        };
+
+        for student in &self.state.students {
+            let Some(recorded) = self.state.marks.get(&student.id) else {
+                continue;
+            };
+            let is_ungraded = matches!(recorded.status, Status::Pending | Status::Failed);
+            if is_ungraded {
+                continue;
+            }
+
+            let entry = review::score(&scorer, student);
+            if !entry.is_ok_and(|it| it.outcome(self).marks == recorded.marks) {
+                return false;
+            }
+        }
+        true
     }
 }

@@ -48,7 +48,7 @@ impl Standings {
     ///
     /// # Errors
     ///
-    /// Fails if a file of the class is damaged, or if the class awaits another scoring.
+    /// Fails if a file of the class is damaged.
     pub(super) fn read(class: &Class, now: Timestamp) -> Result<Self, CohortError> {
         let Some(materials) = Materials::read(class)? else {
             return Ok(Self::unknown(msg!("term-no-materials")));

@@ -28,8 +28,6 @@ impl Update {
     /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
     /// of the marks changes while an adjustment keeps its number.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
-        self.upgrade_scoring(catalog);
-
         if !self.is_restoring()
             && let Some(saved) = &self.saved_state
         {
@@ -52,6 +50,7 @@ impl Update {
         }
         self.read_marker_files()?;
         self.record_judgements(catalog)?;
+        self.upgrade(course, catalog);
 
         // Find the changed settings, and stop at changes that need `--confirm`. A preview, which
         // holds no lock, only lists those changes.
@@ -61,15 +60,6 @@ impl Update {
             return Ok(());
         }
         Ok(self.refuse_unconfirmed_changes()?)
-    }
-
-    /// Moves an older class to the present rules of scoring. If that could change a mark, the
-    /// update becomes a preview.
-    fn upgrade_scoring(&mut self, catalog: &Catalog) {
-        if self.class.awaits_new_scoring(catalog) {
-            self.preview_unless_confirmed();
-        }
-        self.class.accept_new_scoring();
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use super::Update;
+use super::{Update, upgrade};
 use crate::class::history;
 use crate::disk::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::disk::storage;
@@ -17,6 +17,7 @@ impl Update {
     /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         let earlier = history::read(dir, number)?;
+        let inherited_state = upgrade::inherit(&earlier);
         let lock = Class::lock(dir, on_wait)?;
 
         // If `class.json` is lost or damaged, the latest readable state of the history takes its
@@ -50,6 +51,7 @@ impl Update {
         };
         let mut update = Self::new(class, Some(current), Some(lock));
         update.restored = Some(number);
+        update.inherited_state = inherited_state;
         Ok(update)
     }
 

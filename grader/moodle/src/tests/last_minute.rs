@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use serde_json::Value;
+
 use super::fixture::{DUE, Fixture, upload};
 use crate::testing::Site;
 
@@ -26,18 +28,37 @@ fn lateness_goes_by_the_minute() {
     }
 }
 
-#[test]
-fn class_of_version_5_0_keeps_its_marks() {
+/// Returns a class in which another version has counted an upload as late by its seconds.
+fn with_mark_of_other_version() -> Fixture {
     let fixture = with_upload_after(30);
-    let path = fixture.dir().join("class.json");
-    let mut state: serde_json::Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
-    state
-        .as_object_mut()
-        .unwrap()
-        .remove("ignores_seconds")
-        .unwrap();
-    fs::write(&path, state.to_string()).unwrap();
+    fixture.sync();
 
+    let path = fixture.dir().join("class.json");
+    let mut state: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+    state["scoring"] = "5".into();
+    state["ignores_seconds"] = false.into();
+    let mark = &mut state["marks"]["user-11"]["marks"]["overall"];
+    *mark = (mark.as_f64().unwrap() * 0.9).into();
+    fs::write(&path, state.to_string()).unwrap();
+    fixture
+}
+
+#[test]
+fn moved_mark_of_another_version_is_sent_only_once_it_is_confirmed() {
+    let fixture = with_mark_of_other_version();
+    let read_state = || fs::read(fixture.dir().join("class.json")).unwrap();
+    let recorded = read_state();
+    let report = fixture.report(11, 0);
+
+    let round = fixture.run(&mut fixture.stub(), |it| it.run_once());
+    for error in [round.unwrap_err(), fixture.grades(true, &[]).unwrap_err()] {
+        assert!(error.to_string().contains("preview them"), "{error}");
+    }
+    assert_eq!(fixture.gradebook(), [None]);
+    assert_eq!(fixture.report(11, 0), report);
+    assert!(read_state() == recorded);
+
+    fixture.rescore();
     fixture.grades(true, &[]).unwrap();
-    assert_eq!(fixture.gradebook(), [Some(18.0)]);
+    assert_eq!(fixture.gradebook(), [Some(20.0)]);
 }

@@ -21,7 +21,7 @@ pub(super) fn of_class(state: &ClassState) -> Values {
         "language of reports".to_owned(),
         format!("{:?}", state.language),
     );
-    values.insert("rules of scoring".to_owned(), state.scoring.to_string());
+    values.insert("rules of scoring".to_owned(), state.scored_by.clone());
     values.insert("compiler".to_owned(), settings.toolchain.clone());
     for (name, digest) in settings.grader_parts() {
         values.insert(name.to_owned(), digest.to_owned());

@@ -54,8 +54,6 @@ impl<'a> Scorer<'a> {
         catalog: &'a Catalog,
         hand_marks: Store<'a>,
     ) -> Result<Self, CohortError> {
-        class.refuse_old_scoring(catalog)?;
-
         let lines = class.state.roster.iter().flat_map(|roster| &roster.lines);
         Ok(Self {
             lines: lines.map(|line| (&line.student.id, line)).collect(),
