@@ -86,7 +86,7 @@ about-watch = Noter un exercice à chaque enregistrement
 about-explain = Détailler la dernière notation d'un exercice ou d'une vérification, avec des indices
     .examples =
         explain ex00
-        explain --scorecard card.json ex00 spec/test_merge
+        explain ex00 spec/test_merge
     .subjects = Un exercice, une vérification ou les deux, comme `ex00 spec/test_merge` [par défaut : tout]
     .exercise = Autre façon de nommer l'exercice
     .scorecard = Un relevé écrit par `grade --output` [par défaut : la dernière notation]
@@ -123,7 +123,7 @@ about-handout = Écrire l'archive du cours, sans les solutions, pour les étudia
 about-cohort = Noter toute une classe : un dossier de rendus, ou le téléchargement d'une plateforme de cours
 about-sync = Récupérer les rendus de Moodle, les noter, et renvoyer les rapports et les notes
 about-mark = Lire, commenter et noter à la main le code d'une classe, dans un navigateur
-about-rescore = Prévoir ou appliquer une modification des barèmes, des ajustements ou d'un cours synchronisé
+about-rescore = Prévisualiser ou appliquer une modification des barèmes, des ajustements ou d'un cours synchronisé
 about-history = Lister les modifications des notes d'une classe, ou revenir à un état antérieur
 about-similarity = Classer les rendus qui se ressemblent dans une classe notée (demande copydetect)
 about-rubric = Exporter, vérifier ou afficher des barèmes
