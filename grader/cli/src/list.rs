@@ -56,10 +56,14 @@ fn render_table(catalog: &Catalog) -> String {
         tr!("list-summary"),
     ]];
     for (id, package) in &catalog.packages {
+        // Like a result, the table leaves out the checks that do not count.
+        let checks = package.checks.iter();
+        let counted = checks.filter(|check| !package.rubric.voided().contains_key(&check.id));
+
         rows.push([
             id.to_string(),
             escape::line(package.exercise.title.get(language)),
-            package.checks.len().to_string(),
+            counted.count().to_string(),
             escape::line(&unwrap_lines(package.exercise.summary.get(language))),
         ]);
     }
