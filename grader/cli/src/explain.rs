@@ -6,8 +6,9 @@ use clap::Args;
 
 use super::exercise_names::Names;
 use super::report::{for_stdout, read_scorecard};
-use super::{CliError, Common, Exit, output};
+use super::{CliError, Common, Exit, last_card, output};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_report::{Options, explain, find_checks};
 use moulinette_score::scorecard::Scorecard;
 
@@ -36,12 +37,21 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     {
         file = Some(Path::new(subjects.remove(index)));
     }
-    let card = read_scorecard(file, common)?;
+    let mut named = subjects.clone();
+    named.extend(args.exercise.as_deref());
+    let recalled = file.is_none().then(|| last_card::recall(&named, common));
+    let card = match recalled.flatten() {
+        Some(card) => card,
+        None => read_scorecard(file, common)?,
+    };
     let exercise = match &args.exercise {
         Some(name) => Some(Names::require_in_card(&card, name)?),
         None => None,
     };
     let (exercise, check) = classify_subjects(&subjects, exercise, &card)?;
+    if let Some(id) = exercise.as_ref().filter(|id| card.exercise(id).is_none()) {
+        return Err(CliError::Usage(tr!("exercise-not-in-card", name = id)));
+    }
 
     let mut options = for_stdout(Options::default());
     options.card_file = file.map(|path| path.display().to_string());

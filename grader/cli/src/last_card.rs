@@ -1,7 +1,7 @@
 //! Stores the last scorecard, which `explain` and `report` read by default.
 //!
 //! The scorecard is stored in the cache. If the cache is full or read-only, the scorecard goes to
-//! the temporary directory.
+//! the temporary directory. `explain` and `replay` also find the [`recent`] scorecards.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{self, Path, PathBuf};
@@ -15,6 +15,10 @@ use moulinette_model::command_line::{self, Context};
 use moulinette_report::{Format, Options, render};
 use moulinette_score::scorecard::Scorecard;
 
+mod recent;
+
+use recent::{Origin, Recent};
+
 /// The extension of the file, next to the scorecard, that stores the options of the grading.
 const CONTEXT_EXTENSION: &str = "arguments";
 
@@ -24,6 +28,7 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     let Ok(Places {
         cache_file,
         spare_file,
+        recent,
     }) = places(common)
     else {
         return;
@@ -31,13 +36,20 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     let json = render(card, Format::Json, &Options::default());
 
     // Store the options of this grading, such as `--course`, beside the scorecard.
-    save_context(&cache_file.with_extension(CONTEXT_EXTENSION));
+    let context = absolute_context();
+    save_context(&cache_file.with_extension(CONTEXT_EXTENSION), &context);
 
     // Readers prefer the spare file, so an old spare file must not remain.
     let _ = fs::remove_file(&spare_file);
     let Err(error) = cache::write_atomically(&cache_file, json.as_bytes()) else {
+        let directory = env::current_dir().unwrap_or_default();
+        let origin = Origin { directory, context };
+        if recent.add(&origin, card, &json).is_err() {
+            recent.clear();
+        }
         return;
     };
+    recent.clear();
 
     // Empty the usual file, so that the previous scorecard is not mistaken for this one. That works
     // even on a full disk.
@@ -56,19 +68,23 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     output::warn(&warning, common);
 }
 
-/// Stores the options of this grading, such as `--course`, in the file `path`. Their paths are made
-/// absolute, since `explain` may run in another directory.
-fn save_context(path: &Path) {
+/// Returns the options of this grading, such as `--course`. Their paths are made absolute, since
+/// `explain` may run in another directory.
+fn absolute_context() -> Context {
     let mut context = command_line::context();
     for path in paths_in(&mut context) {
         if let Ok(absolute) = path::absolute(&path) {
             *path = absolute;
         }
     }
+    context
+}
 
+/// Stores the options of a grading in the file `path`.
+fn save_context(path: &Path, context: &Context) {
     // Remove the old file first, so that it does not remain if the new file cannot be written.
     let _ = fs::remove_file(path);
-    if let Ok(json) = serde_json::to_vec(&context) {
+    if let Ok(json) = serde_json::to_vec(context) {
         let _ = cache::write_atomically(path, &json);
     }
 }
@@ -77,10 +93,29 @@ fn save_context(path: &Path) {
 /// `--course`. When a report advises the user to run a command, that command then repeats these
 /// options. An option that is given to the current run takes precedence.
 pub(super) fn resume_context(common: &Common) {
-    let Some(mut last) = read_context(common) else {
-        return;
-    };
+    if let Some(last) = read_context(common) {
+        resume(last);
+    }
+}
 
+/// Returns the recent scorecard that a command on `subjects`, which name exercises or checks, is about.
+/// Its options are resumed as by [`resume_context`]. With `None`, the last scorecard applies.
+pub(super) fn recall(subjects: &[&str], common: &Common) -> Option<Scorecard> {
+    let Places {
+        cache_file, recent, ..
+    } = places(common).ok()?;
+
+    // The last scorecard is not among the recent ones if the cache was read-only.
+    if find(common).ok()? != cache_file {
+        return None;
+    }
+
+    let (origin, card) = recent.find(subjects, &env::current_dir().ok()?)?;
+    resume(origin.context);
+    Some(card)
+}
+
+fn resume(mut last: Context) {
     // Shorten the paths that lie in the current directory.
     let here = env::current_dir().unwrap_or_default();
     for path in paths_in(&mut last) {
@@ -132,6 +167,7 @@ pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
     let Places {
         cache_file,
         spare_file,
+        ..
     } = places(common)?;
 
     // Any user can create a file in the temporary directory, so check who owns the spare file.
@@ -163,6 +199,8 @@ struct Places {
     cache_file: PathBuf,
     /// The file in the temporary directory, used if the cache cannot be written.
     spare_file: PathBuf,
+    /// The scorecards of earlier gradings too.
+    recent: Recent,
 }
 
 /// Returns the files for the current user's last scorecard. Their names include the user's ID,
@@ -176,5 +214,6 @@ fn places(common: &Common) -> Result<Places, CliError> {
     Ok(Places {
         cache_file: root.join(format!("last-scorecard-{user}.json")),
         spare_file: env::temp_dir().join(spare_name),
+        recent: Recent(root.join(format!("recent-scorecards-{user}"))),
     })
 }
