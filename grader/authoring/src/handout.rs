@@ -201,6 +201,7 @@ fn write_exercise(
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,
+        practice_checks: reduced.practice_checks,
         parts: reduced.parts,
         omitted_tests: reduce::count_omitted_tests(whole, options),
         is_judged,

@@ -8,7 +8,7 @@ use super::exercise_names::Names;
 use super::report::{AudienceArg, for_stdout, read_scorecard};
 use super::{
     CliError, Common, Exit, SandboxArg, applied_course, class_course, current_course, isolation,
-    output, selection, session,
+    last_card, output, selection, session,
 };
 use moulinette_cohort::Class;
 use moulinette_cohort::class::choice;
@@ -66,7 +66,8 @@ pub struct ReplayArgs {
 /// Succeeds if the check now passes or, with `--write-test`, if a test was written. Otherwise
 /// returns `Exit::Below`, the status for work that falls short.
 pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> {
-    let args = &args.complete_from_last_grading(common)?;
+    let recalled = args.recall_card(common);
+    let args = &args.complete_from_last_grading(recalled.as_ref(), common)?;
     let (card_path, dir) = args.card_and_submission();
 
     // Remember the submission's path, for commands that messages advise the user to run.
@@ -75,7 +76,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     // The course's samples are stored as patches, which would look like empty submissions.
     super::sample::reject_sample_stored_as_patch(dir)?;
 
-    let card = read_scorecard(card_path, common)?;
+    let card = match recalled.filter(|_| card_path.is_none()) {
+        Some(card) => card,
+        None => read_scorecard(card_path, common)?,
+    };
     let (exercise, stored_check) = find_check(&card, args)?;
     if stored_check.id.kind() == CheckKind::Lint {
         return Err(CliError::Usage(format!(
@@ -93,7 +97,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     if let Some(name) = &card.assignment {
         catalog.select_assignment(name).map_err(CliError::usage)?;
     }
-    let mut package = catalog.packages[&exercise.id].clone();
+    let graded = &catalog.packages[&exercise.id];
+    let practice = graded.for_practice();
+    let has_check = |it: &Package| it.checks.iter().any(|check| check.id == stored_check.id);
+    let mut package = practice.filter(has_check).unwrap_or_else(|| graded.clone());
     let check = current_check(&package, exercise, stored_check, common)?;
 
     let script = match &stored_check.counterexample {
@@ -199,9 +206,26 @@ fn load_course(class_dir: Option<&Path>, common: &Common) -> Result<(Course, Com
 }
 
 impl ReplayArgs {
+    /// Returns the recent scorecard that these arguments are about, unless they give a scorecard.
+    fn recall_card(&self, common: &Common) -> Option<Scorecard> {
+        let first = self.card.as_deref();
+        if self.dir.is_some() || first.is_some_and(|it| it.is_file() && !is_archive(it)) {
+            return None;
+        }
+
+        // The first argument names an exercise, or is the submission.
+        let name = first.and_then(Path::to_str).filter(|it| !it.contains('.'));
+        let subjects = [name, self.exercise.as_deref(), self.check.as_deref()];
+        last_card::recall(&Vec::from_iter(subjects.into_iter().flatten()), common)
+    }
+
     /// Returns these arguments with the last grading's submission, if they are empty or only name an
-    /// exercise of that grading.
-    fn complete_from_last_grading(&self, common: &Common) -> Result<Self, CliError> {
+    /// exercise of that grading. A `recalled` scorecard takes the place of the last grading.
+    fn complete_from_last_grading(
+        &self,
+        recalled: Option<&Scorecard>,
+        common: &Common,
+    ) -> Result<Self, CliError> {
         let mut args = self.clone();
         if self.dir.is_some() {
             return Ok(args);
@@ -214,7 +238,9 @@ impl ReplayArgs {
             .and_then(Path::to_str);
         if let Some(name) = name
             && !name.contains('.')
-            && let Ok(card) = read_scorecard(None, common)
+            && let Some(card) = recalled
+                .cloned()
+                .or_else(|| read_scorecard(None, common).ok())
             && let Some(id) = find_exercise_unless_folder(&card, name)?
         {
             args.exercise = Some(id.into());
@@ -222,7 +248,9 @@ impl ReplayArgs {
         }
 
         if args.card.is_none() && args.check.is_none() {
-            super::last_card::resume_context(common);
+            if recalled.is_none() {
+                last_card::resume_context(common);
+            }
             args.dir = command_line::context().submission;
         }
         Ok(args)

@@ -24,7 +24,7 @@ use moulinette_model::progress::{Event, Observer};
 use moulinette_model::{advise, command_line};
 use moulinette_report::watch::Log;
 use moulinette_report::watch::Update;
-use moulinette_report::{Options, sanitize};
+use moulinette_report::{Options, practice, sanitize};
 use moulinette_score as score;
 use moulinette_score::scorecard::Audience;
 
@@ -73,6 +73,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     // Statements give the points of all checks, including those that are withheld for now.
     let mut catalog = published.clone();
     drop_withheld_checks(&mut catalog, common);
+    let practice = catalog.for_practice();
 
     let options = RunOptions {
         seed: args.seed,
@@ -108,6 +109,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     let watch = Watch {
         grader: &grader,
         catalog: &catalog,
+        practice: &practice,
         path: &path,
         named: &named,
         poll: args.poll,
@@ -126,18 +128,8 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
                     long_text = render_statement(&lock_log(), &grader.env.course, &published)
                 }
                 Ok(Some(Key::Char(b'r'))) => {
-                    // Grading goes on during the replay, so the log must not stay locked.
-                    let command = lock_log().replay_command(&Options::default());
-                    match command {
-                        Some(command) => {
-                            status.set(Some(tr!("watch-replaying")));
-                            is_replay = true;
-                            long_text = Some(
-                                tools::replay(&command, common).unwrap_or_else(|it| it.to_string()),
-                            );
-                        }
-                        None => print_answer(&tr!("replay-nothing"), &lock_log(), &status),
-                    }
+                    long_text = replay(lock_log(), &status, common);
+                    is_replay = true;
                 }
                 Ok(Some(Key::Char(b'd'))) => show_diagram(&lock_log(), &status, &args.dir),
                 Ok(Some(Key::Char(b'n'))) => next.notify_one(),
@@ -217,6 +209,9 @@ fn show_update(
         Update::Finished(_, card) => {
             super::last_card::save(&card.clone().for_audience(Audience::Student), common)
         }
+        Update::Extensions(card) if card.exercises.iter().any(practice::has_wrong_result) => {
+            super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+        }
         Update::Failed(error) => status.complain(error),
         _ => {}
     }
@@ -243,6 +238,27 @@ fn show_hint(log: &mut Log, status: &Status) -> Option<String> {
     // If the terminal is gone, the next update reports that.
     let _ = status.print(&answer);
     None
+}
+
+/// Returns the replay of the failure on the screen, for the pager, or says that there is none.
+fn replay(log: MutexGuard<'_, Log>, status: &Status, common: &Common) -> Option<String> {
+    if let Some(text) = log.render_own_failure(&report::for_stdout(Options::default())) {
+        return Some(text);
+    }
+
+    let replay = match tools::Replay::prepare(&log) {
+        Ok(Some(replay)) => replay,
+        Ok(None) => {
+            print_answer(&tr!("replay-nothing"), &log, status);
+            return None;
+        }
+        Err(error) => return Some(error.to_string()),
+    };
+
+    // Grading goes on during the replay, so the log must not stay locked.
+    drop(log);
+    status.set(Some(tr!("watch-replaying")));
+    Some(replay.run(common).unwrap_or_else(|it| it.to_string()))
 }
 
 fn show_diagram(log: &Log, status: &Status, folder: &Path) {
@@ -287,6 +303,8 @@ fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Comm
         };
         package.rubric = rubric;
         package.checks = checks;
+        let practised = &mut package.practice_checks;
+        practised.retain(|check| check.id.kind().is_test());
         true
     });
 }

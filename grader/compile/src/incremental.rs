@@ -9,10 +9,15 @@ use std::{fs, io};
 use judge_shared::disk::remove_tree;
 
 use super::context::{Context, PrepareError};
-use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir};
+use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir, is_measured};
+use super::runners::Runners;
 use super::rustc::{BuildError, Builder, OUT};
+use super::scaffold::Parts;
+use super::signatures;
+use super::suite::Tests;
 use moulinette_host::scheduler::{self, Phase};
 use moulinette_host::workdir::Workdir;
+use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;
@@ -29,9 +34,10 @@ pub struct Incremental {
 }
 
 impl Incremental {
-    /// Builds the programs for the public and hidden checks incrementally, for the command `watch`.
-    /// `admitted` holds the submission's sources, which the policy has accepted. The result also
-    /// has the findings about the sources.
+    /// Builds the programs for the first results incrementally, for the command `watch`. `admitted`
+    /// holds the submission's sources, which the policy has accepted. The result also has the
+    /// findings about the sources. If there are public checks, the runner is left to
+    /// [`Self::add_runner`].
     ///
     /// The next call deletes the programs, so the jobs that use the programs must be cancelled
     /// before that call.
@@ -70,6 +76,63 @@ impl Incremental {
         };
         context.job(Phase::Build, job).await
     }
+
+    /// Returns `programs`, the last result of [`Self::checks`], with the runner of the hidden checks.
+    pub async fn add_runner(
+        &self,
+        context: &Context,
+        programs: Programs,
+    ) -> Result<Built<Programs>, PrepareError> {
+        let mut kinds = context.package.checks.iter().map(|check| check.id.kind());
+        let lacks_runner = programs.runner.is_none() && kinds.any(|it| it == CheckKind::Hidden);
+        let Some(tests) = programs.tests.clone().filter(|_| lacks_runner) else {
+            return Ok(Ok(programs));
+        };
+
+        let shared = Arc::clone(&self.workdir);
+        let job = move |context: &Context| {
+            let mut kept = shared.lock().unwrap_or_else(PoisonError::into_inner);
+            match build_runner(context, &tests, programs) {
+                Ok(programs) => Ok(Ok(programs)),
+                Err(error) if scheduler::is_cancelled() => Err(error.into()),
+                // A build from scratch tells damaged state from a fault of the sources.
+                Err(_) => {
+                    *kept = None;
+                    let scope = Scope::WithoutBudgets;
+                    build_in_new_dir(context, &tests.admitted, &scope, DebugInfo::Without)
+                }
+            }
+        };
+        context.job(Phase::Build, job).await
+    }
+}
+
+/// Builds the runner in the directory of the `tests`, and adds the runner to `programs`.
+fn build_runner(
+    context: &Context,
+    tests: &Tests,
+    programs: Programs,
+) -> Result<Programs, BuildError> {
+    let state = tests.workdir.path().join(OUT).join(STATE);
+    let builder = Builder {
+        incremental: Some(&state),
+        is_measured: is_measured(context, &tests.admitted),
+        ..context.builder(&tests.workdir)
+    };
+    let runners = Runners {
+        context,
+        builder: &builder,
+        workdir: &tests.workdir,
+        crates: &tests.crates,
+    };
+    let runner = runners.build(Parts::Driver)?;
+
+    let wrong = signatures::find_in(context, &tests.admitted, Some(&runner), &tests.programs);
+    Ok(Programs {
+        runner: Some(runner),
+        wrong_signatures: Arc::new(wrong),
+        ..programs
+    })
 }
 
 /// Returns whether the result `built` cannot be due to damaged incremental state. That is so if the

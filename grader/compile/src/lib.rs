@@ -38,6 +38,7 @@ pub mod kit;
 mod linear_time_test;
 pub mod lints;
 mod macros;
+pub mod own_tests;
 pub mod partial;
 pub mod prebuilt;
 pub mod program_stand_in;

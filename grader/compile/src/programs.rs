@@ -197,6 +197,11 @@ fn needs_tests(context: &Context, scope: &Scope) -> bool {
     needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Case)
 }
 
+/// Returns whether the library and the runner of `admitted` are built so that they can be measured.
+pub(super) fn is_measured(context: &Context, admitted: &Admitted) -> bool {
+    context.package.workload.is_some() && can_be_measured(admitted)
+}
+
 /// Returns whether the submission certainly behaves the same with and without debug assertions.
 /// Budgets can then be measured on a build that has debug assertions.
 fn can_be_measured(admitted: &Admitted) -> bool {
@@ -302,7 +307,7 @@ pub(super) fn build_checks(
     let package = &context.package;
     // A measured build has no debug assertions. This choice ignores `scope`, so that selecting
     // other checks cannot change a verdict.
-    let is_measured = package.workload.is_some() && can_be_measured(admitted);
+    let is_measured = is_measured(context, admitted);
 
     // This builder compiles the submission's crates and the runner. The test programs are never
     // measured, so they are compiled with the unchanged `builder`.
@@ -359,7 +364,10 @@ pub(super) fn build_checks(
         workdir,
         crates: &crates,
     };
-    let built = runners.build_beside(has_hidden_checks, builds_bench, build_tests);
+    // Watch mode shows the results of the tests before it builds the runner.
+    let defers_runner = builder.incremental.is_some() && needs_tests(context, scope);
+    let builds_runner = has_hidden_checks && !defers_runner;
+    let built = runners.build_beside(builds_runner, builds_bench, build_tests);
     let (BuiltRunners { runner, bench }, (programs, notes)) = match built {
         Ok(built) => built,
         Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
@@ -368,17 +376,7 @@ pub(super) fn build_checks(
 
     findings.extend(notes);
 
-    // A note must not tell which functions a secret test calls.
-    let mut losses = Vec::from_iter(runner.iter().map(|it| &it.program.lost));
-    for (index, program) in &programs {
-        if !package
-            .suite
-            .is_secret(&package.suite.listing.programs[*index])
-        {
-            losses.extend(program.iter().map(|it| &it.lost));
-        }
-    }
-    let wrong_signatures = signatures::find_wrong(context, admitted.sources(), &losses);
+    let wrong_signatures = signatures::find_in(context, admitted, runner.as_deref(), &programs);
 
     let mut compilations = Compilations::default();
     compilations.add(&crates.compilations, workdir);
@@ -472,7 +470,7 @@ impl Compilations {
 }
 
 /// Returns the paths of the submission's Rust files, except those that the course's tests replace.
-fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
+pub(super) fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
     let mut paths = BTreeSet::from_iter(admitted.sources().all_files().into_keys());
     paths.retain(|path| !is_test_data(admitted, path));
     Arc::new(paths)

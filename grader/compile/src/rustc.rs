@@ -38,6 +38,7 @@ mod lint_tools;
 mod lints;
 mod manifest_settings;
 mod merge_search;
+mod own_tests;
 mod path_crates;
 mod probe;
 mod program;

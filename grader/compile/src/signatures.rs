@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use crate::context::Context;
 use crate::partial::{Disabled, Losses};
+use crate::rustc::{Executable, NotCompiled, TestProgram};
 use crate::shims::Files;
 use crate::{interface, reference};
 use moulinette_course::rust::cfg::Cfg;
@@ -21,6 +22,7 @@ use moulinette_model::reason::{Location, Reason};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::text::plain;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::Sources;
 
 /// The most characters of a signature that a report shows.
@@ -53,12 +55,27 @@ struct Declaration<'f> {
     signature: &'f str,
 }
 
-/// Returns the wrong signatures in `sources`, given the `losses` of the programs of checks.
-pub(crate) fn find_wrong(
+/// Returns the wrong signatures of `admitted`, given the `runner` and the test `programs` that were
+/// built with it. The keys of `programs` are indices in the listing.
+pub(crate) fn find_in(
     context: &Context,
-    sources: &Sources,
-    losses: &[&Losses],
+    admitted: &Admitted,
+    runner: Option<&Executable>,
+    programs: &BTreeMap<usize, Result<TestProgram, NotCompiled>>,
 ) -> Vec<WrongSignature> {
+    let suite = &context.package.suite;
+    let mut losses = Vec::from_iter(runner.map(|it| &it.program.lost));
+    for (index, program) in programs {
+        // A note must not tell which functions a secret test calls.
+        if !suite.is_secret(&suite.listing.programs[*index]) {
+            losses.extend(program.iter().map(|it| &it.lost));
+        }
+    }
+    find_wrong(context, admitted.sources(), &losses)
+}
+
+/// Returns the wrong signatures in `sources`, given the `losses` of the programs of checks.
+fn find_wrong(context: &Context, sources: &Sources, losses: &[&Losses]) -> Vec<WrongSignature> {
     if losses
         .iter()
         .all(|it| it.first.is_none() && it.words_of_fixes.is_empty())

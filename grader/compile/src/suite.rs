@@ -158,8 +158,18 @@ pub(super) fn build_one(
         TargetKind::Doc => builder.doctest_program(admitted, crates, listed)?,
     };
 
-    // Tests that may start programs get a script that stands in for cargo. They also find the
-    // programs from `env!("CARGO_MANIFEST_DIR")`, in that folder or in the folder above.
+    offer_programs(builder, admitted, crates, &program)?;
+    Ok(program)
+}
+
+/// Gives a test `program` that may start programs a script that stands in for cargo. The tests also
+/// find the programs from `env!("CARGO_MANIFEST_DIR")`, in that folder or in the folder above.
+pub(super) fn offer_programs(
+    builder: &Builder<'_>,
+    admitted: &Admitted,
+    crates: &Crates,
+    program: &TestProgram,
+) -> Result<(), BuildError> {
     if admitted.exercise().starts_programs() {
         let not_written = |source| BuildError::Write {
             path: builder.directory.to_owned(),
@@ -175,7 +185,7 @@ pub(super) fn build_one(
             crates.link_programs(folder).map_err(not_written)?;
         }
     }
-    Ok(program)
+    Ok(())
 }
 
 /// Builds every test target of an exercise with the reference, and returns the listing: the test

@@ -16,6 +16,7 @@ mod assignments;
 mod inputs;
 mod key;
 mod package;
+mod practice;
 mod release;
 mod snapshot;
 

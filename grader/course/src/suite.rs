@@ -105,6 +105,9 @@ pub struct Suite {
     /// shortened version of such a file, or lacks the file if no test in it remains.
     #[serde(skip)]
     pub cut: BTreeSet<String>,
+    /// The paths of the tests of other assignments that were removed, such as `tests::pops`.
+    #[serde(skip)]
+    pub cut_names: BTreeSet<String>,
     /// The value of `tests.optional_fields` in exercise.toml.
     pub optional_fields: bool,
     /// The table `[cargo]` of the exercise.

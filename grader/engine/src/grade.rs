@@ -28,6 +28,7 @@ mod error;
 mod grading;
 pub mod listing;
 mod load;
+mod own_tests;
 mod panic_lines;
 mod progress;
 mod reference;

@@ -2,12 +2,15 @@
 //!
 //! One exercise runs at a time, and the latest save goes first. The results are a preview: `grade`
 //! never reads them, and their scorecards have no overall mark.
+//!
+//! The student's own tests run after the checks, and the extensions once an exercise is finished.
+//! Neither earns points.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{io, mem};
 
 pub use tokio::sync::Notify;
 use tokio::sync::watch::{Receiver, Sender, channel};
@@ -18,16 +21,19 @@ use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::RunResults;
+use moulinette_report::practice;
 use moulinette_report::watch::{Overview, Update};
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 mod exercise;
 mod files;
 mod finished;
+mod saved;
 
 use exercise::Watched;
 use files::Files;
 use finished::Finished;
+use saved::Saved;
 
 /// How long a file may be missing or empty while an editor replaces it.
 const REPLACEMENT_DELAY: Duration = Duration::from_millis(150);
@@ -49,6 +55,8 @@ pub struct Watch<'a> {
     pub grader: &'a Grader,
     /// The exercises to watch.
     pub catalog: &'a Catalog,
+    /// The extensions of these exercises, from [`Catalog::for_practice`].
+    pub practice: &'a Catalog,
     /// The folder of the submission.
     pub path: &'a Path,
     /// The exercises that the user named. If there is only one, the folder may have any name.
@@ -70,10 +78,14 @@ enum Action {
 /// The state of watch mode that lasts from one save to the next.
 struct Progress<'a> {
     /// The state of the submission's files that is being graded.
-    current: Submission,
+    current: Saved,
     /// The exercises that wait to be graded. The exercise that changed last comes first.
     due: VecDeque<ExerciseId>,
     watched: BTreeMap<ExerciseId, Watched<'a>>,
+    /// The state of each exercise's extensions.
+    practised: BTreeMap<ExerciseId, Watched<'a>>,
+    /// Whether the last grading has found its exercise finished, and the extensions have not run since.
+    may_practise: bool,
     /// The results of the last finished run of each exercise.
     results: BTreeMap<ExerciseId, RunResults>,
     finished: Finished<'a>,
@@ -91,8 +103,8 @@ impl<'a> Watch<'a> {
         // Watch before reading, so that no save is missed.
         let files = Files::watch(self.path, self.poll).map_err(|error| self.events_error(error))?;
         let initial = self.load()?;
-        if initial.exercises.is_empty() {
-            return Err(self.nothing_to_watch(initial).into());
+        if initial.submission.exercises.is_empty() {
+            return Err(self.nothing_to_watch(initial.submission).into());
         }
 
         let (sender, receiver) = channel(initial);
@@ -122,20 +134,19 @@ impl<'a> Watch<'a> {
         }
     }
 
-    fn load(&self) -> Result<Submission, GradeError> {
+    fn load(&self) -> Result<Saved, GradeError> {
         let exercises = self.catalog.exercises();
         let known = &self.catalog.rules.exercises;
         let limits = LoadLimits::default();
-        Ok(load::read_quickly(
-            self.path, &exercises, known, self.named, &limits,
-        )?)
+        let submission = load::read_quickly(self.path, &exercises, known, self.named, &limits)?;
+        Ok(Saved::with_test_files(submission, self.path))
     }
 
     /// Reads the submission after each save, and sends it to `latest` if its sources have changed.
     async fn load_changes(
         &self,
         mut files: Files,
-        latest: &Sender<Submission>,
+        latest: &Sender<Saved>,
     ) -> Result<Infallible, WatchError> {
         loop {
             files
@@ -143,15 +154,15 @@ impl<'a> Watch<'a> {
                 .await
                 .map_err(|error| self.events_error(error))?;
 
-            let mut submission = self.load()?;
+            let mut saved = self.load()?;
             // A file that is gone or empty may be in the middle of being replaced by an editor.
-            if count_files(&submission) < count_files(&latest.borrow()) {
+            if saved.count_files() < latest.borrow().count_files() {
                 tokio::time::sleep(REPLACEMENT_DELAY).await;
-                submission = self.load()?;
+                saved = self.load()?;
             }
 
-            if submission.exercises != latest.borrow().exercises {
-                latest.send_replace(submission);
+            if !saved.has_same_files(&latest.borrow()) {
+                latest.send_replace(saved);
             }
         }
     }
@@ -159,15 +170,15 @@ impl<'a> Watch<'a> {
     /// Grades the submission again after each save, beginning where the student has stopped.
     /// `latest` receives the submission's files whenever they change. Returns only with an error
     /// that no later save can fix.
-    async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
+    async fn grade_changes(&self, mut latest: Receiver<Saved>) -> RunError {
         let initial = latest.borrow_and_update().clone();
         let finished = Finished::recall(self.grader, self.catalog, &initial);
-        let last = initial.exercises.keys().next_back().cloned();
-        let last_saved = self.find_last_saved(&initial);
+        let last = initial.submission.exercises.keys().next_back().cloned();
+        let last_saved = self.find_last_saved(&initial.submission);
         let first = last_saved
             .filter(|id| !finished.ids.contains(id))
             .cloned()
-            .or_else(|| finished.next(&initial, last_saved))
+            .or_else(|| finished.next(&initial.submission, last_saved))
             .or(last)
             .expect("there is an exercise");
         let mut progress = Progress {
@@ -177,6 +188,8 @@ impl<'a> Watch<'a> {
             is_seeking_unfinished: true,
             current: initial,
             watched: BTreeMap::new(),
+            practised: BTreeMap::new(),
+            may_practise: false,
             results: BTreeMap::new(),
         };
 
@@ -225,7 +238,7 @@ impl<'a> Watch<'a> {
         saves.into_iter().max().map(|(_, id)| id)
     }
 
-    async fn wait_for_action(&self, latest: &mut Receiver<Submission>) -> Action {
+    async fn wait_for_action(&self, latest: &mut Receiver<Saved>) -> Action {
         tokio::select! {
             biased;
             _ = latest.changed() => Action::Save,
@@ -235,7 +248,7 @@ impl<'a> Watch<'a> {
 
     /// Grades the exercises in the queue `progress.due` and shows their results. Stops when the
     /// queue is empty, or returns the user's action that has interrupted the grading. An exercise
-    /// that is interrupted stays in the queue.
+    /// that is interrupted stays in the queue. The extensions of the last exercise follow.
     ///
     /// # Errors
     ///
@@ -244,54 +257,113 @@ impl<'a> Watch<'a> {
     async fn grade_due(
         &self,
         progress: &mut Progress<'a>,
-        latest: &mut Receiver<Submission>,
+        latest: &mut Receiver<Saved>,
     ) -> Result<Option<Action>, RunError> {
         while let Some(id) = progress.due.front().cloned() {
-            let package = &self.catalog.packages[&id];
             progress.shown = id.clone();
-
-            let exercise = progress
-                .watched
-                .entry(id.clone())
-                .or_insert_with(|| Watched::new(self.grader, package, self.show));
-
-            (self.show)(Update::Started(&id, package.checks.len()));
-            let current_sources = progress.current.exercises.get(&id).cloned();
-            let show_failure = |results| {
-                let results = BTreeMap::from([(id.clone(), results)]);
-                let scorecard = self
-                    .grader
-                    .preview(self.catalog, &progress.current, &results);
-                (self.show)(Update::BeforeBudgets(&id, &scorecard));
-            };
             let outcome = tokio::select! {
                 biased;
                 action = self.wait_for_action(latest) => return Ok(Some(action)),
-                outcome = exercise.run(current_sources, &show_failure) => outcome,
+                outcome = self.grade(&id, progress) => outcome,
             };
             progress.due.pop_front();
 
-            match outcome {
-                Ok(results) => {
-                    progress.finished.update(&id, &progress.current, &results);
-                    progress.results.insert(id.clone(), results);
+            if outcome.is_ok() {
+                progress.skip_if_finished();
+            }
+            self.show_error(outcome, &id, &mut progress.watched)?;
+        }
 
-                    let scorecard =
-                        self.grader
-                            .preview(self.catalog, &progress.current, &progress.results);
-                    (self.show)(Update::Finished(&id, &scorecard));
-                    progress.skip_if_finished();
-                }
-                Err(error @ RunError::Reference { .. }) => return Err(error),
-                Err(error) => {
-                    // Drop the exercise's state, so that the next run validates its prebuilt files
-                    // again and does not rely on this run's verdicts.
-                    progress.watched.remove(&id);
-                    (self.show)(Update::Failed(&error.to_string()));
-                }
+        let id = progress.shown.clone();
+        let outcome = tokio::select! {
+            biased;
+            action = self.wait_for_action(latest) => return Ok(Some(action)),
+            outcome = self.practise(&id, progress) => outcome,
+        };
+        self.show_error(outcome, &id, &mut progress.practised)?;
+        Ok(None)
+    }
+
+    /// Runs the checks of the exercise `id` and then the student's own tests, and shows the results.
+    async fn grade(&self, id: &ExerciseId, progress: &mut Progress<'a>) -> Result<(), RunError> {
+        let package = &self.catalog.packages[id];
+        let submission = &progress.current.submission;
+        let exercise = progress
+            .watched
+            .entry(id.clone())
+            .or_insert_with(|| Watched::new(self.grader, package, self.show));
+        progress.finished.ids.remove(id);
+        progress.may_practise = false;
+
+        (self.show)(Update::Started(id, package.checks.len()));
+        let show_failure = |results| {
+            let results = BTreeMap::from([(id.clone(), results)]);
+            let scorecard = self.grader.preview(self.catalog, submission, &results);
+            (self.show)(Update::BeforeBudgets(id, &scorecard));
+        };
+        let sources = submission.exercises.get(id).cloned();
+        let results = exercise.run(sources, &show_failure).await?;
+
+        progress.results.insert(id.clone(), results.clone());
+        let scorecard = self
+            .grader
+            .preview(self.catalog, submission, &progress.results);
+        (self.show)(Update::Finished(id, &scorecard));
+
+        let has_compiled = matches!(results, RunResults::Graded { .. });
+        if has_compiled && exercise.run_own_tests(&progress.current).await? {
+            progress
+                .finished
+                .add_if_finished(id, &progress.current, &results);
+        }
+        progress.may_practise = progress.finished.ids.contains(id);
+        Ok(())
+    }
+
+    /// Runs the checks of the extensions of the exercise `id`, if a grading has just found the
+    /// exercise finished, and shows the results.
+    async fn practise(&self, id: &ExerciseId, progress: &mut Progress<'a>) -> Result<(), RunError> {
+        let may_practise = mem::take(&mut progress.may_practise);
+        let Some(package) = self.practice.packages.get(id).filter(|_| may_practise) else {
+            return Ok(());
+        };
+        let submission = &progress.current.submission;
+
+        // The mark stays on the screen meanwhile, so single results are not shown.
+        let exercise = progress
+            .practised
+            .entry(id.clone())
+            .or_insert_with(|| Watched::new(self.grader, package, &|_| {}));
+
+        (self.show)(Update::ExtensionsStarted);
+        let sources = submission.exercises.get(id).cloned();
+        let results = exercise.run(sources, &|_| {}).await?;
+
+        let results = BTreeMap::from([(id.clone(), results)]);
+        let mut scorecard = self.grader.preview(self.practice, submission, &results);
+        practice::mark(&mut scorecard);
+        (self.show)(Update::Extensions(&scorecard));
+        Ok(())
+    }
+
+    /// Shows the error of a run of the exercise `id`, if any. A faulty reference is passed on.
+    fn show_error(
+        &self,
+        outcome: Result<(), RunError>,
+        id: &ExerciseId,
+        states: &mut BTreeMap<ExerciseId, Watched<'a>>,
+    ) -> Result<(), RunError> {
+        match outcome {
+            Ok(()) => {}
+            Err(error @ RunError::Reference { .. }) => return Err(error),
+            Err(error) => {
+                // Drop the exercise's state, so that the next run validates its prebuilt files again
+                // and does not rely on this run's verdicts.
+                states.remove(id);
+                (self.show)(Update::Failed(&error.to_string()));
             }
         }
-        Ok(None)
+        Ok(())
     }
 
     /// Shows the progress through the selected assignment, or else through the submission.
@@ -302,6 +374,7 @@ impl<'a> Watch<'a> {
             finished,
             ..
         } = progress;
+        let current = &current.submission;
         let total = match self.catalog.rules.selected_assignment {
             Some(_) => self.catalog.packages.len(),
             None => current.exercises.len(),
@@ -324,7 +397,10 @@ impl<'a> Watch<'a> {
 impl Progress<'_> {
     /// Replaces the queue with the next unfinished exercise, if there is one.
     fn go_to_next(&mut self) {
-        self.due = VecDeque::from_iter(self.finished.next(&self.current, Some(&self.shown)));
+        self.due = VecDeque::from_iter(
+            self.finished
+                .next(&self.current.submission, Some(&self.shown)),
+        );
         self.is_seeking_unfinished = true;
     }
 
@@ -336,7 +412,7 @@ impl Progress<'_> {
 
     /// Makes the newly `saved` submission the current one, and puts each exercise that has changed
     /// at the front of the queue of exercises to grade.
-    fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
+    fn switch_to(&mut self, saved: Saved, catalog: &Catalog) {
         // The student has not edited the queued exercise, whose results would bury those of the save.
         if self.is_seeking_unfinished {
             self.due.clear();
@@ -345,8 +421,7 @@ impl Progress<'_> {
 
         // In reverse, so that exercises which change together are graded in the catalog's order.
         for id in catalog.packages.keys().rev() {
-            let has_changed = self.current.exercises.get(id) != saved.exercises.get(id);
-            if has_changed {
+            if !self.current.has_same_exercise(&saved, id) {
                 self.finished.ids.remove(id);
                 self.due.retain(|other| other != id);
                 self.due.push_front(id.clone());
@@ -354,17 +429,4 @@ impl Progress<'_> {
         }
         self.current = saved;
     }
-}
-
-/// Counts the sources and manifests that are not empty.
-fn count_files(submission: &Submission) -> usize {
-    let mut count = 0;
-    for outcome in submission.exercises.values() {
-        if let LoadOutcome::Received(sources) = outcome {
-            let crates = sources.with_path_crates();
-            let texts = crates.flat_map(|it| it.files.values().chain(&it.manifest));
-            count += texts.filter(|text| !text.is_empty()).count();
-        }
-    }
-    count
 }

@@ -34,6 +34,7 @@ pub mod limits;
 pub mod lint;
 pub mod locale;
 pub mod message;
+pub mod own_tests;
 pub mod percentage;
 pub mod points;
 pub mod progress;

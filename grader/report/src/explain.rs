@@ -12,7 +12,8 @@ use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::terminal::{Diagnostic, write_functions};
 use super::unwritten::DueFunctions;
 use super::{
-    Options, breakdown, completion, gates, hand_marks, overall, replay_advice, stages, view,
+    Options, breakdown, completion, gates, hand_marks, overall, practice, replay_advice, stages,
+    view,
 };
 
 /// The most rows of calls in each failure of an exercise but the first.
@@ -82,7 +83,7 @@ pub fn explain(
         write_exercise(&mut page, card, exercise, options);
         hand_marks::write(&mut page, card, exercise);
     }
-    if exercise.is_none() {
+    if exercise.is_none() && !practice::is_marked(card) {
         write_overall_result(&mut page, card);
     }
     Ok(page.finish())
@@ -147,8 +148,13 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
 /// Writes an exercise's mark with its table, compiler errors, failures by requirement and findings to
 /// the terminal report `page`. The first argument of `page.text` is the indentation.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
-    page.text(0, BOLD, &view::exercise_headline(card, exercise));
-    breakdown::write(page, card, exercise);
+    if practice::is_marked(card) {
+        page.text(0, BOLD, &view::name(exercise));
+        page.text(0, PLAIN, &practice::summary(exercise));
+    } else {
+        page.text(0, BOLD, &view::exercise_headline(card, exercise));
+        breakdown::write(page, card, exercise);
+    }
     if let Some(missing) = &exercise.missing_completion {
         page.text(2, WARNING, &tr!("completion-missing"));
         completion::write(page, missing);

@@ -115,7 +115,7 @@ pub(crate) fn lacks_code(exercise: &ExerciseScore, check: &CheckScore) -> bool {
 }
 
 /// Returns whether `check` shows a mistake in written code, which the student can mend now.
-fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+pub(crate) fn is_wrong_result(exercise: &ExerciseScore, check: &CheckScore) -> bool {
     let shows_mistake = match check.verdict {
         Verdict::Failed | Verdict::TimedOut | Verdict::Crashed | Verdict::Exhausted => true,
         // A wrong signature has a place, and an absent function has none.

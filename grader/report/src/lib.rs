@@ -49,6 +49,7 @@ mod next_step;
 pub mod notes;
 mod overall;
 mod page;
+pub mod practice;
 mod reason;
 pub mod replay;
 mod replay_advice;

@@ -15,14 +15,15 @@ mod diagnostic;
 mod first_fix;
 mod trace;
 
+pub(crate) use compile_error::fit as fit_compile_error;
 pub(crate) use diagnostic::Diagnostic;
-pub(crate) use first_fix::write_functions;
-use first_fix::{write_first_fix, write_heading};
+use first_fix::write_heading;
+pub(crate) use first_fix::{write_first_fix, write_functions};
 pub(crate) use trace::Trace;
 
 /// The rows of the report on one exercise. A screen of 24 rows also has the cursor, and two rows of
 /// progress in `grade` or of keys and progress in `watch`.
-const REPORT_ROWS: usize = 21;
+pub(crate) const REPORT_ROWS: usize = 21;
 /// The rows that the first thing to fix keeps, however long the notices above it are.
 const MIN_FIX_ROWS: usize = 16;
 /// The width of the bar that shows an exercise's mark, in characters.

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::time::Duration;
 
 use anstyle::Style;
 
@@ -11,16 +10,19 @@ use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
 use super::terminal::{self, Diagnostic};
 use super::{
-    Format, Options, failures, find_shown_check, html, next_step, replay_advice, stages, view,
+    Format, Options, failures, find_shown_check, html, next_step, practice, replay_advice, stages,
+    view,
 };
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
+use moulinette_model::own_tests::OwnTestResults;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{Audience, ExerciseScore, Scorecard, State};
 
 mod prompt;
+mod ungraded;
 mod update;
 
 pub use update::{Change, Overview, Update};
@@ -58,8 +60,18 @@ pub struct Log {
     has_shown_failure: bool,
     /// The number of checks that the current grading has skipped after several timeouts.
     skipped_checks: usize,
-    /// The student's scorecard, once the current grading has ended.
+    /// The student's scorecard, once the current grading has shown its first thing to fix.
     card: Option<Scorecard>,
+    /// The scorecard that the summary was drawn from, which also has the points of hidden checks.
+    summarised: Option<Scorecard>,
+    /// The results of the student's own tests, once they have run.
+    own_tests: Option<OwnTestResults>,
+    /// The scorecard of the extensions, once their checks have run.
+    extensions: Option<Scorecard>,
+    /// The number of the stage that the current grading has finished, if any.
+    finished_stage: Option<usize>,
+    /// The description of the work that follows the grading, while that work is in progress.
+    activity: Option<String>,
     /// The indices of the unfinished stages of each exercise, when its checks last ran.
     earlier_stages: BTreeMap<ExerciseId, Range<usize>>,
 }
@@ -90,9 +102,42 @@ impl Log {
         page.finish()
     }
 
+    /// Returns the scorecard that has the failure on the screen, or else the graded work's.
+    pub fn shown_card(&self) -> Option<&Scorecard> {
+        self.shown_extensions().or(self.card.as_ref())
+    }
+
+    /// Returns whether every graded check has passed. Only then does the screen have room for a
+    /// failure that costs no points.
+    fn has_passed_all(&self) -> bool {
+        let graded = self.card.as_ref().zip(self.current());
+        let exercise = graded.and_then(|(card, id)| card.exercise(id));
+        exercise.is_some_and(|it| it.state == State::Graded && it.open().next().is_none())
+    }
+
+    /// Returns the results of the student's own tests, if the screen shows one of their failures.
+    fn shown_own_tests(&self) -> Option<&OwnTestResults> {
+        let results = self.own_tests.as_ref()?;
+        (self.has_passed_all() && !results.all_pass()).then_some(results)
+    }
+
+    /// Returns the scorecard of the extensions, if the screen shows one of its failures.
+    fn shown_extensions(&self) -> Option<&Scorecard> {
+        let card = self.extensions.as_ref()?;
+        let has_failure = card.exercises.iter().any(practice::has_wrong_result);
+        (self.has_passed_all() && has_failure).then_some(card)
+    }
+
+    /// Renders the failure on the screen in full, if it belongs to the student's own tests.
+    pub fn render_own_failure(&self, options: &Options) -> Option<String> {
+        let mut page = Page::new(options);
+        ungraded::write_own_failure(&mut page, self.shown_own_tests()?, None);
+        Some(page.finish())
+    }
+
     /// Returns the command that replays the failure on the screen, if there is such a failure.
     pub fn replay_command(&self, options: &Options) -> Option<CommandLine> {
-        let card = self.card.as_ref()?;
+        let card = self.shown_card()?;
         let exercise = card.exercise(self.current()?)?;
         let (_, command) =
             replay_advice::suggestion(card, exercise, find_shown_check(exercise)?, options)?;
@@ -101,7 +146,7 @@ impl Log {
 
     /// Returns the HTML report, and the anchor of its first wrong result that has a diagram, if any.
     pub fn render_diagram(&self) -> Option<(String, String)> {
-        let card = self.card.as_ref()?;
+        let card = self.shown_card()?;
         let exercise = card.exercise(self.current()?)?;
 
         let failure = failures::by_priority(exercise)
@@ -148,23 +193,30 @@ impl Log {
                 write_title(&mut page, &tr!("watch-started", exercise = id));
             }
             Update::Checked(record, change) => self.write_check(&mut page, record, change),
-            Update::FirstResults {
-                public,
-                replayed,
-                elapsed,
-            } => {
+            Update::PublicResults(records, elapsed) => {
+                let count = describe_count("watch-public", records);
+                let text = format!("{count} ({} ms)", elapsed.as_millis());
+                page.text(0, style(count_passed(records) == records.len()), &text);
+            }
+            Update::Replayed(records) => {
                 // The first phase of a run, with the public checks and the stored counterexamples,
                 // has ended. The log lists at most `MAX_LISTED` checks per phase for each kind of
                 // change, such as "fixed". Restart that count for the next phase.
                 self.phase_start = self.checked.len();
-                write_first_results(&mut page, public, replayed, elapsed);
+                if !records.is_empty() {
+                    let text = describe_count("watch-replayed", records);
+                    page.text(0, style(count_passed(records) == records.len()), &text);
+                }
             }
             Update::StoppedEarly(count) => self.skipped_checks = count,
             Update::BeforeBudgets(id, card) => {
+                self.card = Some(card.clone().for_audience(Audience::Student));
+
                 let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id)
                     && view::has_details(exercise)
                 {
+                    self.finished_stage = self.find_finished_stage(exercise);
                     let footer = self.draft_footer(&page, &card, exercise, options);
                     crate::crates::write_lacking(&mut page, [exercise]);
                     terminal::write_above_footer(&mut page, &card, exercise, &footer);
@@ -177,6 +229,8 @@ impl Log {
 
                 let card = card.for_display(locale::current());
                 if let Some(exercise) = card.exercise(id) {
+                    self.summarised = Some(Scorecard::clone(&card));
+                    self.finished_stage = self.find_finished_stage(exercise);
                     self.write_summary(&mut page, &card, exercise, options);
                     self.hint = prompt::hint(&card, exercise);
                     if exercise.state == State::Graded {
@@ -185,6 +239,32 @@ impl Log {
                         self.earlier_stages.insert(id.clone(), current..total);
                     }
                 }
+            }
+            Update::OwnTestsStarted => self.activity = Some(tr!("watch-own-tests-running")),
+            Update::OwnTests(results) => {
+                self.own_tests = Some(results.clone());
+                let is_shown = self.shown_own_tests().is_some();
+                if is_shown {
+                    self.hint = vec![tr!("watch-hint-own-test")];
+                }
+
+                let mut summary = page.draft();
+                ungraded::write_own_summary(&mut summary, results, is_shown);
+                self.write_ungraded(&mut page, &summary, options);
+            }
+            Update::ExtensionsStarted => self.activity = Some(tr!("watch-extensions-running")),
+            Update::Extensions(card) => {
+                self.extensions = Some(card.clone().for_audience(Audience::Student));
+
+                let card = card.for_display(locale::current());
+                let unfinished = card.exercises.iter().find(|it| it.open().next().is_some());
+                if let Some(exercise) = unfinished.filter(|_| self.has_passed_all()) {
+                    self.hint = prompt::hint_on_extension(&card, exercise);
+                }
+
+                let mut summary = page.draft();
+                ungraded::write_extensions_summary(&mut summary, &card, options);
+                self.write_ungraded(&mut page, &summary, options);
             }
             Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
             // A fault of the host or the grader is printed on standard error, not here.
@@ -211,6 +291,7 @@ impl Log {
         let starts_paragraph = match update {
             Update::Started(..) | Update::BeforeBudgets(..) => true,
             Update::Finished(..) => self.has_keys || !self.has_shown_failure,
+            Update::OwnTests(_) | Update::Extensions(_) => self.has_keys,
             _ => false,
         };
         if is_empty {
@@ -226,8 +307,12 @@ impl Log {
 
     /// Describes the progress of the current grading, if one is in progress.
     pub fn status(&self) -> Option<String> {
-        self.total
-            .map(|total| tr!("watch-progress", done = self.checked.len(), total = total))
+        let progress = tr!(
+            "watch-progress",
+            done = self.checked.len(),
+            total = self.total?
+        );
+        Some(self.activity.clone().unwrap_or(progress))
     }
 
     /// Records the result of a check in watch mode, and lists the check if it was fixed, broke or
@@ -286,14 +371,45 @@ impl Log {
         }
 
         crate::crates::write_lacking(page, [exercise]);
-        if view::has_details(exercise) {
-            terminal::write_screen(page, card, exercise, &footer);
-        } else {
-            page.append(&footer);
+        if !self.write_ungraded_failure(page, &footer) && view::has_details(exercise) {
+            terminal::write_above_footer(page, card, exercise, &footer);
+        }
+        page.append(&footer);
+    }
+
+    /// Shows new results that earn no points. A screen is drawn again, and a log gets the failure
+    /// and the `summary` of these results.
+    fn write_ungraded(&self, page: &mut Page, summary: &Page, options: &Options) {
+        if !self.has_keys {
+            self.write_ungraded_failure(page, summary);
+            return page.append(summary);
+        }
+
+        if let Some((card, id)) = self.summarised.as_ref().zip(self.current())
+            && let Some(exercise) = card.exercise(id)
+        {
+            self.write_summary(page, card, exercise, options);
         }
     }
 
-    /// Returns the last lines of the summary, which end with the mark.
+    /// Writes the failure of the student's own tests or of the extensions, and leaves room for
+    /// `footer`. Returns whether there is such a failure to show.
+    fn write_ungraded_failure(&self, page: &mut Page, footer: &Page) -> bool {
+        // One row stays blank, and the prompt takes another to say that the exercise is finished.
+        let max_rows = terminal::REPORT_ROWS.saturating_sub(page.height() + footer.height() + 2);
+
+        if let Some(results) = self.shown_own_tests() {
+            ungraded::write_own_failure(page, results, Some(max_rows));
+        } else if let Some(card) = self.shown_extensions() {
+            ungraded::write_extensions_failure(page, card, max_rows);
+        } else {
+            return false;
+        }
+        page.blank();
+        true
+    }
+
+    /// Returns the last lines of the summary: the mark, and the results that earn no points.
     fn draft_footer(
         &self,
         page: &Page,
@@ -311,13 +427,13 @@ impl Log {
                 sentences.push(tr!(message, count = count));
             }
         }
-        if view::has_details(exercise) {
+        if view::has_details(exercise) && self.shown_extensions().is_none() {
             let command = view::explain_command(exercise, options);
             sentences.push(tr!("details-and-hints", command = command));
         }
 
         let mut footer = page.draft();
-        if let Some(number) = self.find_finished_stage(exercise) {
+        if let Some(number) = self.finished_stage {
             footer.text(
                 0,
                 PASSED.bold(),
@@ -333,6 +449,14 @@ impl Log {
             replay_advice::write(&mut footer, card, exercise, options);
         }
         write_mark(&mut footer, card, exercise);
+
+        if let Some(results) = &self.own_tests {
+            let is_shown = self.shown_own_tests().is_some();
+            ungraded::write_own_summary(&mut footer, results, is_shown);
+        }
+        if let Some(card) = &self.extensions {
+            ungraded::write_extensions_summary(&mut footer, card, options);
+        }
         footer
     }
 
@@ -391,36 +515,13 @@ fn write_title(page: &mut Page, title: &str) {
     page.row(&[(BOLD, title), (DIM, &(time + &rule))]);
 }
 
-/// Writes one line that says how many of the `public` checks and of the `replayed` checks pass.
-/// Watch mode runs these first, and `elapsed` is the time that they took.
-///
-/// A replayed check is a hidden check whose stored counterexample was run again on the current
-/// sources.
-fn write_first_results(
-    page: &mut Page,
-    public: &[CheckRecord],
-    replayed: &[CheckRecord],
-    elapsed: Duration,
-) {
-    let public_passed = count_passed(public);
-    let replayed_passed = count_passed(replayed);
-
-    let mut parts = vec![tr!(
-        "watch-public",
-        passed = public_passed,
-        total = public.len()
-    )];
-    if !replayed.is_empty() {
-        parts.push(tr!(
-            "watch-replayed",
-            passed = replayed_passed,
-            total = replayed.len()
-        ));
-    }
-    parts.push(format!("({} ms)", elapsed.as_millis()));
-
-    let all_pass = public_passed == public.len() && replayed_passed == replayed.len();
-    page.text(0, style(all_pass), &parts.join(" "));
+/// Returns the `message` that says how many of the `records` pass.
+fn describe_count(message: &'static str, records: &[CheckRecord]) -> String {
+    tr!(
+        message,
+        passed = count_passed(records),
+        total = records.len()
+    )
 }
 
 fn count_passed(records: &[CheckRecord]) -> usize {

@@ -22,6 +22,7 @@ mod partial;
 mod path_crates;
 mod read;
 mod starters;
+mod test_files;
 mod versions;
 
 pub use super::locate::{LoadError, find_students, is_about_ungraded_work, is_rust_file};
@@ -30,6 +31,7 @@ pub use digest::is_leftover;
 pub use misplaced::is_untouched_starter;
 pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};
+pub use test_files::read_test_files;
 pub use versions::{Version, Versions, read_versions};
 
 /// The exercises that one student submitted.

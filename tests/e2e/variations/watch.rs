@@ -196,6 +196,122 @@ fn keys_lead_through_the_unfinished_exercises() {
 }
 
 #[test]
+fn an_exercise_is_finished_only_while_the_students_own_tests_pass() {
+    let site = three_labs();
+    let save = |path: &str, text: &str| save(&site.path(&format!("work/lab1/{path}")), text);
+    let with_unit_test = |value: u8| {
+        let test = format!("#[test] fn mine() {{ assert_eq!(two(), {value}); }}");
+        format!("pub fn two() -> u8 {{ 2 }}\n{test}\n#[test] #[ignore] fn later() {{ panic!() }}")
+    };
+
+    // Full marks from `grade` do not finish the exercise.
+    site.write(
+        "work/lab1/tests/two.rs",
+        site.read("solutions/lab1/tests/two.rs"),
+    );
+    save("src/lib.rs", &with_unit_test(3));
+    site.run("grade work lab1 --course course --fail-under 100")
+        .expect(0);
+    let watcher = Watcher::piped(site.command("watch work lab1 --course course"));
+    watcher.expect(&[
+        "Your test fails: mine",
+        "no points: 0 of 1 pass",
+        "finished: 0 of 1",
+        "Waiting",
+    ]);
+
+    save("src/lib.rs", &with_unit_test(2));
+    watcher.expect(&["no points: 1 of 1 pass", "All finished", "Waiting"]);
+
+    save("tests/more.rs", "#[test] fn mine() { lab1::three(); }");
+    watcher.expect(&[
+        "E0425",
+        "tests/more.rs does not compile",
+        "finished: 0 of 1",
+        "Waiting",
+    ]);
+
+    // The test runs in the sandbox, in a copy of the crate.
+    let test = "#[test] fn mine() {
+        assert_eq!(std::fs::read_to_string(\"tests/two.txt\").unwrap(), lab1::two().to_string());
+        std::fs::write(\"written\", \"\").unwrap();
+    }";
+    save("tests/more.rs", test);
+    watcher.expect(&[
+        "mine (tests/more.rs)",
+        "1 of 2 pass",
+        "finished: 0 of 1",
+        "Waiting",
+    ]);
+    save("tests/two.txt", "2");
+    watcher.expect(&["2 of 2 pass", "All finished", "Waiting"]);
+    assert!(!site.path("work/lab1/written").exists());
+}
+
+#[test]
+fn extensions_are_checked_for_no_points_once_the_exercise_is_finished() {
+    let site = Site::new();
+    let file = site.path("work/ex26/src/lib.rs");
+    copy(
+        &Sample::named("ex26", "perfect").directory(),
+        &site.path("work/ex26"),
+    );
+    let watcher = Watcher::piped(site.command("watch work"));
+
+    let seen = watcher.expect(&[
+        "100 / 100",
+        "Extensions, for no points",
+        "All finished",
+        "Waiting",
+    ]);
+    let (_, counts) = seen.split_once("Extensions, for no points: ").unwrap();
+    let words = Vec::from_iter(counts.split(' ').take(3));
+    assert_eq!(words[0], words[2], "{seen}");
+
+    save(&file, "");
+    let seen = watcher.expect(&["finished: 0 of 1", "Waiting"]);
+    assert!(!seen.contains("Extensions"), "{seen}");
+}
+
+#[test]
+fn a_grading_elsewhere_does_not_replace_the_failure_on_the_screen() {
+    let site = three_labs();
+    site.write("work/lab2/src/lib.rs", "pub fn two() -> u8 { 77 }");
+    copy(&site.path("starters"), &site.path("other"));
+    let run_in = |folder: &str, arguments: &str| {
+        let mut command = site.command(arguments);
+        command.current_dir(site.path(folder));
+        finish(command)
+    };
+
+    let pty = openpty(None, None).unwrap();
+    let mut keyboard = File::from(pty.master);
+    let mut watch = site.command("watch . lab2 --course ../course");
+    watch
+        .current_dir(site.path("work"))
+        .stdin(pty.slave.try_clone().unwrap())
+        .stdout(pty.slave);
+    let watcher = Watcher::start(watch, keyboard.try_clone().unwrap());
+    watcher.expect(&["77", "Waiting"]);
+
+    // Neither another exercise nor other work on the same exercise hides the failure.
+    run_in("work", "grade . lab3 --course ../course").expect(0);
+    run_in("other", "grade . --course ../course").expect(0);
+
+    let explained = run_in("work", "explain lab2").expect(0).stdout;
+    assert!(explained.contains("77"), "{explained}");
+    let replayed = run_in("work", "replay lab2 --course ../course")
+        .expect(1)
+        .stdout;
+    assert!(replayed.contains("77"), "{replayed}");
+    let of_other = run_in("other", "explain lab2").expect(0).stdout;
+    assert!(!of_other.contains("77"), "{of_other}");
+
+    keyboard.write_all(b"r").unwrap();
+    watcher.expect(&["still fails"]);
+}
+
+#[test]
 fn a_pipe_gets_plain_lines_as_modules_come_and_go() {
     for options in [&[][..], &["--poll"]] {
         let work = scratch();

@@ -37,7 +37,8 @@ pub(super) fn select(course: &Course, reduced: &Package, has_judge: bool) -> Phr
         // An entry that equals its key marks a check's data.
         entries.retain(|original, translation| original != translation);
         entries.retain(|original, _| {
-            let is_rule = reduced.checks.iter().any(|it| it.summary == *original);
+            let mut checks = reduced.checks.iter().chain(&reduced.practice_checks);
+            let is_rule = checks.any(|it| it.summary == *original);
             let is_unit = exercise.budgets.iter().any(|it| it.unit_name() == original);
             is_rule || is_unit || published.has(original) || compiled.has_literal(original)
         });

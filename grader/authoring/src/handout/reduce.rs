@@ -23,6 +23,10 @@ pub(super) fn package(whole: &Package, options: Options) -> Result<Package, Hand
 
     let mut package = whole.clone();
     package.checks.retain(|check| !dropped.contains(&check.id));
+    if options.public_only {
+        let practised = &mut package.practice_checks;
+        practised.retain(|check| check.id.kind().is_test());
+    }
     if !options.secret_tests {
         package.suite.remove_secrets();
     }
@@ -61,4 +65,30 @@ pub(super) fn count_omitted_tests(whole: &Package, options: Options) -> usize {
 
 fn is_omitted_test(whole: &Package, check: &CheckId, options: Options) -> bool {
     !options.secret_tests && whole.suite.test(check).is_some_and(|test| test.is_secret)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::catalog::Catalog;
+
+    #[test]
+    fn a_public_handout_lets_students_practise_only_public_tests() {
+        let course = moulinette_course::testing::built_in_course();
+        let mut catalog = Catalog::read(&course, &["ex12".parse().unwrap()]).unwrap();
+        let (_, whole) = catalog.packages.pop_first().unwrap();
+
+        for public_only in [false, true] {
+            let options = Options {
+                public_only,
+                full_rubrics: false,
+                secret_tests: false,
+            };
+            let checks = package(&whole, options).unwrap().practice_checks;
+
+            let has = |kind| checks.iter().any(|check| check.id.kind() == kind);
+            assert!(has(CheckKind::Spec));
+            assert_eq!(has(CheckKind::Hidden), !public_only);
+        }
+    }
 }

@@ -4,19 +4,50 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, io, thread};
 
+use tempfile::NamedTempFile;
+
 use crate::Common;
 use moulinette_host::cache;
 use moulinette_model::command_line::{self, CommandLine};
 use moulinette_model::locale::tr;
+use moulinette_report::watch::Log;
+use moulinette_report::{Format, Options, render};
 
-/// Runs the `command` of a replay, and returns all that it has printed.
-pub(super) fn replay(command: &CommandLine, common: &Common) -> io::Result<String> {
-    let output = Command::new(env::current_exe()?)
-        .args(command.arguments(&command_line::context()))
-        .args(["--quiet", "--lang", common.language().code()])
-        .stdin(Stdio::null())
-        .output()?;
-    Ok(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+/// A replay of the failure on the screen.
+pub(super) struct Replay {
+    command: CommandLine,
+    /// The scorecard that the command reads. The last grading may be that of another terminal.
+    _card: NamedTempFile,
+}
+
+impl Replay {
+    /// Prepares the replay of the failure that `log` shows, if there is such a failure.
+    pub(super) fn prepare(log: &Log) -> io::Result<Option<Self>> {
+        let Some(card) = log.shown_card() else {
+            return Ok(None);
+        };
+        let file = NamedTempFile::with_suffix(".json")?;
+        fs_err::write(&file, render(card, Format::Json, &Options::default()))?;
+
+        let options = Options {
+            card_file: Some(file.path().display().to_string()),
+            ..Options::default()
+        };
+        Ok(log.replay_command(&options).map(|command| Self {
+            command,
+            _card: file,
+        }))
+    }
+
+    /// Runs the replay, and returns all that it has printed.
+    pub(super) fn run(self, common: &Common) -> io::Result<String> {
+        let output = Command::new(env::current_exe()?)
+            .args(self.command.arguments(&command_line::context()))
+            .args(["--quiet", "--lang", common.language().code()])
+            .stdin(Stdio::null())
+            .output()?;
+        Ok(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+    }
 }
 
 /// Stores the HTML `page` in the watched `folder`, and asks a browser to show its `anchor`. A browser

@@ -173,7 +173,7 @@ impl Builder<'_> {
     }
 
     /// Returns the job for the unit tests in `subject`. The caller adds the input and output.
-    fn unit_test_job(&self, subject: Subject<'_>, root: &Path) -> Job {
+    pub(super) fn unit_test_job(&self, subject: Subject<'_>, root: &Path) -> Job {
         let Subject {
             admitted,
             crates,

@@ -93,6 +93,8 @@ impl Package {
         &mut self,
         is_kept: impl Fn(&CheckId) -> bool,
     ) -> Result<(), PartError> {
+        self.practice_checks.retain(|check| is_kept(&check.id));
+
         let mut dropped: Vec<CheckId> = self.checks.iter().map(|it| it.id.clone()).collect();
         dropped.retain(|id| !is_kept(id));
         if dropped.is_empty() {

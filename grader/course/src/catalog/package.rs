@@ -64,6 +64,8 @@ pub struct Package {
     /// of its checks were removed from this package. The map is empty if all assignments count the
     /// whole exercise.
     pub parts: Parts,
+    /// The checks of extensions that do not count, which students can run for no points.
+    pub practice_checks: Vec<CheckInfo>,
     /// The checks that the rubric's text covers, but that were removed from `checks`.
     pub(super) dropped_checks: Vec<CheckInfo>,
     /// Whether the package was read from a handout.
@@ -141,6 +143,7 @@ impl Package {
             driver: Vec::new(),
             workload: None,
             parts: Parts::new(),
+            practice_checks: Vec::new(),
             dropped_checks: Vec::new(),
             is_from_handout: false,
             exercise,
@@ -222,6 +225,7 @@ impl Package {
             rubric_digest,
             scale: rules.scale,
             parts: Parts::new(),
+            practice_checks: published.map_or_else(Vec::new, |it| it.practice_checks.clone()),
             dropped_checks: Vec::new(),
             is_from_handout: published.is_some(),
         };
@@ -272,6 +276,7 @@ impl Package {
             rubric_digest,
             scale: rules.scale,
             parts: Parts::new(),
+            practice_checks: Vec::new(),
             dropped_checks: dropped_checks.to_vec(),
             is_from_handout: false,
         })
@@ -286,6 +291,9 @@ impl Package {
         for check in &self.checks {
             if self.exercise.has_extension_among(&check.requirements) {
                 dropped.push(check.id.clone());
+                if self.can_practise(check) {
+                    self.practice_checks.push(check.clone());
+                }
             }
         }
         if dropped.is_empty() {
@@ -327,14 +335,19 @@ impl Package {
         let (test, check) = Test::compiles();
         self.suite.tests = vec![test];
         self.checks = vec![check];
+        self.practice_checks.clear();
+        self.rubric = self.default_rubric();
+    }
 
+    /// Returns a rubric that gives the checks their default points, and has the same penalties.
+    pub(super) fn default_rubric(&self) -> Rubric {
         let id = &self.exercise.id;
         let text = skeleton::rubric(id);
         let default_rubric = config::rubric("", &text, id, &self.checks, &CourseRules::default())
             .expect("the rubric selects every check");
         let criteria = default_rubric.criteria().to_vec();
         let penalties = *self.rubric.penalties();
-        self.rubric = Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid");
+        Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid")
     }
 }
 

@@ -69,6 +69,9 @@ pub struct PublishedExercise {
     pub key: String,
     /// The checks that the handout runs.
     pub checks: Vec<CheckInfo>,
+    /// The checks of extensions that do not count, which students can run for no points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub practice_checks: Vec<CheckInfo>,
     /// The number of secret tests that were left out.
     pub omitted_tests: usize,
     /// Whether the official mark counts hidden checks or budgets.

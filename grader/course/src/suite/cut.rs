@@ -35,6 +35,8 @@ impl Suite {
             .tests
             .extract_if(.., |test| dropped.contains(&test.id))
             .collect();
+        self.cut_names
+            .extend(removed.iter().map(|test| test.name.clone()));
 
         // Count the modules that are loaded from each file. A file that several modules share must
         // not be edited.

@@ -6,7 +6,9 @@ use std::time::Instant;
 
 use tokio::sync::Notify;
 
+use super::saved::Saved;
 use moulinette_compile::incremental::Incremental;
+use moulinette_compile::programs::Built;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::streaming::Streaming;
@@ -77,6 +79,23 @@ impl<'a> Watched<'a> {
         self.build_and_check(sources, started, show_failure).await
     }
 
+    /// Runs the student's own tests in the `saved` files and shows their results, if there are such
+    /// tests. Returns whether all of them compile and pass.
+    pub(super) async fn run_own_tests(&self, saved: &Saved) -> Result<bool, RunError> {
+        let Some((admitted, targets)) = saved.find_own_tests(self.package) else {
+            return Ok(true);
+        };
+
+        (self.show)(Update::OwnTestsStarted);
+        let options = &self.grader.options;
+        let results = self
+            .phase
+            .run_own_tests(&admitted, &targets, options)
+            .await?;
+        (self.show)(Update::OwnTests(&results));
+        Ok(results.all_pass())
+    }
+
     /// Builds `sources` incrementally and runs all checks, the budgets last.
     ///
     /// Sources that break the course's policy or do not compile give results that say so, not an
@@ -92,16 +111,19 @@ impl<'a> Watched<'a> {
             Err(refused) => return Ok(refused),
         };
         let mode = BuildMode::Incremental(&self.incremental);
-        let build = match self.phase.compile(admitted.clone(), mode).await? {
+        let mut build = match self.phase.compile(admitted.clone(), mode).await? {
             Ok(build) => build,
             Err(rejected) => return Ok(rejected),
         };
 
         let too_slow = Notify::new();
-        tokio::select! {
+        let finished = tokio::select! {
             biased;
-            finished = self.run_functional(&build, started, &too_slow) => finished?,
-            () = too_slow.notified() => {}
+            finished = self.run_functional(&mut build, started, &too_slow) => finished?,
+            () = too_slow.notified() => Ok(()),
+        };
+        if let Err(rejected) = finished {
+            return Ok(rejected);
         }
         self.add_panic_lines(admitted.clone()).await?;
 
@@ -227,43 +249,53 @@ impl<'a> Watched<'a> {
         Ok(())
     }
 
-    /// Runs the checks of correctness on `build`: first the public checks and the stored
-    /// counterexamples, and then the hidden checks. `started` is the time at which this run of
-    /// watch mode began.
+    /// Runs the checks of correctness on `build`: the public checks, the stored counterexamples, and
+    /// then the hidden checks. `started` is the time at which this run of watch mode began.
     ///
     /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
     /// Results are added to `self.current_results` as they arrive. `too_slow` is notified once the
     /// run [must stop early](Self::must_stop_early).
+    ///
+    /// The runner is added to `build` only after the public checks, which give the first feedback.
+    /// The inner error is the final result of sources with which the runner cannot be built.
     async fn run_functional(
         &self,
-        build: &Build,
+        build: &mut Build,
         started: Instant,
         too_slow: &Notify,
-    ) -> Result<(), RunError> {
+    ) -> Result<Built<()>, RunError> {
         let Build { context, programs } = build;
         let options = &self.grader.options;
+        let report = &|record| {
+            self.record(record);
+            if self.must_stop_early() {
+                too_slow.notify_one();
+            }
+        };
 
+        let mut public_ids = self.failures_first(CheckKind::Spec);
+        public_ids.extend(self.failures_first(CheckKind::Case));
         let streaming = Streaming {
             context,
             programs,
             options,
-            report: &|record| {
-                self.record(record);
-                if self.must_stop_early() {
-                    too_slow.notify_one();
-                }
-            },
+            report,
         };
-
-        // The public checks and the counterexamples are fast, so they give the first feedback.
-        let replay = replay::counterexamples(context, programs, self.stored_scripts(), options);
-
-        let mut public_ids = self.failures_first(CheckKind::Spec);
-        public_ids.extend(self.failures_first(CheckKind::Case));
-
-        let (replayed, ()) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
-
+        streaming.public(&public_ids).await?;
         let public_records = self.current_results.borrow().clone();
+        (self.show)(Update::PublicResults(&public_records, started.elapsed()));
+
+        match self
+            .incremental
+            .add_runner(context, programs.clone())
+            .await?
+        {
+            Ok(with_runner) => *programs = with_runner,
+            Err(rejected) => return Ok(Err(rejected)),
+        }
+
+        let scripts = self.stored_scripts();
+        let replayed = replay::counterexamples(context, programs, scripts, options).await?;
         for record in &replayed {
             // A script that still fails proves that its check fails. A script that passes now
             // proves nothing, because the check may fail on another script.
@@ -271,14 +303,18 @@ impl<'a> Watched<'a> {
                 self.record(record.clone());
             }
         }
-        (self.show)(Update::FirstResults {
-            public: &public_records,
-            replayed: &replayed,
-            elapsed: started.elapsed(),
-        });
+        (self.show)(Update::Replayed(&replayed));
 
-        let hidden_ids = self.failures_first(CheckKind::Hidden);
-        streaming.hidden(&hidden_ids).await
+        let streaming = Streaming {
+            context,
+            programs,
+            options,
+            report,
+        };
+        streaming
+            .hidden(&self.failures_first(CheckKind::Hidden))
+            .await?;
+        Ok(Ok(()))
     }
 
     /// Returns the script of each counterexample that an earlier run has found, with the ID of its

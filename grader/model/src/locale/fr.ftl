@@ -494,6 +494,7 @@ other-findings =
        *[other] { $count } autres remarques
     }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
+earlier-steps-omitted = appels précédents omis
 earlier-steps = appels précédents : voir `explain`
 unwritten-heading = fonctions à écrire
 stage-current = Étape { $number } sur { $total }. { $text }
@@ -796,6 +797,21 @@ watch-stopped = Arrêt anticipé après plusieurs dépassements de délai. Véri
 watch-skipped = non exécutée, car `watch` s'arrête après plusieurs dépassements de délai
 watch-public = Tests publics réussis : { $passed } sur { $total }.
 watch-replayed = Contre-exemples précédents réparés : { $passed } sur { $total }.
+watch-own-tests-running = Exécution de vos propres tests
+watch-own-tests = Vos propres tests, non notés : { $passed } sur { $total } { $passed ->
+    [one] réussit
+   *[other] réussissent
+}.
+watch-own-tests-first = Premier échec : { $name }
+watch-own-tests-broken = Vos propres tests, non notés : { $file } ne compile pas.
+watch-own-test-fails = Votre test échoue : { $name }
+watch-extension-fails = Une extension n'est pas encore au point. Elle ne compte pas dans votre note.
+watch-extensions-running = Vérification des extensions
+watch-extensions = Extensions, non notées : { $passed ->
+    [one] { $passed } vérification réussie
+   *[other] { $passed } vérifications réussies
+} sur { $total }.
+watch-extensions-unwritten = Les autres attendent du code qui reste à écrire : voyez l'énoncé.
 watch-all-fixed = Échecs réparés : { $count }.
 watch-all-broke = Régressions : { $count }.
 watch-cancelled = Annulé, car un fichier a changé.
@@ -818,6 +834,7 @@ watch-all-finished = Tout est terminé. Pour votre note, lancez : { $command }
 watch-hint-pending = L'indice suivra dès la fin des vérifications.
 watch-hint-errors = Corrigez d'abord les erreurs ci-dessus, en commençant par la première.
 watch-hint-solved = Toutes les vérifications passent : il n'y a pas d'indice.
+watch-hint-own-test = Ce test est le vôtre : le cours n'a pas d'indice. L'erreur peut venir du code ou du test.
 watch-hint-none = Le cours n'a pas d'indice pour cet échec. Appuyez sur s pour l'énoncé.
 
 ## Statements, list and show
@@ -994,6 +1011,7 @@ note-advisory-public = Cette note est indicative. Seule celle de l'équipe ensei
 note-unpublished = cette archive du cours ne contient pas { $exercises } ; pour corriger ce travail, téléchargez l'archive de son devoir
 note-public-only = Cette note ne couvre que les tests publics. La note officielle compte aussi les vérifications cachées et les budgets.
 note-secret-tests = Cette note ne compte pas les tests secrets de { $exercises }. La note officielle les compte.
+note-practice = ce rapport porte sur des extensions : ses points ne comptent pas
 note-unreleased = exercices omis car pas encore publiés : { $exercises }
 note-unreleased-tests = tests omis car pas encore publiés : ceux de { $assignments }
 note-completed = { $exercise } : le rendu a été complété par le code de départ. Fichiers du rendu : { $uploaded }. Fichiers de départ : { $starter }

@@ -14,7 +14,7 @@ const ELLIPSIS: &str = "...";
 
 /// Returns the `lines` of a compiler's message in at most `width` columns. A long quote is cut
 /// around its annotations, and other long lines are wrapped.
-pub(super) fn fit(lines: &[String], width: usize) -> Vec<String> {
+pub(crate) fn fit(lines: &[String], width: usize) -> Vec<String> {
     let is_annotation = |line: &String| line.trim_start().starts_with('|');
 
     let mut fitted = Vec::new();

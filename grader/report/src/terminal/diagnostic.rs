@@ -11,6 +11,7 @@
 //! ```
 
 use moulinette_model::lint::LintFinding;
+use moulinette_model::locale::tr;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::text::contrast;
 use moulinette_model::verdict::Verdict;
@@ -77,15 +78,25 @@ impl<'c> Diagnostic<'c> {
         }
     }
 
+    /// Like [`Self::of_record`], with the output that the check printed.
+    pub(crate) fn of_record_with_output(record: &'c CheckRecord, rows: &[Row]) -> Self {
+        Self {
+            excerpts: excerpts::of(record.transcript.as_deref(), &record.printed),
+            ..Self::of_record(record, rows)
+        }
+    }
+
     /// Writes everything, including the differences from the reference at each step.
     pub(crate) fn write_all(&self, page: &mut Page, indent: usize) {
         self.trace.write_all(page, indent);
         self.write_outcome(page, indent);
     }
 
-    /// Writes the last calls in `max_call_rows` rows, and all other parts in full.
+    /// Writes the last calls in `max_call_rows` rows, and all other parts in full. This is the form
+    /// of `explain`, whose last lines give the command that shows all calls.
     pub(crate) fn write(&self, page: &mut Page, indent: usize, max_call_rows: usize) {
-        self.trace.write_end(page, indent, max_call_rows);
+        let remark = tr!("earlier-steps-omitted");
+        self.trace.write_end(page, indent, max_call_rows, &remark);
         self.write_outcome(page, indent);
     }
 
@@ -100,8 +111,10 @@ impl<'c> Diagnostic<'c> {
     /// Writes the failure in at most `max_rows` rows. Long fields are shortened first, and then the
     /// oldest calls are left out. Quoted text gets the rows that remain.
     pub(crate) fn write_within(&self, page: &mut Page, indent: usize, max_rows: usize) {
+        let remark = tr!("earlier-steps");
         let mut context = page.draft();
-        self.trace.write_end(&mut context, indent, usize::MAX);
+        self.trace
+            .write_end(&mut context, indent, usize::MAX, &remark);
         self.write_quotes(&mut context, indent, max_rows);
 
         let mut fields = self.draft_fields(page, indent, MAX_FIELD_ROWS);
@@ -115,8 +128,12 @@ impl<'c> Diagnostic<'c> {
         }
 
         let mut draft = page.draft();
-        self.trace
-            .write_end(&mut draft, indent, max_rows.saturating_sub(fields.height()));
+        self.trace.write_end(
+            &mut draft,
+            indent,
+            max_rows.saturating_sub(fields.height()),
+            &remark,
+        );
         draft.append(&fields);
         let room = max_rows.saturating_sub(draft.height());
         self.write_quotes(&mut draft, indent, room);

@@ -1,6 +1,6 @@
 //! Lays out the calls that lead to a failure, with their responses. `>` marks the failing call.
 
-use moulinette_model::locale::{msg, tr};
+use moulinette_model::locale::msg;
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep};
 
@@ -80,8 +80,8 @@ impl Trace {
     }
 
     /// Writes the steps up to the failing step in `max_rows` rows, but in no fewer than two rows.
-    /// The oldest steps are left out first.
-    pub(super) fn write_end(&self, page: &mut Page, indent: usize, max_rows: usize) {
+    /// The oldest steps are left out first, and `remark` takes their place.
+    pub(super) fn write_end(&self, page: &mut Page, indent: usize, max_rows: usize, remark: &str) {
         let columns = page.width - indent - MARGIN_COLUMNS;
         let mut steps = self.wrap(columns);
         let height = |steps: &[Vec<String>]| steps.iter().map(Vec::len).sum::<usize>();
@@ -102,7 +102,7 @@ impl Trace {
         }
         if omitted > 0 {
             // A judge may have left out steps too, so their number is not known.
-            page.clipped(indent, DIM, &format!("| ... {}", tr!("earlier-steps")));
+            page.clipped(indent, DIM, &format!("| ... {remark}"));
         }
 
         for (index, lines) in steps.iter().enumerate().skip(omitted) {

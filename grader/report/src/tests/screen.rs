@@ -8,11 +8,14 @@ use textwrap::core::display_width;
 
 use super::requirements::{cap_by, fail, solved};
 use super::{Format, Options, render, student};
+use crate::practice;
 use crate::watch::{Log, Overview, Update};
 use moulinette_model::locale::{self, Language, msg, tr};
+use moulinette_model::own_tests::OwnTestResults;
 use moulinette_model::reason::{Location, Reason};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, UnwrittenFunction};
 use moulinette_model::stage::WorkStage;
+use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{MissingCompletion, Scorecard};
 
 /// The position of a hidden check in the sample.
@@ -64,6 +67,68 @@ fn watch(card: &Scorecard) -> String {
     updates
         .map(|update| log.render(update, &Options::default()))
         .concat()
+}
+
+/// Returns the last screen of `watch`, when the `ungraded` update follows the grading `card`.
+fn watch_with(card: &Scorecard, ungraded: Update<'_>) -> (Log, String) {
+    let id = &card.exercises[0].id;
+    let options = Options::default();
+    let mut log = Log::new(true);
+    log.render(Update::Started(id, 1), &options);
+    log.render(Update::Finished(id, card), &options);
+
+    let screen = log.render(ungraded, &options);
+    // The prompt of a finished exercise has three rows.
+    let rows = if card.exercises[0].open().count() == 0 {
+        20
+    } else {
+        21
+    };
+    assert!(screen.lines().count() <= rows, "{screen}");
+    (log, screen)
+}
+
+#[test]
+fn a_failure_for_no_points_fits_the_screen_and_yields_to_a_graded_failure() {
+    let record = json!({
+        "id": "spec/mine",
+        "verdict": "failed",
+        "detail": "my message ".repeat(300),
+        "printed": "my output\n".repeat(50),
+        "wall_ms": 0,
+        "cpu_ms": 0,
+    });
+    let results = OwnTestResults {
+        records: vec![from_value(record).unwrap()],
+        errors: Vec::new(),
+    };
+    let mut card = one_exercise();
+
+    let (log, screen) = watch_with(&card, Update::OwnTests(&results));
+    assert!(screen.contains("my message"), "{screen}");
+    assert!(log.render_own_failure(&Options::default()).is_some());
+
+    card.exercises[0].checks[HIDDEN].verdict = Verdict::Failed;
+    let (log, screen) = watch_with(&card, Update::OwnTests(&results));
+    assert!(!screen.contains("my message"), "{screen}");
+    assert!(screen.contains("First failure: mine"), "{screen}");
+    assert!(log.render_own_failure(&Options::default()).is_none());
+}
+
+#[test]
+fn the_keys_follow_a_wrong_extension_but_not_an_unwritten_one() {
+    for (verdict, is_shown) in [(Verdict::Failed, true), (Verdict::NotCompiled, false)] {
+        let mut extensions = one_exercise();
+        extensions.exercises[0].checks[HIDDEN].verdict = verdict;
+        practice::mark(&mut extensions);
+
+        let (log, screen) = watch_with(&one_exercise(), Update::Extensions(&extensions));
+        assert!(screen.contains("Extensions, for no points"), "{screen}");
+        assert_eq!(log.shown_card().is_some_and(practice::is_marked), is_shown);
+
+        let explained = crate::explain(&extensions, None, None, &Options::default()).unwrap();
+        assert!(!explained.contains("/ 100"), "{explained}");
+    }
 }
 
 /// Asserts that both screens fit, and that each screen has `parts` in this order.

@@ -2,12 +2,13 @@
 
 use moulinette_model::command_line;
 use moulinette_model::locale::tr;
+use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::update::Overview;
 use crate::next_step::{self, NextStep};
 use crate::page::{self, BOLD, DIM, PASSED, PLAIN, Page};
-use crate::{failures, view};
+use crate::{failures, practice, view};
 
 /// The width of the progress bar, in columns.
 const BAR_CELLS: usize = 10;
@@ -85,6 +86,24 @@ pub(super) fn hint(card: &Scorecard, exercise: &ExerciseScore) -> Vec<String> {
     }
     if lines.is_empty() {
         lines.push(tr!("watch-hint-none"));
+    }
+    lines
+}
+
+/// Returns the paragraphs of the hint on the extensions of `exercise`, of which a check is open. If
+/// no result is wrong, the hint is the first requirement that is left to write.
+pub(super) fn hint_on_extension(card: &Scorecard, exercise: &ExerciseScore) -> Vec<String> {
+    if practice::has_wrong_result(exercise) {
+        return hint(card, exercise);
+    }
+
+    let mut lines = Vec::new();
+    for check in exercise.open().take(1) {
+        let requirements = failures::likely_requirements(exercise, check);
+        lines.extend(requirements.into_iter().map(view::requirement));
+        if check.verdict == Verdict::NotCompiled {
+            lines.push(check.detail.clone());
+        }
     }
     lines
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::own_tests::OwnTestResults;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::Scorecard;
@@ -17,15 +18,10 @@ pub enum Update<'a> {
     Started(&'a ExerciseId, usize),
     /// A check has a result.
     Checked(&'a CheckRecord, Change),
-    /// The public checks and the stored counterexamples have all been run.
-    FirstResults {
-        /// The results of the public checks.
-        public: &'a [CheckRecord],
-        /// The results of the counterexamples.
-        replayed: &'a [CheckRecord],
-        /// The time since the grading started.
-        elapsed: Duration,
-    },
+    /// The public checks have these results, after this time since the grading started.
+    PublicResults(&'a [CheckRecord], Duration),
+    /// The stored counterexamples have these results.
+    Replayed(&'a [CheckRecord]),
     /// Several checks have timed out, so this number of checks is not run.
     StoppedEarly(usize),
     /// A check of this exercise has failed, and only the budgets are still to run. The scorecard
@@ -34,6 +30,14 @@ pub enum Update<'a> {
     /// The grading of this exercise is complete. The scorecard also has the exercises that were
     /// graded earlier.
     Finished(&'a ExerciseId, &'a Scorecard),
+    /// The student's own tests are being built and run.
+    OwnTestsStarted,
+    /// The student's own tests have these results.
+    OwnTests(&'a OwnTestResults),
+    /// The checks of the extensions are being built and run.
+    ExtensionsStarted,
+    /// The extensions of the current exercise have this [practice](crate::practice) scorecard.
+    Extensions(&'a Scorecard),
     /// The grading was stopped because the sources have changed again.
     Cancelled,
     /// The grading was stopped by a fault of the host or the grader, which the text describes.
