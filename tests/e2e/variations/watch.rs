@@ -259,7 +259,7 @@ fn extensions_are_checked_for_no_points_once_the_exercise_is_finished() {
     let watcher = Watcher::piped(site.command("watch work"));
 
     let seen = watcher.expect(&[
-        "100 / 100",
+        "100.00 / 100",
         "Extensions, for no points",
         "All finished",
         "Waiting",

@@ -494,8 +494,8 @@ other-findings =
        *[other] { $count } autres remarques
     }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
-earlier-steps-omitted = appels précédents omis
 earlier-steps = appels précédents : voir `explain`
+earlier-steps-omitted = appels précédents omis
 unwritten-heading = fonctions à écrire
 stage-current = Étape { $number } sur { $total }. { $text }
 stage-functions = Fonctions : { $names }
