@@ -230,6 +230,11 @@ fn no_text_uses_a_rejected_term() {
 fn corriger_translates_only_to_fix() {
     let mut misuses = Vec::new();
     for path in message_files() {
+        // The English of the help is in the doc comments of the arguments.
+        if path.ends_with("help.fr.ftl") {
+            continue;
+        }
+
         let english = messages(&path.replace("fr.ftl", "en.ftl"));
         for ((_, original), (id, translation)) in english.iter().zip(messages(&path)) {
             let original = original.to_lowercase();
