@@ -38,6 +38,7 @@ pub mod lockfile;
 pub mod settings;
 mod starter;
 mod templates;
+mod ungraded_tests;
 mod unit_tests;
 mod workspace;
 

@@ -1,24 +1,21 @@
 //! The files that a student starts an exercise with.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::unit_tests::{self, Texts};
-use super::{Files, RepositoryError, doctests, lints, workspace};
+use super::{Files, RepositoryError, doctests, lints, ungraded_tests, workspace};
 use crate::statement;
 use crate::test_merge::{TestMerge, starter_with_tests};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::config::cargo_config;
-use moulinette_course::rust::items;
-use moulinette_course::rust::modules::{self, Module};
-use moulinette_course::rust::source_edit::patch;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::starters::translation::Translation;
 use moulinette_course::suite::Suite;
 use moulinette_course::suite::listing::TargetKind;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::{self, tr};
+use moulinette_model::locale;
 
 /// Returns the files that a student gets for an exercise, by path in the repository and in the
 /// current language: the starter with this `manifest`, its path crates, the statement, the public
@@ -65,7 +62,7 @@ pub(super) fn files(
     }
 
     add_tests_in_sources(&mut files, package);
-    disable_ungraded_tests(&mut files, package);
+    ungraded_tests::disable(&mut files, package);
 
     // The starter's lockfile is not copied. `lockfile::update_all` later writes one at the root of the
     // workspace, where cargo reads it.
@@ -222,70 +219,4 @@ fn public_tests(package: &Package) -> Files {
         files.insert(format!("{id}/{path}"), bytes.to_vec());
     }
     files
-}
-
-/// Keeps cargo from compiling the tests of extensions that do not count. With only `#[ignore]`, a
-/// student would need an extension's API to run any test of the same file.
-fn disable_ungraded_tests(files: &mut Files, package: &Package) {
-    let folder = format!("{}/", package.exercise.id);
-    let mut texts = Texts::new();
-    for (path, bytes) in &*files {
-        if let Ok(text) = str::from_utf8(bytes) {
-            texts.insert(path[folder.len()..].to_owned(), text.to_owned());
-        }
-    }
-
-    let reason = tr!("extension-not-graded");
-    let ungraded = Vec::from_iter(locate_ungraded_tests(&texts, package));
-    for in_file in ungraded.chunk_by(|one, other| one.0 == other.0) {
-        let (path, _) = &in_file[0];
-        let text = &texts[path];
-
-        let mut patches = Vec::new();
-        for &(_, start) in in_file {
-            let indentation = &text[text[..start].trim_end_matches(' ').len()..start];
-            let line = format!("#[cfg(false)] // {reason}\n{indentation}");
-            patches.push((start..start, line));
-        }
-
-        // Some imports and helpers may serve only the disabled tests.
-        let mut edited = patch(text, patches);
-        if path.starts_with("tests/") {
-            edited.insert_str(0, "#![allow(unused)]\n");
-        }
-        files.insert(format!("{folder}{path}"), edited.into_bytes());
-    }
-}
-
-/// Returns the file and the offset of each test function in `texts` that counts in no program.
-fn locate_ungraded_tests(texts: &Texts, package: &Package) -> BTreeSet<(String, usize)> {
-    let suite = &package.suite;
-    let mut graded = BTreeSet::new();
-    let mut ungraded = BTreeSet::new();
-    for (index, listed) in suite.listing.programs.iter().enumerate() {
-        let Some(target) = suite.target(listed) else {
-            continue;
-        };
-
-        let modules = modules::read(texts, &target.path, &suite.cfg());
-        for test in suite.tests.iter().filter(|it| it.program == Some(index)) {
-            let place = locate_test(&modules, &test.name.replace("r#", ""));
-            if package.checks.iter().any(|check| check.id == test.id) {
-                graded.extend(place);
-            } else {
-                ungraded.extend(place);
-            }
-        }
-    }
-    &ungraded - &graded
-}
-
-/// Returns the file and the offset of the test function with this `path`, such as `tests::pops`.
-fn locate_test(modules: &[Module], path: &str) -> Option<(String, usize)> {
-    let (parent, name) = path.rsplit_once("::").unwrap_or(("", path));
-    let module = modules.iter().find(|it| it.path == parent)?;
-
-    let mut items = items::walk(&module.items);
-    let (function, _) = items.find(|(it, _)| it.is_test_function && it.name == name)?;
-    Some((module.file.clone(), function.bytes.start))
 }
