@@ -7,7 +7,7 @@ use crate::repository::RepositoryError;
 use moulinette_course::catalog::Invalid;
 use moulinette_course::files::handout::Damaged;
 use moulinette_course::starters::portable_manifest::SolutionCrate;
-use moulinette_host::glibc::ObjdumpError;
+use moulinette_host::glibc::FormatError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
@@ -43,9 +43,17 @@ pub enum HandoutError {
         /// The error output of `strip`.
         stderr: String,
     },
-    /// The glibc that a program needs cannot be determined.
-    #[error(transparent)]
-    Objdump(#[from] ObjdumpError),
+    /// The glibc that a compiled file needs cannot be determined.
+    #[error(
+        "cannot read the compiled file `{path}`: {reason}; run `{clean}` and try again",
+        clean = advise!("kit clean")
+    )]
+    Unreadable {
+        /// The file's path in the handout.
+        path: String,
+        /// The fault of the file.
+        reason: FormatError,
+    },
     /// SIGINT or SIGTERM was received.
     #[error("interrupted")]
     Interrupted,

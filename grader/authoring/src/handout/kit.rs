@@ -125,7 +125,7 @@ impl<'a> Layout<'a> {
             kit,
             programs,
             folders,
-            earlier_files: out.digests.clone(),
+            earlier_files: out.original_digests.clone(),
         }
     }
 

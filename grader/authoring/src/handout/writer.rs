@@ -14,7 +14,10 @@ pub(super) struct Writer<'a> {
     root: &'a Path,
     /// The digest of each file written so far, by relative path.
     pub(super) digests: BTreeMap<String, String>,
-    /// The oldest glibc that loads all programs and procedural macros written so far.
+    /// Like `digests`, for the contents that [`Self::write_file`] was given. A procedural macro is
+    /// edited before it is written.
+    pub(super) original_digests: BTreeMap<String, String>,
+    /// The oldest glibc with which all compiled files written so far work.
     pub(super) glibc: glibc::Version,
 }
 
@@ -23,6 +26,7 @@ impl<'a> Writer<'a> {
         Self {
             root,
             digests: BTreeMap::new(),
+            original_digests: BTreeMap::new(),
             glibc: glibc::Version::OLDEST,
         }
     }
@@ -37,8 +41,12 @@ impl<'a> Writer<'a> {
     ) -> Result<(), HandoutError> {
         check_interrupt()?;
 
-        let digest = blake3::hash(contents.as_ref()).to_string();
-        if let Some(previous) = self.digests.insert(path.to_owned(), digest.clone()) {
+        let contents = contents.as_ref();
+        let digest = blake3::hash(contents).to_string();
+        if let Some(previous) = self
+            .original_digests
+            .insert(path.to_owned(), digest.clone())
+        {
             if previous != digest {
                 return Err(HandoutError::ConflictingBuilds(path.to_owned()));
             }
@@ -46,11 +54,19 @@ impl<'a> Writer<'a> {
         }
 
         let file = self.root.join(path);
-        permissions::write(&file, contents)?;
-        let is_procedural_macro = path.starts_with("kit/lib/") && path.ends_with(".so");
-        if is_procedural_macro {
-            self.record_glibc(&file)?;
+        let is_library = |ending| path.starts_with("kit/lib/") && path.ends_with(ending);
+        if is_library(".so") {
+            permissions::write(&file, self.make_portable(path, contents)?)?;
+            self.digests.insert(path.to_owned(), cache::digest(&file)?);
+            return Ok(());
         }
+
+        // An rlib is linked into the student's programs, and so must stay exactly as it is.
+        if is_library(".rlib") {
+            self.record_glibc(path, contents)?;
+        }
+        permissions::write(&file, contents)?;
+        self.digests.insert(path.to_owned(), digest);
         Ok(())
     }
 
@@ -71,7 +87,7 @@ impl<'a> Writer<'a> {
         contents: &[u8],
     ) -> Result<(), HandoutError> {
         let file = self.root.join(path);
-        permissions::write(&file, contents)?;
+        permissions::write(&file, self.make_portable(path, contents)?)?;
 
         let mut strip = Command::new("strip");
         strip.args(["--strip-all", "--"]).arg(&file);
@@ -85,17 +101,30 @@ impl<'a> Writer<'a> {
         }
 
         fs_err::set_permissions(&file, Permissions::from_mode(0o755))?;
-        self.record_glibc(&file)?;
         self.digests.insert(path.to_owned(), cache::digest(&file)?);
         Ok(())
     }
 
-    /// Raises the glibc version that the handout requires to the version that `binary` needs, if
-    /// that is newer.
-    fn record_glibc(&mut self, binary: &Path) -> Result<(), HandoutError> {
-        self.glibc = self.glibc.max(glibc::required_by(binary)?);
+    /// Returns a copy of the program or shared library `contents` that needs as old a glibc as
+    /// possible, and notes that version. `path` is the file's path in the handout.
+    fn make_portable(&mut self, path: &str, contents: &[u8]) -> Result<Vec<u8>, HandoutError> {
+        let portable = glibc::lower_needs(contents).map_err(unreadable(path))?;
+        self.record_glibc(path, &portable)?;
+        Ok(portable)
+    }
+
+    /// Raises the glibc version that the handout requires to the version that the compiled file
+    /// `contents` needs, if that is newer.
+    fn record_glibc(&mut self, path: &str, contents: &[u8]) -> Result<(), HandoutError> {
+        let required = glibc::required_by(contents).map_err(unreadable(path))?;
+        self.glibc = self.glibc.max(required);
         Ok(())
     }
+}
+
+fn unreadable(path: &str) -> impl FnOnce(glibc::FormatError) -> HandoutError {
+    let path = path.to_owned();
+    |reason| HandoutError::Unreadable { path, reason }
 }
 
 /// Fails if the program has received SIGINT or SIGTERM.

@@ -29,7 +29,7 @@ pub const REPOSITORY: &str = "repository";
 pub struct HandoutIndex {
     /// The output of `rustc -vV` for the compiler that built the libraries.
     pub toolchain: String,
-    /// The oldest glibc that loads the handout's programs and procedural macros.
+    /// The oldest glibc with which the handout's compiled files work.
     pub glibc: glibc::Version,
     /// The cache key of the instructor's kit.
     pub kit_key: String,

@@ -39,11 +39,7 @@ fn the_required_glibc_is_stated_and_checked() {
     let stated: Version = serde_json::from_value(index["glibc"].take()).unwrap();
     let installed = glibc::installed().unwrap();
     assert!(used <= stated && stated <= installed, "{used}, {stated}");
-    // A handout from Debian 12 runs on RHEL 9. On later systems, std itself uses newer symbols.
-    assert!(
-        stated <= Version(2, 34) || installed > Version(2, 36),
-        "{stated}"
-    );
+    assert!(stated <= Version(2, 34), "{stated}");
     let readme = fs::read_to_string(student.handout.join("README.md")).unwrap();
     assert!(
         readme.contains(&format!("glibc {stated} or newer")),
