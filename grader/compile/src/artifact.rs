@@ -4,27 +4,15 @@
 //! show only in later steps, and look like a fault of the submission there.
 
 use std::fs::File;
-use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-/// The first bytes of an `ar` archive, such as an rlib.
-const ARCHIVE_MAGIC: &[u8; 8] = b"!<arch>\n";
+use object::elf::{ELFMAG, FileHeader64};
+use object::read::archive::ArchiveFile;
+use object::read::elf::FileHeader;
+use object::{NativeEndian, ReadCache, ReadRef, archive};
 
-/// The size of the header of each member of an archive, in bytes.
-const MEMBER_HEADER: u64 = 60;
-
-/// The offset of the size field in the header of an archive's member. The field is ten characters
-/// of decimal text.
-const MEMBER_SIZE_OFFSET: u64 = 48;
-
-/// The start of the header of the file `lib.rmeta` inside an rlib, which is an `ar` archive. That
-/// file holds the crate's metadata.
-const METADATA_MEMBER: &[u8; 10] = b"lib.rmeta/";
-
-// The offsets of `e_shoff`, `e_shentsize` and `e_shnum` in a 64-bit ELF header. See `elf(5)`.
-const SECTION_TABLE_OFFSET: u64 = 0x28;
-const SECTION_HEADER_SIZE_OFFSET: u64 = 0x3a;
-const SECTION_COUNT_OFFSET: u64 = 0x3c;
+/// The member of an rlib that holds the crate's metadata.
+const METADATA_MEMBER: &[u8] = b"lib.rmeta";
 
 /// Returns whether the regular file at `path` is as long as its headers say.
 pub(crate) fn is_complete(path: &Path) -> bool {
@@ -42,61 +30,64 @@ pub(crate) fn embeds_metadata(rlib: &Path, rmeta: &Path) -> bool {
 
 /// Returns the size of the member of an rlib that holds its metadata, in bytes.
 fn metadata_member_size(rlib: &Path) -> Option<u64> {
-    let file = File::open(rlib).ok()?;
-    let mut start = ARCHIVE_MAGIC.len() as u64;
-    loop {
-        let size = member_size(&file, start)?;
-        if read(&file, start)? == *METADATA_MEMBER {
-            return Some(size);
-        }
-        start += MEMBER_HEADER + size.next_multiple_of(2);
-    }
-}
-
-/// Returns the size of the member of an archive whose header is at `start`, in bytes.
-fn member_size(file: &File, start: u64) -> Option<u64> {
-    let digits = read::<10>(file, start + MEMBER_SIZE_OFFSET)?;
-    str::from_utf8(&digits).ok()?.trim().parse().ok()
+    let file = ReadCache::new(File::open(rlib).ok()?);
+    let mut members = ArchiveFile::parse(&file).ok()?.members().flatten();
+    let metadata = members.find(|member| member.name() == METADATA_MEMBER)?;
+    Some(metadata.size())
 }
 
 /// Returns whether an archive or an ELF file is as long as its headers say. A file of another
 /// format counts as complete. Returns `None` if the file or one of its headers cannot be read.
 fn has_declared_length(path: &Path) -> Option<bool> {
-    let file = File::open(path).ok()?;
-    let length = file.metadata().ok()?.len();
-    let magic = read::<8>(&file, 0)?;
+    let file = &ReadCache::new(File::open(path).ok()?);
+    let magic = file.read_bytes_at(0, archive::MAGIC.len() as u64).ok()?;
 
-    Some(match &magic {
-        ARCHIVE_MAGIC => archive_length(&file, length)? == length,
-        // Only 64-bit little-endian programs are inspected.
-        [0x7f, b'E', b'L', b'F', 2, 1, ..] => elf_length(&file)? <= length,
-        _ => true,
-    })
-}
-
-/// Returns the byte offset at which the last member of an `ar` archive, such as an rlib, ends
-/// according to the headers. `length` is the real size of the file.
-fn archive_length(file: &File, length: u64) -> Option<u64> {
-    let mut end = ARCHIVE_MAGIC.len() as u64;
-    while end < length {
-        let size = member_size(file, end)?;
+    if magic == archive::MAGIC {
+        // An rlib has at least its metadata.
+        let last_member = ArchiveFile::parse(file).ok()?.members().last()?.ok()?;
+        let (start, size) = last_member.file_range();
         // Members are padded to an even size.
-        end += MEMBER_HEADER + size.next_multiple_of(2);
+        return Some(start + size.next_multiple_of(2) == file.len().ok()?);
     }
-    Some(end)
+
+    if magic.starts_with(&ELFMAG) {
+        // Linkers put the section headers last.
+        let header = FileHeader64::<NativeEndian>::parse(file).ok()?;
+        return Some(header.section_headers(header.endian().ok()?, file).is_ok());
+    }
+    Some(true)
 }
 
-/// Returns the byte offset at which the section headers of an ELF file end. Linkers put these
-/// headers last.
-fn elf_length(file: &File) -> Option<u64> {
-    let table_start = u64::from_le_bytes(read(file, SECTION_TABLE_OFFSET)?);
-    let header_size = u16::from_le_bytes(read(file, SECTION_HEADER_SIZE_OFFSET)?);
-    let count = u16::from_le_bytes(read(file, SECTION_COUNT_OFFSET)?);
-    table_start.checked_add(u64::from(header_size) * u64::from(count))
-}
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::process::Command;
 
-fn read<const N: usize>(file: &File, offset: u64) -> Option<[u8; N]> {
-    let mut bytes = [0; N];
-    file.read_exact_at(&mut bytes, offset).ok()?;
-    Some(bytes)
+    use super::*;
+
+    #[test]
+    fn a_library_or_a_program_without_its_end_is_incomplete() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name| folder.path().join(name);
+        fs::write(path("a.rs"), "pub fn main() {}").unwrap();
+        for arguments in [["--crate-type=lib", "--emit=link,metadata"].as_slice(), &[]] {
+            let mut rustc = Command::new("rustc");
+            rustc.arg("a.rs").args(arguments).current_dir(&folder);
+            assert!(rustc.status().unwrap().success());
+        }
+
+        assert!(is_complete(&path("liba.rmeta")));
+        assert!(embeds_metadata(&path("liba.rlib"), &path("liba.rmeta")));
+        assert!(!embeds_metadata(&path("liba.rlib"), &path("a")));
+
+        for name in ["liba.rlib", "a"] {
+            assert!(is_complete(&path(name)), "{name}");
+
+            let whole = fs::read(path(name)).unwrap();
+            for length in [0, 8, 30, 70, whole.len() / 2, whole.len() - 1] {
+                fs::write(path("cut"), &whole[..length]).unwrap();
+                assert!(!is_complete(&path("cut")), "{length} bytes of {name}");
+            }
+        }
+    }
 }
