@@ -54,3 +54,25 @@ fn a_course_adds_its_crates_to_the_built_in_ones() {
     assert!(workspace.dependencies.contains_key("proptest"));
     assert_eq!(course.below("reference").count(), 0);
 }
+
+#[test]
+fn a_course_with_the_runtime_of_another_version_is_refused() {
+    let root = tempfile::tempdir().unwrap();
+    for folder in ["exercises", "reference", "rubrics", "grader/runner"] {
+        fs::create_dir_all(root.path().join(folder)).unwrap();
+    }
+    let read = |version: &str| {
+        let manifest = format!("[workspace.package]\nversion = '{version}'");
+        fs::write(root.path().join("Cargo.toml"), manifest).unwrap();
+        Course::read(root.path(), moulinette::embedded().runtimes).map(drop)
+    };
+
+    read(env!("CARGO_PKG_VERSION")).unwrap();
+    let refusal = read("5.0.0").unwrap_err().to_string();
+    assert!(refusal.contains("runtime of moulinette 5.0.0"), "{refusal}");
+    assert!(refusal.contains("update that checkout"), "{refusal}");
+
+    // Without a runtime, the version is the course's own.
+    fs::remove_dir_all(root.path().join("grader")).unwrap();
+    read("5.0.0").unwrap();
+}

@@ -222,7 +222,8 @@ impl Cohort {
 }
 
 pub fn read_course(checkout: &Path) -> Result<Course> {
-    let course = Course::read(checkout, moulinette::embedded().runtimes)?;
+    // The checkout may be of another version, whose own program then grades it.
+    let course = Course::read(checkout, Default::default())?;
     Ok(course.with_samples(checkout)?)
 }
 

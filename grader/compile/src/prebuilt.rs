@@ -55,7 +55,6 @@ pub fn acceptor(context: &Context) -> Result<PathBuf, PrepareError> {
         name: "acceptor",
         main: checks::acceptor::source(&context.env.course, &context.package.exercise.id),
         checks: Vec::new(),
-        has_std_hooks: false,
     };
     build_once(context, "acceptor", Purpose::Checking, |builder, crates| {
         Ok(builder.program(&scaffold, crates)?.path)
@@ -78,7 +77,7 @@ fn build_runner(
     parts: Parts,
     purpose: Purpose,
 ) -> Result<PathBuf, PrepareError> {
-    let scaffold = scaffold::runner(&context.env.course, &context.package, parts);
+    let scaffold = scaffold::runner(&context.package, parts);
     let name = format!("{:.8}", blake3::hash(scaffold.main.as_bytes()).to_hex());
 
     build_once(context, &name, purpose, |builder, crates| {

@@ -97,7 +97,7 @@ impl Runners<'_> {
 
     /// Builds a runner with the driver, the workloads or both.
     pub(super) fn build(&self, parts: Parts) -> Result<Arc<Executable>, BuildError> {
-        let sources = scaffold::runner(&self.context.env.course, &self.context.package, parts);
+        let sources = scaffold::runner(&self.context.package, parts);
         Ok(Arc::new(Executable {
             program: self.builder.program(&sources, self.crates)?,
             workdir: Arc::clone(self.workdir),

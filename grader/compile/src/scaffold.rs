@@ -5,7 +5,6 @@
 //! measure. The runner is not optimised, because compiling takes longer than running it.
 
 use crate::std_hooks;
-use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
 use moulinette_model::exercise::BudgetUnit;
@@ -26,6 +25,9 @@ pub enum Parts {
     Both,
 }
 
+/// The name of a runner's crate.
+const RUNNER: &str = "runner";
+
 /// The sources of a generated crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Scaffold {
@@ -36,14 +38,19 @@ pub struct Scaffold {
     /// The file name and the text of each module file of the crate, such as the driver and the
     /// workloads. Partial compilation may edit these files.
     pub(crate) checks: Vec<(String, String)>,
-    /// Whether the module [`std_hooks::SOURCE`] is to be compiled and linked.
-    pub(crate) has_std_hooks: bool,
+}
+
+impl Scaffold {
+    /// Returns whether the crate is a runner, and so has the module [`std_hooks::SOURCE`].
+    pub(crate) fn is_runner(&self) -> bool {
+        self.name == RUNNER
+    }
 }
 
 /// Generates the sources of a runner for the exercise `package`: its `main.rs`, and the module
 /// files (`checks`) that `main.rs` declares. `parts` says whether the runner has the driver, the
 /// workloads or both.
-pub(crate) fn runner(course: &Course, package: &Package, parts: Parts) -> Scaffold {
+pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
     // The protocol crate defines the steps of scripts. Load that crate even without a driver. rustc
     // reuses generic code from loaded crates, so the loaded crates affect the compiled code. A
@@ -88,10 +95,9 @@ pub(crate) fn runner(course: &Course, package: &Package, parts: Parts) -> Scaffo
     main += std_hooks::SOURCE;
 
     Scaffold {
-        name: "runner",
+        name: RUNNER,
         main,
         checks,
-        has_std_hooks: std_hooks::is_in_runtime(course),
     }
 }
 
@@ -121,6 +127,5 @@ pub fn control(crates: &[&str], main: &str) -> Scaffold {
         name: "control",
         main: format!("{main}\n{}", imports.concat()),
         checks: Vec::new(),
-        has_std_hooks: false,
     }
 }

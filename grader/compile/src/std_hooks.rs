@@ -4,23 +4,19 @@
 //! a digest of the toolchain, so the symbols are read from the toolchain's own library. With a
 //! toolchain that lacks any of the functions, a runner prints and sleeps as any other program does.
 
-use std::io::{self, Read};
-use std::path::{Path, PathBuf};
+use std::fs::File;
+use std::io;
+use std::path::PathBuf;
 
 use fs_err as fs;
+use object::ReadCache;
+use object::read::archive::ArchiveFile;
 use sandbox::Job;
 
-use moulinette_course::Course;
 use moulinette_host::toolchain::Toolchain;
 
 /// The source of the module that receives the redirected calls, for the `main.rs` of a runner.
 pub(crate) const SOURCE: &str = include_str!("std_hooks.rs.in");
-
-/// The size of an archive's signature and of the header of its first member, which is the index of
-/// symbols. See ar(5).
-const INDEX_START: usize = 68;
-/// The bytes that hold the size of the index, in decimal digits.
-const INDEX_SIZE: std::ops::Range<usize> = 56..66;
 
 /// A redirected function of the standard library.
 struct Function {
@@ -66,12 +62,6 @@ impl Function {
     }
 }
 
-/// Returns whether the crate `runner` of `course` can receive the redirected calls. A checkout of
-/// version 5.0 brings its own `runner`, which cannot.
-pub(crate) fn is_in_runtime(course: &Course) -> bool {
-    course.bytes("grader/runner/src/std_hooks.rs").is_some()
-}
-
 /// Returns whether the standard library of `toolchain` has all functions that are redirected.
 ///
 /// # Errors
@@ -105,10 +95,8 @@ fn find_symbols(toolchain: &Toolchain) -> io::Result<Option<Vec<String>>> {
         return Ok(None);
     };
 
-    // The index is a table of offsets, followed by names that each end with a zero byte.
-    let index = read_index(&library)?;
-    let names = index.split(|&byte| byte == 0);
-    let symbols = Vec::from_iter(names.filter_map(|name| str::from_utf8(name).ok()));
+    let library = ReadCache::new(fs::File::open(library)?.into_file());
+    let symbols = read_index(&library).map_err(io::Error::other)?;
 
     let found = FUNCTIONS.iter().map(|function| function.find(&symbols));
     Ok(found.map(|symbol| symbol.map(str::to_owned)).collect())
@@ -129,34 +117,36 @@ fn find_library(toolchain: &Toolchain) -> io::Result<Option<PathBuf>> {
     Ok(None)
 }
 
-/// Returns the bytes of the index of symbols of the `archive`.
-fn read_index(archive: &Path) -> io::Result<Vec<u8>> {
-    let mut file = fs::File::open(archive)?;
-    let mut header = [0; INDEX_START];
-    file.read_exact(&mut header)?;
-
-    let digits = String::from_utf8_lossy(&header[INDEX_SIZE]);
-    let size = digits.trim_end().parse().map_err(io::Error::other)?;
-
-    let mut index = Vec::new();
-    file.take(size).read_to_end(&mut index)?;
-    Ok(index)
+/// Returns the names in the index of symbols of the archive `library`.
+fn read_index(library: &ReadCache<File>) -> object::Result<Vec<&str>> {
+    let mut names = Vec::new();
+    for symbol in ArchiveFile::parse(library)?
+        .symbols()?
+        .into_iter()
+        .flatten()
+    {
+        names.extend(str::from_utf8(symbol?.name()));
+    }
+    Ok(names)
 }
 
 #[cfg(test)]
 mod tests {
+    use sandbox::testing::lacks;
+
     use super::*;
 
     #[test]
     fn the_toolchain_has_every_redirected_function() {
         let cache = tempfile::tempdir().unwrap();
         let toolchain = Toolchain::locate("rustc".as_ref(), cache.path()).unwrap();
+        let is_supported = are_supported_by(&toolchain).unwrap();
 
-        assert!(are_supported_by(&toolchain).unwrap());
-    }
-
-    #[test]
-    fn the_built_in_runtime_has_the_hooks() {
-        assert!(is_in_runtime(&moulinette_course::testing::built_in_course()));
+        // With any other release, `doctor` only warns, and advises this one.
+        let advised = concat!("rustc ", env!("CARGO_PKG_RUST_VERSION"), ".");
+        if !toolchain.version().starts_with(advised) && lacks("std-hooks", is_supported) {
+            return;
+        }
+        assert!(is_supported);
     }
 }

@@ -81,6 +81,19 @@ pub enum CourseError {
         "a manifest of `{0}` depends on the path `{1}`, which is not a crate inside that directory; move the crate there"
     )]
     PathCrate(PathBuf, String),
+    /// The course has its own copies of the crates `judge` and `runner`, of another version.
+    #[error(
+        "`{root}` has the runtime of moulinette {theirs}, but this program is {ours}; \
+         update that checkout to {ours}, or use the program that is built from it"
+    )]
+    OtherRuntime {
+        /// The course's directory.
+        root: PathBuf,
+        /// The version of the course's runtime.
+        theirs: String,
+        /// The version of this program.
+        ours: String,
+    },
     /// A file could not be read. The message includes its path.
     #[error(transparent)]
     Io(#[from] io::Error),

@@ -11,6 +11,7 @@ use crate::files::embedded::{Blob, Embedded};
 use crate::files::layout::COURSE_PARTS;
 use crate::files::path_crates;
 use crate::files::{Course, CourseError, Origin, read_tree};
+use crate::manifest::{self, Manifest};
 
 mod defaults;
 pub mod skeleton;
@@ -47,7 +48,7 @@ impl Course {
 
     /// Reads a course from the directory `root`, and supplies the optional files that the course
     /// leaves out. `runtimes` has the sources of the crates `judge` and `runner`, which are added
-    /// unless the directory has its own copies.
+    /// unless the directory has its own copies. Such copies must have the version of `runtimes`.
     pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
         let mut files = Tree::new();
 
@@ -70,7 +71,9 @@ impl Course {
         }
         read_path_crates(root, &mut files)?;
 
-        if !root.join("grader/runner").exists() {
+        if root.join("grader/runner").exists() {
+            require_same_version(root, &files, runtimes)?;
+        } else {
             defaults::add_runtimes(&mut files, runtimes);
         }
 
@@ -85,6 +88,29 @@ impl Course {
         crate::checks::acceptor::add_files(&mut files);
         defaults::add_exercise_files(&mut files);
         Self::new(files, origin)
+    }
+}
+
+/// Fails if the course in `root`, which has these `files`, brings the runtimes of another version
+/// than `runtimes`. The program generates code for the runtimes, and reads their messages.
+fn require_same_version(root: &Path, files: &Tree, runtimes: Blob) -> Result<(), CourseError> {
+    let version = |bytes: &[u8]| {
+        let package = Manifest::parse_or_empty(bytes).copy_table(&["workspace", "package"])?;
+        Some(package.get("version")?.as_str()?.to_owned())
+    };
+
+    let built_in = runtimes.files().find(|(path, _)| *path == manifest::FILE);
+    let ours = built_in.and_then(|(_, bytes)| version(bytes));
+    // The catalog reports a manifest that is invalid.
+    let theirs = files.get(manifest::FILE).and_then(|bytes| version(bytes));
+
+    match (theirs, ours) {
+        (Some(theirs), Some(ours)) if theirs != ours => Err(CourseError::OtherRuntime {
+            root: root.to_owned(),
+            theirs,
+            ours,
+        }),
+        _ => Ok(()),
     }
 }
 

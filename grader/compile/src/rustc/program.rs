@@ -61,7 +61,7 @@ impl Builder<'_> {
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
         );
 
-        if scaffold.has_std_hooks {
+        if scaffold.is_runner() {
             std_hooks::redirect(&mut job, self.toolchain).map_err(|source| BuildError::Read {
                 path: self.toolchain.root().to_owned(),
                 source,
