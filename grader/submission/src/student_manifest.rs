@@ -277,7 +277,9 @@ fn find_span(text: &str, keys: &[&str]) -> Option<Range<usize>> {
     let mut value = &root;
     let mut span = 0..0;
     for key in keys {
-        let child = value.get(*key)?;
+        // Cargo also accepts `dev_dependencies`.
+        let old_spelling = || value.get(key.replace('-', "_").as_str());
+        let child = value.get(*key).or_else(old_spelling)?;
         value = child.get_ref();
         span = child.span();
     }

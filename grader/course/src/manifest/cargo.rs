@@ -36,13 +36,45 @@ impl Deref for CargoManifest {
     }
 }
 
-/// Cargo accepts spaces around the package's version, which `cargo_toml` 1.0.1 rejects.
-fn parse_with_trimmed_version(text: &str) -> Option<Box<cargo_toml::Manifest>> {
+/// The spellings with `_` that cargo accepts before edition 2024, and that `cargo_toml` 1.0.1
+/// ignores, each with the type of its value.
+const OLD_KEYS: [(&str, &str); 3] = [
+    ("build_dependencies", "table"),
+    ("default_features", "boolean"),
+    ("dev_dependencies", "table"),
+];
+
+/// Parses a manifest that cargo reads differently from `cargo_toml`, because it has [`OLD_KEYS`],
+/// or spaces around the package's version.
+fn parse_leniently(text: &str) -> Option<Box<cargo_toml::Manifest>> {
     let mut table: toml::Table = text.parse().ok()?;
-    let version = table.get_mut("package")?.get_mut("version")?;
-    *version = version.as_str()?.trim().into();
+    rename_old_keys(&mut table);
+
+    if let Some(package) = table.get_mut("package")
+        && let Some(toml::Value::String(version)) = package.get_mut("version")
+    {
+        *version = version.trim().to_owned();
+    }
+
     // `try_into` would compile a second deserializer of manifests.
     toml::from_str(&table.to_string()).ok()
+}
+
+/// Respells the [`OLD_KEYS`] at any depth, which the parser limits. As in cargo, the spelling with
+/// `-` wins if a table has both.
+fn rename_old_keys(table: &mut toml::Table) {
+    for (key, kind) in OLD_KEYS {
+        let has_key = table.get(key).is_some_and(|it| it.type_str() == kind);
+        if has_key && let Some(value) = table.remove(key) {
+            table.entry(key.replace('_', "-")).or_insert(value);
+        }
+    }
+
+    for (_, value) in table.iter_mut() {
+        if let Some(inner) = value.as_table_mut() {
+            rename_old_keys(inner);
+        }
+    }
 }
 
 impl CargoManifest {
@@ -52,8 +84,12 @@ impl CargoManifest {
     ///
     /// Fails if the text is not valid TOML, or if a key that cargo knows has an invalid value.
     pub fn parse(text: &str) -> Result<Self, toml::de::Error> {
-        let fields =
-            toml::from_str(text).or_else(|error| parse_with_trimmed_version(text).ok_or(error))?;
+        let has_old_keys = OLD_KEYS.iter().any(|(key, _)| text.contains(key));
+        let fields = match toml::from_str(text) {
+            Ok(fields) if !has_old_keys => fields,
+            // Only an error in the text as it is written has the right place.
+            as_written => parse_leniently(text).map_or(as_written, Ok)?,
+        };
         Ok(Self { fields })
     }
 

@@ -113,20 +113,36 @@ impl StudentManifest {
         features
     }
 
-    /// Returns the crates in `[dev-dependencies]`.
+    /// Returns the crates in `[dev-dependencies]`, and in the like tables for this platform.
     pub fn dev_dependencies(&self) -> Vec<ActiveDependency<'_>> {
-        let listed = self.parsed.iter().flat_map(|it| &it.dev_dependencies);
-        let valid = listed.filter(|(key, _)| is_crate_name(key)).take(MAX_ITEMS);
-        valid
-            .map(|(key, entry)| ActiveDependency {
-                name: key.replace('-', "_"),
-                package: entry.package().unwrap_or(key).replace('-', "_"),
-                entry,
-                features: requested_features(key, entry, &BTreeSet::new()),
-                keys: vec!["dev-dependencies", key],
-                is_students_crate: false,
-            })
-            .collect()
+        let Some(parsed) = &self.parsed else {
+            return Vec::new();
+        };
+
+        let triple = host_triple();
+        let mut tables = vec![(vec!["dev-dependencies"], &parsed.dev_dependencies)];
+        for (platform, target) in parsed.target.iter().take(MAX_ITEMS) {
+            if *platform == triple || Cfg::host().matches_target(platform) {
+                let table_keys = vec!["target", platform, "dev-dependencies"];
+                tables.push((table_keys, &target.dev_dependencies));
+            }
+        }
+
+        let mut active = Vec::new();
+        for (table_keys, table) in tables {
+            let valid = table.iter().filter(|(key, _)| is_crate_name(key));
+            for (key, entry) in valid.take(MAX_ITEMS - active.len()) {
+                active.push(ActiveDependency {
+                    name: key.replace('-', "_"),
+                    package: entry.package().unwrap_or(key).replace('-', "_"),
+                    entry,
+                    features: requested_features(key, entry, &BTreeSet::new()),
+                    keys: [table_keys.as_slice(), &[key]].concat(),
+                    is_students_crate: false,
+                });
+            }
+        }
+        active
     }
 
     /// Returns the dependencies that cargo would link to the library when it builds for the target

@@ -58,6 +58,30 @@ fn default_features_and_the_target_select_dependencies() {
 }
 
 #[test]
+fn dev_dependencies_are_found_in_every_table_that_cargo_reads() {
+    let manifest = read(
+        "edition = '2021'
+         [dev_dependencies]
+         rand = { version = '0.8', default_features = false }
+         [target.'cfg(unix)'.dev_dependencies]
+         hex = '0.4'
+         [target.'cfg(windows)'.dev-dependencies]
+         winapi = '0.3'
+         [features]
+         default = ['default_features']
+         default_features = []",
+    );
+
+    let mut found = Vec::new();
+    for one in manifest.dev_dependencies() {
+        let line = manifest.line(&one.keys);
+        found.push((one.has_default_features(), line, one.name));
+    }
+    assert_eq!(found, [(false, 5, "rand".into()), (true, 7, "hex".into())]);
+    assert_eq!(manifest.features(), ["default", "default_features"]);
+}
+
+#[test]
 fn values_are_inherited_from_the_workspace() {
     let mut sources = sources(
         "version.workspace = true\n[dependencies]\nrand.workspace = true",
