@@ -1,8 +1,8 @@
 //! Reads and lowers the versions of glibc that a compiled file needs.
 //!
 //! A linker binds each imported function to its newest version on the linking host. The loader
-//! refuses a file if one of these versions is unknown, even if the file can do without the function.
-//! Editing the finished file also covers an installed program, which cannot be linked again.
+//! refuses a file if one of these versions is unknown, even if the file can do without the
+//! function. Editing the finished file also covers an installed program, which cannot be relinked.
 
 use object::elf::{FileHeader64, SHT_DYNSYM, SHT_SYMTAB, Sym64, Vernaux};
 use object::read::archive::ArchiveFile;
