@@ -246,9 +246,9 @@ mod tests {
     /// The functions of an invented later glibc, and their versions.
     const LATER_CODE: &str = "
         void hypot(void) {} void __isoc23_strtol(void) {} void optional(void) {}
-        void essential(void) {} void malloc(void) {} void __libc_start_main(void) {}";
+        void essential(void) {} void malloc(void) {}";
     const LATER_VERSIONS: &str = "
-        GLIBC_2.34 { __libc_start_main; }; GLIBC_2.90 { hypot; }; GLIBC_2.91 { __isoc23_strtol; };
+        GLIBC_2.90 { hypot; }; GLIBC_2.91 { __isoc23_strtol; };
         GLIBC_2.92 { optional; }; GLIBC_2.93 { essential; };";
 
     const PROGRAM: &str = "
