@@ -373,8 +373,8 @@ fn render(parts: &[&Support], indentation: &str) -> String {
     let mut is_after_import = false;
     for part in parts {
         let is_import = part.import.is_some();
-        let is_new_paragraph = !lines.is_empty() && !(is_import && is_after_import);
-        if is_new_paragraph {
+        let continues_imports = is_import && is_after_import;
+        if !lines.is_empty() && !continues_imports {
             lines.push('\n');
         }
         is_after_import = is_import;

@@ -44,7 +44,7 @@ fn shared() -> Basic { Basic(Key) }
 struct Fixture(Log);
 
 impl Fixture {
-    fn first(&self) -> Entry { todo!() }
+    fn first(&self) -> Entry { self.0.first() }
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn extra() {
     struct Fixture(Log);
 
     impl Fixture {
-        fn first(&self) -> Entry { todo!() }
+        fn first(&self) -> Entry { self.0.first() }
     }
 
     Fixture(shared().into());
