@@ -146,6 +146,15 @@ impl Command {
         )
     }
 
+    /// Returns whether the command works on classes and then ends. Such a command loses nothing if
+    /// it is killed.
+    pub(crate) fn is_class_job(&self) -> bool {
+        matches!(
+            self,
+            Self::Cohort(_) | Self::Rescore(_) | Self::History(_) | Self::Similarity(_)
+        )
+    }
+
     /// Returns whether the command prints only English. Such a command must also use English for
     /// the messages that it shares with the translated reports.
     pub(crate) fn is_untranslated(&self) -> bool {

@@ -46,6 +46,9 @@ pub fn main(program: Program) -> ExitCode {
     // user to run.
     command_line::update_context(|context| *context = context_of(&matches, &common));
     set_up_diagnostics(&common);
+    if command.is_class_job() {
+        signals::limit_stop_time(exit_interrupted);
+    }
     if let Err(error) = signals::listen() {
         output::complain(&format!("cannot listen for signals: {error}"));
         return ExitCode::from(Exit::Failed.code());
@@ -159,6 +162,15 @@ fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut args::command(), "moulinette", &mut script);
     output::print(&String::from_utf8_lossy(&script)).map(|()| Exit::Done)
+}
+
+/// Ends a class command that has not stopped by itself after a signal.
+fn exit_interrupted() -> ! {
+    let signal = signals::received().unwrap_or_default();
+    output::complain(&format!(
+        "interrupted by {signal}; finished work is kept, so run the same command to continue"
+    ));
+    std::process::exit(Exit::Failed.code().into())
 }
 
 /// Prints why a command failed. If a signal arrived, the signal is reported in place of `error`.

@@ -1,7 +1,10 @@
 //! Turns SIGINT and SIGTERM into cancellation. A second signal exits immediately.
+//!
+//! A command that can be killed at any time calls [`limit_stop_time`], and then needs no check for
+//! signals in its loops.
 
 use std::io;
-use std::sync::{LazyLock, OnceLock};
+use std::sync::{LazyLock, OnceLock, RwLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -11,8 +14,15 @@ use tokio_util::sync::CancellationToken;
 
 use super::scheduler;
 
+/// The time in which a command may stop by itself, and so remove its temporary files.
+const STOP_TIME: Duration = Duration::from_millis(1500);
+
 static TOKEN: LazyLock<CancellationToken> = LazyLock::new(CancellationToken::new);
 static RECEIVED: OnceLock<Signal> = OnceLock::new();
+/// The function that ends the process after the [`STOP_TIME`].
+static EXIT: OnceLock<fn() -> !> = OnceLock::new();
+/// The lock whose readers delay the call of [`EXIT`].
+static DELAY: RwLock<()> = RwLock::new(());
 
 /// Installs the signal handlers.
 pub fn listen() -> io::Result<()> {
@@ -33,6 +43,38 @@ async fn handle(signal: Signal, mut stream: unix::Signal) {
             std::process::exit(128 + signal as i32);
         }
         TOKEN.cancel();
+
+        if let Some(exit) = EXIT.get() {
+            // Without this thread, a second signal still ends the process.
+            let _ = thread::Builder::new().spawn(move || exit_after_stop_time(*exit));
+        }
+    }
+}
+
+fn exit_after_stop_time(exit: fn() -> !) {
+    thread::sleep(STOP_TIME);
+    let _exclusive = DELAY.write();
+    exit();
+}
+
+/// Makes a signal end the process within two seconds: `exit` is called on another thread unless the
+/// process ends by itself.
+pub fn limit_stop_time(exit: fn() -> !) {
+    EXIT.get_or_init(|| exit);
+}
+
+/// Calls `work`, and suspends the limit of [`limit_stop_time`] meanwhile. This is for work that must
+/// clean up outside the process after a signal.
+pub fn without_stop_limit<T>(work: impl FnOnce() -> T) -> T {
+    let _shared = DELAY.read();
+    work()
+}
+
+/// Fails if the process has received SIGINT or SIGTERM.
+pub fn check() -> io::Result<()> {
+    match received() {
+        Some(_) => Err(io::ErrorKind::Interrupted.into()),
+        None => Ok(()),
     }
 }
 

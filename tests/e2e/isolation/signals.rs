@@ -206,6 +206,36 @@ fn a_killed_grading_leaves_no_process_and_the_next_run_cleans_up() {
 }
 
 #[test]
+fn a_signal_ends_a_class_command_that_never_looks_for_signals() {
+    for (arguments, signal) in [
+        ("rescore class --apply", Signal::SIGINT),
+        ("similarity class", Signal::SIGTERM),
+        ("history class", Signal::SIGINT),
+        ("cohort --output class", Signal::SIGTERM),
+    ] {
+        let site = Site::new();
+        let state = site.path("class/class.json");
+        fs::create_dir(site.path("class")).unwrap();
+        nix::unistd::mkfifo(&state, nix::sys::stat::Mode::S_IRWXU).unwrap();
+
+        let mut command = site.command(arguments);
+        let child = command.stderr(Stdio::piped()).spawn().unwrap();
+
+        // Opening waits for the command, which then waits for the contents forever.
+        let _pipe = fs::File::options().write(true).open(&state).unwrap();
+        kill(Pid::from_raw(child.id().try_into().unwrap()), signal).unwrap();
+
+        let output = child.wait_with_output().unwrap();
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        assert_eq!(output.status.code(), Some(70), "{stderr}");
+        assert!(
+            stderr.contains(&format!("interrupted by {signal}")),
+            "{stderr}"
+        );
+    }
+}
+
+#[test]
 #[ignore = "packs three handouts"]
 fn a_stopped_handout_can_be_repeated() {
     const HANDOUT: &str = "handout out/handout --course course --archive out/handout.tar.gz";

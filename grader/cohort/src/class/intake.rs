@@ -54,9 +54,7 @@ impl Class {
 
         let mut uploads = Vec::new();
         for entry in &input.uploads {
-            if signals::received().is_some() {
-                return Err(io::ErrorKind::Interrupted.into());
-            }
+            signals::check()?;
 
             // A panic fails only this upload, whereas a fault of the host ends the run.
             let load = AssertUnwindSafe(|| input.load(entry, &exercises, &catalog.rules.exercises));

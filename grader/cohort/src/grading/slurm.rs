@@ -92,11 +92,13 @@ impl Slurm<'_> {
             name,
         };
 
-        let result = self.submit_until_graded(&job);
-        if signals::received().is_some() {
-            self.cancel(&job.name);
-        }
-        result
+        signals::without_stop_limit(|| {
+            let result = self.submit_until_graded(&job);
+            if signals::received().is_some() {
+                self.cancel(&job.name);
+            }
+            result
+        })
     }
 
     fn cancel(&self, name: &str) {
