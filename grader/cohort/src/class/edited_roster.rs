@@ -1,5 +1,6 @@
 //! Notices an edit of the file that a class took its roster from.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use crate::uploads::roster::Line;
@@ -47,13 +48,15 @@ impl Class {
             return Ok(None);
         };
 
+        let stored_lines = BTreeMap::from_iter(stored.lines.iter().map(|it| (&it.student.id, it)));
         let (kept, added): (Vec<&Line>, Vec<&Line>) = present
             .lines
             .iter()
-            .partition(|line| stored.lines.contains(line));
+            .partition(|&line| stored_lines.get(&line.student.id) == Some(&line));
+        let teams = BTreeSet::from_iter(kept.iter().map(|line| &line.student.team));
         let joins_team = |line: &&Line| {
             let team = &line.student.team;
-            !team.is_empty() && kept.iter().any(|old| old.student.team == *team)
+            !team.is_empty() && teams.contains(team)
         };
         let only_adds_students = kept.len() == stored.lines.len() && !added.iter().any(joins_team);
         Ok(Some(EditedRoster {

@@ -2,6 +2,8 @@
 //!
 //! Uploads, times and adjustments are filed under IDs, so they would silently pass to that person.
 
+use std::collections::BTreeMap;
+
 use crate::{ClassState, Student};
 use moulinette_report::escape;
 
@@ -39,6 +41,8 @@ pub(crate) fn refuse_reassigned_ids(
     new: &ClassState,
     confirmed: bool,
 ) -> Result<(), ReassignedIds> {
+    let present = BTreeMap::from_iter(on_roster(new).map(|student| (&student.id, student)));
+
     let mut reassigned_ids = Vec::new();
     let mut is_renumbered = false;
     for old in on_roster(saved) {
@@ -46,14 +50,14 @@ pub(crate) fn refuse_reassigned_ids(
             continue;
         }
 
-        let stranger =
-            on_roster(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false));
+        let with_id = present.get(&old.id).copied();
+        let stranger = with_id.filter(|now| is_same_person(old, now) == Some(false));
         let Some(stranger) = stranger else {
             continue;
         };
 
-        let has_another_id = on_roster(new).any(|other| is_same_person(old, other) == Some(true));
-        is_renumbered |= has_another_id;
+        let has_another_id = || on_roster(new).any(|it| is_same_person(old, it) == Some(true));
+        is_renumbered = is_renumbered || has_another_id();
         let line = format!("{}: {} -> {}", old.id, describe(old), describe(stranger));
         reassigned_ids.push(format!("  {}", escape::line(&line)));
     }

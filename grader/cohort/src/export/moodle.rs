@@ -304,11 +304,12 @@ impl Worksheet {
     /// roster that has no names and groups, a student may have been matched with the group that has
     /// the same number.
     fn refuse_other_groups(&self, recipients: &mut Recipients<'_>) {
+        let groups = self.list_groups();
         for (line, recipient) in recipients.row_by_line.iter_mut().enumerate() {
             if let Ok(row) = recipient
                 && let Some(author) = moodle_author(row)
                 && !self.is_member(line, author)
-                && self.is_group(author)
+                && groups.contains(&author.name)
             {
                 *recipient = Err(Refusal::OtherGroup {
                     group: author.name.clone(),
@@ -322,9 +323,10 @@ impl Worksheet {
         self.table.sheet.column(GROUP).is_some()
     }
 
-    /// Returns whether `author` is a group that some student of the worksheet belongs to.
-    fn is_group(&self, author: &Author) -> bool {
-        (0..self.table.lines.len()).any(|line| self.is_member(line, author))
+    /// Returns the names of the worksheet's groups, in each form that a Moodle download can give them.
+    fn list_groups(&self) -> BTreeSet<String> {
+        let groups = (0..self.table.lines.len()).map(|line| self.cell(line, GROUP));
+        groups.flat_map(spellings::moodle_group).collect()
     }
 
     /// Returns whether the student on this line is in the group `author`. The names are compared as

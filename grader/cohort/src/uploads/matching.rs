@@ -15,6 +15,7 @@ mod ownership;
 mod properties;
 mod remarks;
 pub(crate) mod repositories;
+mod shortlist;
 pub(crate) mod spellings;
 mod synced;
 mod teams;
@@ -25,7 +26,6 @@ mod unlisted;
 use candidate::Candidate;
 use decision::{Decision, Doubt};
 use fit::Claim;
-use ownership::UploadSet;
 use unlisted::UnlistedAuthors;
 
 /// The value of the `upload` column that says that no upload is the student's.
@@ -62,11 +62,21 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     repositories::report_shared(lines, &mut students);
     teams::give_attempts(lines, &candidates, &own_uploads, &mut students);
 
+    let mut owner_counts = vec![0; uploads.len()];
+    for &index in own_uploads.iter().flatten() {
+        owner_counts[index] += 1;
+    }
+
     // An upload that no line has taken is still graded, under the name of its author.
     let mut unlisted = UnlistedAuthors::new(&students);
     for authorship in &authorships {
         let upload = &uploads[authorship.upload];
-        if is_accounted_for(authorship, upload, &own_uploads, &students) {
+        if is_accounted_for(
+            authorship,
+            upload,
+            owner_counts[authorship.upload],
+            &students,
+        ) {
             continue;
         }
 
@@ -116,18 +126,14 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
 /// The author is represented if the upload has as many owners as authors, or if a student whom the
 /// author's name or ID fits has the upload as an attempt.
 ///
-/// `own_uploads` and `students` have an element for each line of the roster. The owners of an
-/// upload are the lines that have the upload's index in `own_uploads`.
+/// `students` has an element for each line of the roster, and `owner_count` is the number of lines
+/// that have the upload as their own.
 fn is_accounted_for(
     authorship: &Authorship<'_>,
     upload: &Upload,
-    own_uploads: &[UploadSet],
+    owner_count: usize,
     students: &[Student],
 ) -> bool {
-    let owner_count = own_uploads
-        .iter()
-        .filter(|own| own.contains(&authorship.upload))
-        .count();
     if owner_count >= upload.found.authors.len() {
         return true;
     }

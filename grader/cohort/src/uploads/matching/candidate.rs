@@ -32,7 +32,7 @@ pub(super) struct Candidate<'a> {
     pub(super) identifiers: Vec<Forms<'a>>,
     /// The name without case, accents and punctuation, in each rotation of its words. The family
     /// name may come first or last.
-    rotations: Vec<String>,
+    pub(super) rotations: Vec<String>,
     pub(super) lower_name: String,
     pub(super) moodle_name: String,
     pub(super) canvas_name: String,

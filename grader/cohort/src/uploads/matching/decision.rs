@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::candidate::Candidate;
 use super::fit::{self, Claim, Evidence, Fit};
+use super::shortlist::Index;
 use crate::Platform;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -74,17 +75,27 @@ pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> 
     let has_groups = candidates.iter().any(|candidate| candidate.has_team)
         || claims.iter().any(is_default_group);
 
+    let index = Index::new(candidates);
+
     let mut decisions = Vec::new();
     for &claim in claims {
+        let lines = index.find(claim);
+        let shortlist = Vec::from_iter(lines.iter().map(|&line| &candidates[line]));
         let weighed = WeighedClaim {
             claim,
-            candidates,
-            fits: fit::weigh(claim, candidates, has_groups),
+            candidates: &shortlist,
+            fits: fit::weigh(claim, &shortlist, has_groups),
         };
-        decisions.push(match weighed.find_certain_owner() {
+        let mut decision = match weighed.find_certain_owner() {
             Some(decision) => decision,
             None => weighed.list_possible_owners(),
-        });
+        };
+
+        // Turn the positions in the shortlist into lines of the roster.
+        for position in &mut decision.fitting_lines {
+            *position = lines[*position];
+        }
+        decisions.push(decision);
     }
 
     doubt_namesakes(claims, &mut decisions);
@@ -132,11 +143,11 @@ fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     }
 }
 
-/// An identity that is sought in the roster (the *claim*), with how well it fits each line of the
-/// roster. Lines are given by their indices.
+/// An identity that is sought in the roster (the *claim*), with how well it fits each line of its
+/// [shortlist](super::shortlist). Lines are given by their positions in that list.
 struct WeighedClaim<'a> {
     claim: Claim<'a>,
-    candidates: &'a [Candidate<'a>],
+    candidates: &'a [&'a Candidate<'a>],
     fits: Vec<Fit>,
 }
 

@@ -9,7 +9,8 @@ mod lms_entries;
 mod persons;
 
 use folders::{weigh_classroom50, weigh_folder};
-use lms_entries::{folded_endings, weigh_canvas, weigh_moodle};
+pub(super) use lms_entries::folded_endings;
+use lms_entries::{weigh_canvas, weigh_moodle};
 use persons::weigh_student;
 
 /// The strength of the evidence that an identity, such as the author of an upload, is a given
@@ -35,7 +36,7 @@ pub(super) enum Evidence {
 
 /// The evidence that an identity, such as the author of an upload, is the student on one line of
 /// the roster, and the evidence that the identity is the student's team.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Fit {
     pub(super) person: Evidence,
     pub(super) team: Evidence,
@@ -61,7 +62,7 @@ pub(super) enum Claim<'a> {
 ///
 /// Each platform writes names differently, and so has its own comparison. `has_groups` says that
 /// Moodle uploads may be by groups.
-pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: bool) -> Vec<Fit> {
+pub(super) fn weigh(claim: Claim<'_>, candidates: &[&Candidate<'_>], has_groups: bool) -> Vec<Fit> {
     match claim {
         Claim::Author(Platform::Folders, author) => {
             // The forms of a name are its exact, lower-case and letters-and-digits-only spellings.

@@ -1,7 +1,9 @@
 //! Finds a student's own uploads: the uploads that the roster's `upload` column names, or else the
 //! uploads that certainly match the student.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use unicode_normalization::UnicodeNormalization;
 
 use super::decision::Basis;
 use super::{Authorship, NO_UPLOAD};
@@ -25,11 +27,12 @@ pub(super) fn assign(
     authorships: &[Authorship<'_>],
     students: &mut [Student],
 ) -> Vec<UploadSet> {
+    let uploads_by_name = index_by_name(uploads);
     let mut own_uploads = Vec::new();
     for (line, student) in lines.iter().zip(students.iter_mut()) {
         own_uploads.push(resolve_upload_cell(
             &line.upload,
-            uploads,
+            &uploads_by_name,
             &mut student.attention,
         ));
     }
@@ -74,29 +77,34 @@ pub(super) fn assign(
     own_uploads
 }
 
-/// Returns the indices of the `uploads` that `cell` names. `cell` is from the roster's column
+/// Returns the indices of the uploads that `cell` names. `cell` is from the roster's column
 /// `upload`, and separates several names with `|`, as in `hw-ada | ada`. Names that do not exist
 /// are reported in `attention`.
 ///
 /// An empty cell, or one that says `none`, names no upload.
 fn resolve_upload_cell(
     cell: &str,
-    uploads: &[Upload],
+    uploads_by_name: &BTreeMap<String, UploadSet>,
     attention: &mut Vec<Attention>,
 ) -> UploadSet {
     if cell.is_empty() || cell == NO_UPLOAD {
         return UploadSet::new();
     }
 
+    let uploads_named = |name: &str| {
+        let named = uploads_by_name.get(&String::from_iter(name.nfd()));
+        named.cloned().unwrap_or_default()
+    };
+
     // The name of an upload may itself contain the separator.
-    let named_by_whole_cell = uploads_named(cell, uploads);
+    let named_by_whole_cell = uploads_named(cell);
     if !named_by_whole_cell.is_empty() {
         return named_by_whole_cell;
     }
 
     let mut all_named = UploadSet::new();
     for name in cell.split('|').map(str::trim) {
-        let named = uploads_named(name, uploads);
+        let named = uploads_named(name);
         if named.is_empty() {
             let text = msg!("remark-unknown-upload", name = name);
             attention.push(Attention::new(Concern::Roster, text));
@@ -106,19 +114,17 @@ fn resolve_upload_cell(
     all_named
 }
 
-fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
-    let mut named = UploadSet::new();
+/// Returns the indices of `uploads` by their names, whose accents are decomposed.
+fn index_by_name(uploads: &[Upload]) -> BTreeMap<String, UploadSet> {
+    let mut by_name: BTreeMap<_, UploadSet> = BTreeMap::new();
     for (index, upload) in uploads.iter().enumerate() {
         // The name may have been copied from `grades.csv`, where it is escaped.
-        let spellings = [&upload.name, &escape_cell(&upload.name)];
-        if spellings
-            .iter()
-            .any(|it| super::spellings::is_same_text(it.trim(), name))
-        {
-            named.insert(index);
+        for spelling in [&upload.name, &escape_cell(&upload.name)] {
+            let name = String::from_iter(spelling.trim().nfd());
+            by_name.entry(name).or_default().insert(index);
         }
     }
-    named
+    by_name
 }
 
 /// Fills in the name, email address and numbers that the roster lacks for `student`. They are taken

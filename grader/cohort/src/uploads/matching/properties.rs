@@ -3,6 +3,8 @@
 use moulinette_course::testing::case_count;
 use proptest::prelude::*;
 
+use super::fit::{self, Claim, Fit};
+use super::shortlist::Index;
 use crate::export::tests::{column, files, rows, students};
 use crate::{Platform, Student};
 
@@ -40,6 +42,31 @@ proptest! {
             let holder = all.iter().find(|student| held(student).contains(&at));
             let is_accounted_for = holder.is_some_and(|holder| !holder.is_unmatched_author || !holder.attention.is_empty());
             prop_assert!(is_accounted_for, "{} is lost", upload.name);
+        }
+    }
+
+    #[test]
+    fn the_shortlist_has_every_line_that_fits(world in worlds(), has_groups: bool) {
+        let (uploads, _) = world.download();
+        let roster = crate::Roster::parse(world.roster(|_| String::new()).as_bytes(), &jiff::tz::TimeZone::UTC).unwrap();
+        let candidates = super::candidates(&roster.lines);
+        let index = Index::new(&candidates);
+
+        let all = super::students(&uploads, None);
+        let listed = roster.lines.iter().map(|line| &line.student);
+        let mut claims = Vec::from_iter(all.iter().chain(listed).map(Claim::Student));
+        for upload in &uploads {
+            claims.extend(upload.found.authors.iter().map(|it| Claim::Author(upload.found.platform, it)));
+        }
+
+        for claim in claims {
+            let lines = index.find(claim);
+            let shortlist = Vec::from_iter(lines.iter().map(|&line| &candidates[line]));
+            let mut fits = vec![Fit::default(); candidates.len()];
+            for (&line, fit) in lines.iter().zip(fit::weigh(claim, &shortlist, has_groups)) {
+                fits[line] = fit;
+            }
+            prop_assert_eq!(fits, fit::weigh(claim, &Vec::from_iter(&candidates), has_groups), "{:?}", claim);
         }
     }
 

@@ -108,11 +108,13 @@ impl UnlistedAuthors {
     fn create_student(&mut self, author: &Author, upload: &Upload) -> Student {
         let platform = upload.found.platform;
         let mut student = author.to_student(platform);
+        let is_name_taken = self.used_ids.contains(&author.name.to_lowercase());
         student.id = self.reserve_id(author, &upload.name);
 
         let has_similar_id =
             |other: &&mut Student| other.id.as_str().eq_ignore_ascii_case(&author.name);
         if platform == Platform::Folders
+            && is_name_taken
             && let Some(other) = self.students.iter_mut().find(has_similar_id)
         {
             let text = msg!(

@@ -2,6 +2,8 @@
 //!
 //! The instructor's own values always stay. The worksheet fills in what the roster lacks.
 
+use std::collections::BTreeMap;
+
 use crate::uploads::matching;
 use crate::uploads::roster::{Line, Roster};
 use crate::{Attention, Concern, Platform, Student};
@@ -56,9 +58,9 @@ impl Roster {
     /// download of the worksheet, such as `upload` and `extension_days`.
     fn with_additions_of(mut self, earlier: &Self) -> Self {
         let has_own_teams = !earlier.has_moodle_groups && !self.has_moodle_groups;
+        let old_lines = BTreeMap::from_iter(earlier.lines.iter().map(|it| (&it.student.id, it)));
         for line in &mut self.lines {
-            let id = &line.student.id;
-            if let Some(old_line) = earlier.lines.iter().find(|old| old.student.id == *id) {
+            if let Some(&old_line) = old_lines.get(&line.student.id) {
                 line.keep_additions_of(old_line);
                 if has_own_teams {
                     fill_if_empty(&mut line.student.team, &old_line.student.team);

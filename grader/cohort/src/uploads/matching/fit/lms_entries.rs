@@ -16,7 +16,7 @@ const ONLY_A_NUMBER: Evidence = Evidence::Part(0);
 /// punctuation. `Red-Ada Lee` gives `redadalee` and `adalee`.
 ///
 /// Moodle before 4.1 writes `Group-Full Name` for each member of a group.
-pub(super) fn folded_endings(name: &str) -> Vec<String> {
+pub(crate) fn folded_endings(name: &str) -> Vec<String> {
     let mut endings = vec![fold_spelling(name)];
     for (dash, _) in name.match_indices('-') {
         endings.push(fold_spelling(&name[dash + 1..]));
@@ -118,7 +118,7 @@ struct Reading<'a> {
 ///
 /// A `Fit` has the evidence that the author is the candidate, and the evidence that the author is
 /// the candidate's team. For each of the two, the strongest evidence of any reading counts.
-pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
+pub(super) fn weigh_canvas(author: &Author, candidates: &[&Candidate<'_>]) -> Vec<Fit> {
     // If the author's name belongs to somebody on the roster, an equal user ID is not enough for a
     // match: the name must agree too.
     let folded_name = fold_spelling(&author.name);

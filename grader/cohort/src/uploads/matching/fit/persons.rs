@@ -9,7 +9,7 @@ use crate::{Platform, Student};
 
 /// Returns how well `other`, a student from another list, fits each of `candidates`. Only the
 /// persons are compared: `other` is never matched with the name of a candidate's team.
-pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Vec<Fit> {
+pub(super) fn weigh_student(other: &Student, candidates: &[&Candidate<'_>]) -> Vec<Fit> {
     let folded_name = fold_spelling(&other.name);
     let is_name_on_roster = candidates
         .iter()
