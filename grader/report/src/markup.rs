@@ -1,6 +1,9 @@
 //! Turns untrusted comments and source files into HTML that can neither run nor load anything.
 
-use maud::{Markup, PreEscaped, html};
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use maud::{Markup, PreEscaped, Render, html};
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use rustc_lexer::{FrontmatterAllowed, LiteralKind, TokenKind};
 
@@ -129,10 +132,10 @@ pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
             if index > 0 {
                 lines.push(PreEscaped(std::mem::take(&mut line)));
             }
-            let markup = html! {
-                @if let Some(class) = class { span class=(class) { (part) } } @else { (part) }
-            };
-            line.push_str(&markup.into_string());
+            match class {
+                Some(class) => html! { span class=(class) { (part) } }.render_to(&mut line),
+                None => part.render_to(&mut line),
+            }
         }
     }
     lines.push(PreEscaped(line));
@@ -140,6 +143,8 @@ pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
 }
 
 fn classify(kind: TokenKind, text: &str) -> Option<&'static str> {
+    static WORDS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| KEYWORDS.split(' ').collect());
+
     match kind {
         TokenKind::LineComment { .. } | TokenKind::BlockComment { .. } => Some("remark"),
         TokenKind::Literal {
@@ -148,7 +153,7 @@ fn classify(kind: TokenKind, text: &str) -> Option<&'static str> {
         } => Some("numeral"),
         TokenKind::Literal { .. } => Some("string"),
         TokenKind::Lifetime { .. } => Some("lifetime"),
-        TokenKind::Ident if KEYWORDS.split(' ').any(|word| word == text) => Some("keyword"),
+        TokenKind::Ident if WORDS.contains(text) => Some("keyword"),
         TokenKind::Ident if text.starts_with(char::is_uppercase) => Some("type"),
         _ => None,
     }

@@ -7,7 +7,7 @@ use crate::reason::Reason;
 use crate::run_results::Counterexample;
 
 /// The way in which a text is translated.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TextKind {
     /// The text may be a phrase.
     Prose,

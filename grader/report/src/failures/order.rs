@@ -94,6 +94,8 @@ pub(crate) struct Ranking<'c> {
     capping: BTreeSet<&'c String>,
     /// The failures from which those wrong results may follow.
     causes: BTreeSet<&'c CheckId>,
+    /// The index of the stage that the student is working on.
+    current_stage: Option<usize>,
 }
 
 impl<'c> Ranking<'c> {
@@ -114,6 +116,7 @@ impl<'c> Ranking<'c> {
             exercise,
             capping,
             causes,
+            current_stage: stages::find_current(exercise),
         }
     }
 
@@ -140,7 +143,7 @@ impl<'c> Ranking<'c> {
             };
         }
 
-        let stage = stages::find_current(exercise).map(|index| &exercise.stages[index]);
+        let stage = self.current_stage.map(|index| &exercise.stages[index]);
         match (check.verdict, check.id.kind()) {
             (Verdict::Inconclusive, _) => Urgency::Inconclusive,
             (Verdict::NotRun, _) => Urgency::NotRun,
@@ -182,7 +185,7 @@ impl<'c> Ranking<'c> {
         };
 
         let first_stage = list_stages(self.exercise, check).first().copied();
-        let current = stages::find_current(self.exercise);
+        let current = self.current_stage;
 
         Rank {
             urgency: self.urgency(check),

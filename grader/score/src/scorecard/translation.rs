@@ -95,17 +95,24 @@ impl CheckScore {
         for &language in exercise.phrases.keys() {
             let with_course = Translator::new(&exercise.phrases, language);
             let without_course = Translator::new(&no_phrases, language);
+            let translate = |text: &str, kind: TextKind| {
+                let translation = kind.translate(text, &with_course);
+                let needs_course =
+                    translation != text && translation != kind.translate(text, &without_course);
+                needs_course.then_some(translation)
+            };
 
+            // The steps of counterexamples repeat, and translating is the slowest part of scoring.
+            let mut known = BTreeMap::new();
             for check in &mut *checks {
                 let budget = exercise.budgets.iter().find(|it| it.check_id() == check.id);
                 let mut unit = budget.and_then(|it| it.unit.clone());
 
                 let mut entries = BTreeMap::new();
                 check.visit_texts(unit.as_mut(), &mut |text, kind| {
-                    let translation = kind.translate(text, &with_course);
-                    if translation != *text && translation != kind.translate(text, &without_course)
-                    {
-                        entries.insert(text.clone(), translation);
+                    let entry = known.entry((kind, text.clone()));
+                    if let Some(translation) = entry.or_insert_with(|| translate(text, kind)) {
+                        entries.insert(text.clone(), translation.clone());
                     }
                 });
                 if !entries.is_empty() {

@@ -22,7 +22,7 @@ struct Outline {
 /// Returns the bytes of a `line` of code without the text of its comments, which is the same number
 /// in every language.
 pub fn length_without_comments(line: &str) -> usize {
-    let comments = outline(line).comments;
+    let comments = find_comments(line);
     line.len() - comments.iter().map(Range::len).sum::<usize>()
 }
 
@@ -74,6 +74,10 @@ fn trim(line: &str, range: Range<usize>) -> Range<usize> {
 
 /// Returns the byte range of the trimmed text of each `//` or `/* */` comment in `line`.
 pub fn find_comments(line: &str) -> Vec<Range<usize>> {
+    // Most lines need no outline.
+    if !line.contains('/') {
+        return Vec::new();
+    }
     outline(line).comments
 }
 
@@ -86,6 +90,10 @@ pub(super) fn is_whole_value(text: &str) -> bool {
 
 /// Splits `text` at each `separator` outside strings, brackets and comments.
 pub(super) fn split_list<'t>(text: &'t str, separator: &str) -> Vec<&'t str> {
+    if !text.contains(separator) {
+        return vec![text];
+    }
+
     let mut items = Vec::new();
     let mut start = 0;
     for position in outline(text).top_level {
