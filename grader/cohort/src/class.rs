@@ -210,6 +210,16 @@ impl Class {
         file_of(RESULTS, &self.results_key(upload))
     }
 
+    /// Returns the digest of the stored results of `upload`, or `None` if there are none.
+    pub(crate) fn digest_results(&self, upload: &Upload) -> io::Result<Option<String>> {
+        storage::digest_file(&self.dir.join(self.results_path(upload)))
+    }
+
+    /// Returns the digest of the file `key` in `submissions/`, or `None` if there is no such file.
+    pub(crate) fn digest_copy(&self, key: &str) -> io::Result<Option<String>> {
+        storage::digest_file(&self.dir.join(file_of(SUBMISSIONS, key)))
+    }
+
     /// Returns the key that names the results of `upload`: a digest of everything that the results
     /// depend on.
     ///

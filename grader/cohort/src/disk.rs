@@ -2,6 +2,8 @@
 
 pub(crate) mod layout;
 pub(crate) mod ledger;
+pub(crate) mod memo;
 pub(crate) mod sheet;
+pub(crate) mod staging;
 pub(crate) mod storage;
 pub(crate) mod time;

@@ -2,4 +2,5 @@
 
 pub mod extra_crates;
 pub(crate) mod local;
+mod overview;
 pub(crate) mod slurm;

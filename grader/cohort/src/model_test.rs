@@ -14,6 +14,7 @@ mod fixture;
 mod fresh;
 mod marking;
 mod model;
+mod partial;
 mod scenarios;
 pub(crate) mod slips;
 mod stops;

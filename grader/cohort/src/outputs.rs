@@ -1,26 +1,26 @@
 //! Writes everything that is derived from a recorded state.
+//!
+//! A [`Draft`] has the students' parts, most of which come from their stored [`summary`].
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 
-use super::StudentId;
-use super::{Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, export};
+use super::{Attention, AttentionList, Class, CohortError, Concern, Row, export};
 use crate::disk::layout::APPLIED_RUBRICS;
-use crate::disk::ledger::{Ledger, Writer, describe_copy};
-use crate::disk::storage;
-use crate::scoring::entry::{Entry, Scorer, stream};
+use crate::disk::ledger::{Writer, describe_copy};
 use crate::scoring::review;
+use draft::Draft;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::command_line;
 use moulinette_model::language::Language;
 use moulinette_model::locale;
-use moulinette_report::class::ClassPage;
 use moulinette_report::figures::Figures;
 
+pub(crate) mod draft;
 pub(crate) mod grades;
 mod heading;
 pub(crate) mod page;
 pub(crate) mod spreadsheet;
+pub(crate) mod summary;
 pub(crate) mod sync_reports;
 
 pub(super) const GRADES: &str = "grades.csv";
@@ -39,8 +39,8 @@ pub struct Published<'a> {
     pub attention: AttentionList<'a>,
 }
 
-/// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's
-/// scorecard and report, `grades.csv`, the class page and the copies of the applied rubrics.
+/// Replaces the outputs of `class` from `draft` and the detached `rows`: each student's scorecard and
+/// report, `grades.csv`, the class page and the copies of the applied rubrics.
 ///
 /// `notes` are remarks on this run, for the attention list. `export` has the CSV files from the LMS
 /// that this run will fill in with grades, so that conflicts with these files can be listed.
@@ -48,33 +48,20 @@ pub struct Published<'a> {
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
+    rows: Vec<Row<'static>>,
+    draft: Draft,
     notes: &[Attention],
     export: Option<&export::Review>,
     untouched: &[String],
 ) -> Result<Published<'a>, CohortError> {
-    // The class has now stored the options `--course` and `--rubrics`, so commands that messages
-    // advise need not repeat them.
-    command_line::update_context(|context| context.is_stored_in_class = true);
-
     // The writer first keeps a copy of each output that the instructor has edited.
-    let scorer = Scorer::new(class, catalog)?;
-    let writer = begin_writing(class, untouched)?;
+    let writer = begin_writing(class, &draft, untouched)?;
+    for (file, digest) in &draft.staged {
+        writer.install(&draft.staging, file, digest)?;
+    }
 
-    let mut rows = Vec::new();
-    let mut class_page = ClassPage::default();
-
-    // The first closure runs in parallel, and the second gets its results in order. Scorecards are
-    // large, so each is written and added to the class page at once, and only its row is kept.
-    stream(
-        &class.state.students,
-        |student| write_student(&scorer, &writer, student),
-        |written| -> Result<(), CohortError> {
-            let entry = written?;
-            page::add(&mut class_page, &scorer, &entry);
-            rows.push(entry.row);
-            Ok(())
-        },
-    )?;
+    let lines = rows.into_iter().zip(&class.state.students);
+    let mut rows = Vec::from_iter(lines.map(|(row, student)| row.attach(student)));
 
     // Flag the students whose mark cannot be exported, for example because a teacher gave another
     // grade in the LMS.
@@ -86,10 +73,10 @@ pub(super) fn publish<'a>(
     for (file, copy) in &writer.backups {
         all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
     }
-    let attention = review::list(&scorer, &rows, &all_notes);
+    let attention = review::list(&class.state, catalog, &rows, &all_notes);
 
     // Write the files that describe the whole class.
-    let figures = class_page.figures.clone();
+    let figures = draft.page.figures.clone();
     let zone = &catalog.rules.time_zone;
     let grades = grades::render(&rows, &class.exercises(), zone)?;
     writer.write(GRADES, &grades)?;
@@ -99,7 +86,7 @@ pub(super) fn publish<'a>(
     }
     writer.write(
         PAGE,
-        page::render(class, class_page, &attention)?.as_bytes(),
+        page::render(class, draft.page, &attention)?.as_bytes(),
     )?;
     for (name, text) in class.state.rubrics.files() {
         let file = format!("{APPLIED_RUBRICS}/{name}");
@@ -107,7 +94,7 @@ pub(super) fn publish<'a>(
             writer.write(&file, text.as_bytes())?;
         }
     }
-    writer.set_state(class.state.revision.number, 0);
+    writer.set_state(class.state.revision.number);
     writer.finish()?;
 
     Ok(Published {
@@ -116,73 +103,6 @@ pub(super) fn publish<'a>(
         figures,
         attention,
     })
-}
-
-/// The contents of the [`Class::grade_files`], by their names.
-pub(super) type GradeFiles = BTreeMap<&'static str, Vec<u8>>;
-
-/// Reads the [`Class::grade_files`]. Returns `None` if one of them is missing or was edited.
-pub(super) fn read_unedited_grades(class: &Class) -> io::Result<Option<GradeFiles>> {
-    let ledger = Ledger::read(&class.dir);
-
-    let mut files = GradeFiles::new();
-    for file in class.grade_files() {
-        let bytes = storage::read(&class.dir.join(file))?.unwrap_or_default();
-        if !ledger.is_unedited(file, &storage::digest(&bytes)) {
-            return Ok(None);
-        }
-        files.insert(file, bytes);
-    }
-    Ok(Some(files))
-}
-
-/// Replaces the scorecards and the reports of the students with these `ids`, and writes
-/// `old_grades` with their new lines. The class page then lacks `page_lacks` changes.
-///
-/// Returns `false` if the outputs of the whole class must be written instead, because `old_grades`
-/// lacks a line or a column.
-pub(super) fn publish_students(
-    class: &Class,
-    catalog: &Catalog,
-    old_grades: &GradeFiles,
-    ids: &BTreeSet<StudentId>,
-    page_lacks: usize,
-) -> Result<bool, CohortError> {
-    let mut students = Vec::from_iter(&class.state.students);
-    students.retain(|student| ids.contains(&student.id));
-    let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
-    for student in &students {
-        planned.insert(student.scorecard_path());
-        planned.insert(student.report_path());
-    }
-
-    let scorer = Scorer::new(class, catalog)?;
-    let is_untouched = |file: &str| !planned.contains(file);
-    let writer = Writer::begin_except(&class.dir, planned.clone(), |_, _| false, is_untouched)?;
-
-    let mut rows = Vec::new();
-    for student in students {
-        rows.push(write_student(&scorer, &writer, student)?.row);
-    }
-    add_conflicts_with_lms(class, None, &mut rows)?;
-
-    let zone = &catalog.rules.time_zone;
-    let new_lines = grades::render(&rows, &class.exercises(), zone)?;
-    let Some(new_grades) = grades::replace_lines(&old_grades[GRADES], &new_lines) else {
-        return Ok(false);
-    };
-    if let Some(old) = old_grades.get(SPREADSHEET) {
-        let replace = || spreadsheet::replace_lines(old, &rows, &class.exercises(), zone);
-        let Some(new) = locale::with(class.state.language, replace) else {
-            return Ok(false);
-        };
-        writer.write(SPREADSHEET, &new)?;
-    }
-    writer.write(GRADES, &new_grades)?;
-
-    writer.set_state(class.state.revision.number, page_lacks);
-    writer.finish()?;
-    Ok(true)
 }
 
 impl Class {
@@ -220,20 +140,14 @@ fn add_conflicts_with_lms(
     Ok(())
 }
 
-/// Returns a writer that is prepared for all the outputs of `class`, except the `untouched` files.
-fn begin_writing(class: &Class, untouched: &[String]) -> io::Result<Writer> {
+/// Returns a writer that is prepared for all the outputs of `class`, except the `untouched` files and
+/// those that `draft` has found current.
+fn begin_writing(class: &Class, draft: &Draft, untouched: &[String]) -> io::Result<Writer> {
     let state = &class.state;
 
     let mut planned = BTreeSet::from_iter(class.grade_files().into_iter().map(str::to_owned));
     planned.insert(PAGE.to_owned());
-    for student in &state.students {
-        if let Some(outcome) = state.marks.get(&student.id)
-            && (outcome.status.has_mark() || outcome.status == Status::Awaiting)
-        {
-            planned.insert(student.scorecard_path());
-            planned.insert(student.report_path());
-        }
-    }
+    planned.extend(draft.staged.keys().cloned());
     for (name, _) in state.rubrics.files() {
         planned.insert(format!("{APPLIED_RUBRICS}/{name}"));
     }
@@ -243,24 +157,7 @@ fn begin_writing(class: &Class, untouched: &[String]) -> io::Result<Writer> {
         Some((APPLIED_RUBRICS, name)) => state.rubrics.text(name).as_bytes() == bytes,
         _ => false,
     };
-    let is_untouched = |file: &str| untouched.iter().any(|it| it == file);
+    let is_untouched =
+        |file: &str| draft.current.contains(file) || untouched.iter().any(|it| it == file);
     Writer::begin_except(&class.dir, planned, is_applied_rubric, is_untouched)
-}
-
-/// Scores `student`, and writes their scorecard and their report.
-fn write_student<'a>(
-    scorer: &Scorer<'_>,
-    writer: &Writer,
-    student: &'a Student,
-) -> Result<Entry<'a>, CohortError> {
-    let class = scorer.class;
-    let entry = review::score(scorer, student)?;
-
-    if let Some(card) = &entry.card {
-        let json = serde_json::to_vec(card).map_err(io::Error::from)?;
-        writer.write(&student.scorecard_path(), &json)?;
-        let html = class.render_report(card, &[student], &scorer.catalog.rules);
-        writer.write(&student.report_path(), html.as_bytes())?;
-    }
-    Ok(entry)
 }

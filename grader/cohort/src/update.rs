@@ -1,9 +1,9 @@
 //! The one way in which a class changes, shared by `cohort`, `rescore` and `history`.
 //!
 //! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which stops
-//! if that would undo an applied change. [`Update::finish`] then announces the marks that move,
-//! takes away the outputs that become stale, records the state in the history and in `class.json`,
-//! and only then writes the outputs.
+//! if that would undo an applied change. [`Update::finish`] then scores the students whose inputs
+//! have changed, announces the marks that move, takes away the outputs that become stale, records the
+//! state in the history and in `class.json`, and only then puts the new outputs in place.
 
 use std::fs::File;
 use std::path::Path;

@@ -9,7 +9,7 @@ use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::class::synced;
-use moulinette_cohort::{Class, Concern, Stamp, StudentId, Upload};
+use moulinette_cohort::{Class, Concern, Stamp, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::owned;
 
@@ -39,8 +39,6 @@ pub(crate) struct Exchange<'a> {
     pub(crate) takes_turns: bool,
     /// The reasons that were logged for holding back each student or group.
     logged: BTreeMap<String, BTreeSet<String>>,
-    /// Whether the next update must bring the class page up to date.
-    pub(crate) needs_page: bool,
     /// The last fault that held back somebody in this round, and that may pass.
     pub(crate) fault: Option<SyncError>,
     /// Whether this round found Moodle changed since its lists were read.
@@ -63,8 +61,6 @@ struct Round {
     depth: Depth,
     /// The uploads that are fetched, but not recorded yet.
     fetched: Vec<Upload>,
-    /// The students whose grade in Moodle has begun or ceased to be disputed.
-    concerned: BTreeSet<StudentId>,
     /// The kinds of remarks that the instructor has accepted, but that are not recorded yet.
     accepted: Vec<Concern>,
 }
@@ -91,7 +87,6 @@ impl<'a> Exchange<'a> {
             served: BTreeSet::new(),
             takes_turns: false,
             logged: BTreeMap::new(),
-            needs_page: false,
             fault: None,
             is_outdated: false,
         };
@@ -204,7 +199,6 @@ impl<'a> Exchange<'a> {
             class,
             depth: Depth::News,
             fetched: Vec::new(),
-            concerned: BTreeSet::new(),
             accepted: Vec::new(),
         })
     }

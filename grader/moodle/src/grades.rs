@@ -10,9 +10,9 @@ use jiff::Timestamp;
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError};
+use moulinette_cohort::Row;
 use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::export::{Decision, SentGrades, ShownGrade, Withheld};
-use moulinette_cohort::{Row, StudentId};
 
 mod plan;
 mod release;
@@ -46,8 +46,6 @@ pub(crate) struct Sender<'a> {
 pub(crate) struct Outcome {
     /// The students whose grade in Moodle is their mark.
     pub(crate) graded: BTreeSet<u64>,
-    /// The students whose grade in Moodle has begun or ceased to be disputed.
-    pub(crate) concerned: BTreeSet<StudentId>,
     /// The last fault that kept a grade from being sent.
     pub(crate) fault: Option<SyncError>,
 }
@@ -110,9 +108,7 @@ impl Sender<'_> {
             };
 
             let id = &self.rows[&user].student.id;
-            if sent.record_lms_grade(id, &shown) {
-                outcome.concerned.insert(id.clone());
-            }
+            sent.record_lms_grade(id, &shown);
             outcome.graded.insert(user);
         }
     }

@@ -1,28 +1,29 @@
 //! The class page: one static, self-contained HTML file for the course staff.
 //!
-//! Scorecards are added one at a time and reduced to counts, so a class is never held in memory.
-//! The page is in the current language, which must be the same while it is filled and rendered.
+//! Each scorecard is reduced to its [`Results`], which are added one at a time, so a class is never
+//! held in memory. The page is in the current language, which must be the same in all steps.
 
 use std::collections::BTreeMap;
 
 use crate::figures::Figures;
-use crate::overall::describe_rounding;
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::{self, tr};
+use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_score::scorecard::{Scorecard, State};
 
 mod checks;
 mod distribution;
 mod heat_map;
 pub mod layout;
+mod results;
 mod sections;
 mod uncounted;
 mod uploads;
 
 use checks::ExerciseStats;
+pub use results::Results;
+use results::{Cell, ConceptResults, ExerciseResults};
 
 /// A student or team, as listed on the page.
 #[derive(Debug, Clone, Default)]
@@ -111,17 +112,17 @@ struct Row {
 }
 
 impl Row {
-    /// Copies the overall result from `card`. There is no mark while hand marks are awaited.
-    fn record_mark(&mut self, card: &Scorecard) {
+    /// Copies the overall result from `results`. There is no mark while hand marks are awaited.
+    fn record_mark(&mut self, results: &Results) {
         self.has_report = true;
-        self.is_awaiting = card.automatic_only;
-        self.adjustments.clone_from(&card.adjustments);
-        self.mark = if card.automatic_only { None } else { card.mark };
-        self.passed = card.passed;
+        self.is_awaiting = results.is_awaiting;
+        self.adjustments.clone_from(&results.adjustments);
+        self.mark = results.mark.filter(|_| !results.is_awaiting);
+        self.passed = results.passed;
 
         let upper_bound = self.student.mark_at_most;
-        let could_pass = upper_bound.is_some_and(|bound| bound >= card.pass_mark);
-        self.is_undecided = self.mark.is_some() && !card.passed && could_pass;
+        let could_pass = upper_bound.is_some_and(|bound| bound >= results.pass_mark);
+        self.is_undecided = self.mark.is_some() && !results.passed && could_pass;
     }
 
     /// Returns whether any exercise is capped.
@@ -134,15 +135,6 @@ impl Row {
         let mut adjustments = self.adjustments.iter();
         adjustments.any(|it| it.exercise.as_ref() == exercise)
     }
-}
-
-/// One student's result in one exercise.
-#[derive(Debug)]
-struct Cell {
-    state: State,
-    mark: Points,
-    is_provisional: bool,
-    is_capped: bool,
 }
 
 #[derive(Debug, Default)]
@@ -173,59 +165,51 @@ impl Ratio {
 }
 
 impl ClassPage {
-    /// Adds a student. `card` is `None` for absentees and for submissions that were not graded.
-    pub fn add(&mut self, student: Student, card: Option<&Scorecard>) {
+    /// Adds a student. `results` is `None` for absentees and for submissions that were not graded.
+    pub fn add(&mut self, student: Student, results: Option<Results>) {
         let mut row = Row {
             student,
             ..Row::default()
         };
 
-        if let Some(card) = card {
-            let card = &*card.in_language(locale::current());
-            self.scale = card.scale;
-            self.pass_mark = card.pass_mark;
-            self.rounding_note = describe_rounding(card);
-            row.record_mark(card);
-            self.add_exercises(&mut row, card);
-            if !card.incomplete {
-                self.add_concepts(card);
+        if let Some(results) = results {
+            row.record_mark(&results);
+            self.scale = results.scale;
+            self.pass_mark = results.pass_mark;
+            self.rounding_note = results.rounding_note;
+            for exercise in results.exercises {
+                self.add_exercise(&mut row, exercise);
+            }
+            for concept in results.concepts {
+                self.add_concept(concept);
             }
         }
 
         self.rows.push(row);
     }
 
-    /// Stores the student's result in each exercise of `card` in `row`, which is about to be added
-    /// to the page. Also updates each exercise's statistics.
-    fn add_exercises(&mut self, row: &mut Row, card: &Scorecard) {
+    /// Stores the student's result in `exercise` in `row`, which is about to be added to the page.
+    /// Also updates the exercise's statistics.
+    fn add_exercise(&mut self, row: &mut Row, exercise: ExerciseResults) {
         let row_index = self.rows.len();
-        for exercise in &card.exercises {
-            let stats = self.exercises.entry(exercise.id.clone()).or_default();
-            stats.add(row_index, card, exercise);
-            self.uncounted.add(row_index, card, exercise);
+        let stats = self.exercises.entry(exercise.id.clone()).or_default();
+        stats.add(row_index, &exercise);
 
-            for check in checks::conclusive_checks(exercise) {
-                row.checks.record(check.verdict.is_pass());
-            }
-
-            let cell = Cell {
-                state: exercise.state,
-                mark: card.scale.mark(&exercise.exact),
-                is_provisional: exercise.provisional,
-                is_capped: exercise.cap.is_some() && !exercise.is_cap_undecided(),
-            };
-            row.cells.insert(exercise.id.clone(), cell);
+        for check in exercise.uncounted {
+            self.uncounted.add(row_index, &exercise.id, check);
         }
+        for check in &exercise.checks {
+            row.checks.record(check.passed);
+        }
+        row.cells.insert(exercise.id, exercise.cell);
     }
 
-    fn add_concepts(&mut self, card: &Scorecard) {
-        for (code, score) in card.concepts.iter().filter(|(_, score)| score.total > 0) {
-            let concept = self.concepts.entry(code.clone()).or_default();
-            concept.title.clone_from(&score.title);
-            concept.students.record(score.all_passed());
-            concept.checks.count += score.passed as usize;
-            concept.checks.total += score.total as usize;
-        }
+    fn add_concept(&mut self, results: ConceptResults) {
+        let concept = self.concepts.entry(results.code).or_default();
+        concept.title = results.title;
+        concept.students.record(results.is_mastered);
+        concept.checks.count += results.passed;
+        concept.checks.total += results.total;
     }
 
     /// Returns the number of students whose row `matches`.

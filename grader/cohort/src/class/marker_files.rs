@@ -97,6 +97,11 @@ impl MarkerFiles {
         self.parse(&files_about(student))
     }
 
+    /// Returns every marker's text of `file`, a path within a marker's folder.
+    pub(crate) fn texts_of(&self, file: &str) -> Option<&BTreeMap<String, String>> {
+        self.texts_by_file.get(file)
+    }
+
     /// Returns the entries that define deductions.
     pub(crate) fn deduction_history(&self) -> History {
         self.parse(&[DEDUCTIONS_FILE.to_owned()])

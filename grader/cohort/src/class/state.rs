@@ -219,17 +219,7 @@ impl ClassState {
                 .marks
                 .get(&student.id)
                 .and_then(|outcome| outcome.attempt);
-            let counted = match recorded {
-                Some(number) if (1..=student.attempts.len()).contains(&number) => {
-                    Some(student.attempt(number))
-                }
-                _ => student.attempts.last(),
-            };
-
-            if let Some(&attempt) = counted {
-                student.upload = Some(self.uploads[attempt.upload].clone());
-                student.submitted_at = attempt.submitted_at;
-            }
+            student.select_attempt(recorded, &self.uploads);
         }
     }
 }

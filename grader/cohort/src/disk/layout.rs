@@ -13,6 +13,10 @@ pub(crate) const ADJUSTMENTS: &str = "adjustments.toml";
 pub(crate) const MARKS: &str = "marks";
 /// The list of the outputs that moulinette wrote.
 pub(crate) const LEDGER: &str = ".outputs.json";
+/// The folder of the [memos](super::memo).
+pub(crate) const MEMOS: &str = ".memos";
+/// The folder of the outputs that wait until their state is recorded.
+pub(crate) const STAGED: &str = ".staged";
 /// The folder with a record of the rubrics that the marks were computed with.
 pub(crate) const APPLIED_RUBRICS: &str = "applied-rubrics";
 

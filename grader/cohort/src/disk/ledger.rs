@@ -9,6 +9,7 @@ use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
 use super::layout::LEDGER;
+use super::staging::Staging;
 use super::storage::{self, Format};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -30,9 +31,6 @@ pub(crate) struct Ledger {
     /// The number of the class's state that the outputs show, or 0 while they are being replaced.
     #[serde(default)]
     pub(crate) state: u32,
-    /// The number of changes to students that the class page does not show yet.
-    #[serde(default)]
-    pub(crate) page_lacks: usize,
     /// The paths and digests of the files that stopped runs wrote, or were about to write.
     #[serde(skip)]
     journal: BTreeSet<(String, String)>,
@@ -189,7 +187,7 @@ impl Writer {
         // This run ends the journal, so the ledger takes over the files that only the journal has.
         for (file, digest) in &earlier.journal {
             let is_kept = is_untouched(file) && stays_inside(file);
-            if is_kept && digest_on_disk(dir, file)?.as_ref() == Some(digest) {
+            if is_kept && storage::digest_file(&dir.join(file))?.as_ref() == Some(digest) {
                 untouched.insert(file.clone(), Some(digest.clone()));
             }
         }
@@ -219,31 +217,47 @@ impl Writer {
         })
     }
 
-    /// Notes that the outputs show the class's state with this `number`, except that the class page
-    /// lacks `page_lacks` changes to students.
-    pub(crate) fn set_state(&self, number: u32, page_lacks: usize) {
+    /// Notes that the outputs show the class's state with this `number`.
+    pub(crate) fn set_state(&self, number: u32) {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         written.state = number;
-        written.page_lacks = page_lacks;
     }
 
     /// Writes one of the planned files, unless it has these contents already.
     pub(crate) fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
-        if self.digests_on_disk.get(file) != Some(&digest) {
+        self.replace(file, &digest, |path| storage::write(path, bytes))
+    }
+
+    /// Like [`Self::write`], for the contents that `staging` has under this `digest`.
+    pub(crate) fn install(&self, staging: &Staging, file: &str, digest: &str) -> io::Result<()> {
+        let staged = staging.path_of(file, digest);
+        self.replace(file, digest, |path| storage::move_file(&staged, path))
+    }
+
+    /// Gives `file` the contents with this `digest`, by calling `write` with its path if need be.
+    fn replace(
+        &self,
+        file: &str,
+        digest: &str,
+        write: impl FnOnce(&Path) -> io::Result<()>,
+    ) -> io::Result<()> {
+        if self.digests_on_disk.get(file).map(String::as_str) != Some(digest) {
             self.keep_recent_edit(file)?;
-            self.add_to_journal(file, &digest)?;
-            storage::write(&self.dir.join(file), bytes)?;
+            self.add_to_journal(file, digest)?;
+            write(&self.dir.join(file))?;
         }
 
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
-        written.files.insert(file.to_owned(), Some(digest));
+        written
+            .files
+            .insert(file.to_owned(), Some(digest.to_owned()));
         Ok(())
     }
 
     /// Keeps a copy of `file` if the instructor has saved it since this run began to write.
     fn keep_recent_edit(&self, file: &str) -> io::Result<()> {
-        let digest = digest_on_disk(&self.dir, file)?;
+        let digest = storage::digest_file(&self.dir.join(file))?;
         if digest.is_some() && digest.as_ref() != self.digests_on_disk.get(file) {
             storage::keep_copy(&self.dir, file)?;
         }
@@ -280,19 +294,15 @@ impl Writer {
             .filter_map(|file| Path::new(file).parent())
             .collect();
         for folder in folders {
-            remove_temporary_files(&self.dir.join(folder))?;
+            let folder = self.dir.join(folder);
+            remove_temporary_files(&folder)?;
+            storage::sync_folder(&folder)?;
         }
 
         written.files.extend(self.untouched.clone());
         written.save(&self.dir.join(LEDGER))?;
         storage::remove(&self.journal_path())
     }
-}
-
-/// Returns the digest of `file` in `dir`, or `None` if the file does not exist.
-fn digest_on_disk(dir: &Path, file: &str) -> io::Result<Option<String>> {
-    let bytes = storage::read(&dir.join(file))?;
-    Ok(bytes.map(|bytes| storage::digest(&bytes)))
 }
 
 /// Returns whether the path `file` is relative, and never leads to a parent.

@@ -50,10 +50,34 @@ pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write_and_rename(path, bytes).map_err(|error| name_unwritten_file(path, &error))
 }
 
+/// Writes a new file that nobody reads before it is [moved](move_file). Waits until the contents are
+/// on disk.
+pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let written = open_and_append(path, bytes).and_then(|file| file.sync_all());
+    written.map_err(|error| name_unwritten_file(path, &error))
+}
+
+/// Replaces the file at `path` with `source` atomically, and creates missing parent folders. The new
+/// name is on disk only after [`sync_folder`].
+pub(crate) fn move_file(source: &Path, path: &Path) -> io::Result<()> {
+    create_folder(path.parent().unwrap_or(Path::new(".")))?;
+
+    #[cfg(test)]
+    crate::model_test::count_operation()?;
+    match std::fs::rename(source, path) {
+        // The folder of `path` may be a link to another disk.
+        Err(error) if error.kind() == io::ErrorKind::CrossesDevices => {
+            write(path, &fs::read(source)?)
+        }
+        result => result.map_err(|error| name_unwritten_file(path, &error)),
+    }
+}
+
 /// Adds `bytes` to the end of the file at `path`, which is created if necessary. Unlike [`write()`],
 /// this is not atomic, and does not wait for the disk.
 pub(crate) fn append(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    open_and_append(path, bytes).map_err(|error| name_unwritten_file(path, &error))
+    let appended = open_and_append(path, bytes).map(drop);
+    appended.map_err(|error| name_unwritten_file(path, &error))
 }
 
 fn name_unwritten_file(path: &Path, error: &io::Error) -> io::Error {
@@ -61,7 +85,7 @@ fn name_unwritten_file(path: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), message)
 }
 
-fn open_and_append(path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn open_and_append(path: &Path, bytes: &[u8]) -> io::Result<File> {
     let folder = path.parent().unwrap_or(Path::new("."));
     create_folder(folder)?;
 
@@ -71,7 +95,8 @@ fn open_and_append(path: &Path, bytes: &[u8]) -> io::Result<()> {
     options.append(true).create(true).mode(PRIVATE_FILE);
     let mut file = options.open(path)?;
     share_file(&file, folder)?;
-    file.write_all(bytes)
+    file.write_all(bytes)?;
+    Ok(file)
 }
 
 /// Writes a temporary file next to `path` and renames it, so that nobody ever sees half a file.
@@ -188,6 +213,16 @@ pub(crate) fn digest(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
+/// Returns the [`digest`] of the file at `path`, or `None` if the file does not exist.
+pub(crate) fn digest_file(path: &Path) -> io::Result<Option<String>> {
+    Ok(read(path)?.map(|bytes| digest(&bytes)))
+}
+
+/// Returns the [`digest`] of `value` as JSON, in which all keys must be strings.
+pub(crate) fn digest_json(value: &impl Serialize) -> String {
+    digest(&serde_json::to_vec(value).expect("all keys are strings"))
+}
+
 /// Creates `folder` and its missing ancestors, and syncs each new name to disk. If the parent is
 /// shared, which means set-group-ID and writable by its group, the new folder is shared too.
 pub(crate) fn create_folder(folder: &Path) -> io::Result<()> {
@@ -243,7 +278,7 @@ fn ignore_refusal(result: io::Result<()>) -> io::Result<()> {
 
 /// Waits until the names in `folder` are on disk. Does nothing on a network file system that cannot
 /// sync a folder.
-fn sync_folder(folder: &Path) -> io::Result<()> {
+pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
     use io::ErrorKind::{InvalidInput, Unsupported};
 
     match File::open(folder)?.sync_all() {

@@ -49,6 +49,9 @@ impl Class {
     fn requests_of(&self, upload: &Upload) -> Requests {
         // An upload with damaged results is graded again in any case.
         let mut requests = Requests::new();
+        if !self.overview(upload).requests_crates {
+            return requests;
+        }
         let Ok(Some(Record::Graded(grading))) = self.read_results(upload) else {
             return requests;
         };

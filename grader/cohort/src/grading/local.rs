@@ -6,6 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 use futures_util::{FutureExt, StreamExt, stream};
+use serde::{Deserialize, Serialize};
 
 use crate::class::ClassError;
 use crate::disk::storage;
@@ -25,7 +26,7 @@ const SPARE_EXERCISES_PER_JOB: usize = 8;
 
 /// How complete the stored results of an upload are, from worst to best. Results are never replaced
 /// by less complete results.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Completion {
     /// The stored results cannot be read.
     Damaged,
@@ -41,7 +42,7 @@ pub enum Completion {
 
 impl Record {
     /// Returns how complete these results are, which is decided by the least complete exercise.
-    fn completion(&self) -> Completion {
+    pub(super) fn completion(&self) -> Completion {
         let Self::Graded(grading) = self else {
             return Completion::Failed;
         };
@@ -79,11 +80,7 @@ impl Class {
 
     /// Reads the stored results of `upload`, and returns how complete they are.
     pub fn completion(&self, upload: &Upload) -> Completion {
-        match self.read_results(upload) {
-            Ok(Some(record)) => record.completion(),
-            Ok(None) => Completion::Missing,
-            Err(_) => Completion::Damaged,
-        }
+        self.overview(upload).completion
     }
 
     /// Makes the next grading run all attempts of the students with these `ids` again. The old
@@ -115,6 +112,9 @@ impl Class {
     }
 
     fn lacks_measurement(&self, upload: &Upload, catalog: &Catalog) -> bool {
+        if !self.overview(upload).has_skipped_budget {
+            return false;
+        }
         let Ok(Some(Record::Graded(grading))) = self.read_results(upload) else {
             return false;
         };
@@ -238,9 +238,7 @@ impl Class {
         while let Some((upload, record)) = gradings.next().await {
             // Discard the result after a signal. A cluster's scheduler sends it to the graded
             // programs too, which may have made their checks fail.
-            if signals::received().is_some() {
-                return Err(io::ErrorKind::Interrupted.into());
-            }
+            signals::check()?;
 
             // Store the record, unless the upload already has final or more complete results.
             self.improve(upload, &record)?;

@@ -11,6 +11,7 @@ use tempfile::TempDir;
 use super::model::{Command, Handed, Marks, Policy, STUDENTS};
 use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::class::history;
+use crate::model_test::partial;
 use crate::{Author, Class, CohortError, Completion, Download, FolderLink, Found, Record, Roster};
 use crate::{Settings, Update, Upload};
 use moulinette_course::Course;
@@ -229,6 +230,7 @@ impl Fixture {
             announced.push_str(text);
             Ok(())
         };
+        partial::check_summaries(&update.class, &catalog);
         update.finish(&catalog, command.name, announce).map(drop)
     }
 }

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::fixture::{self, Fixture};
 use crate::decisions::marking::{DeductionEdit, Marking, Stage};
+use crate::model_test::partial;
 use crate::{Author, Class, CohortError, Download, Found, Roster, Settings, Update};
 use moulinette_course::Course;
 use moulinette_score::testing::exercise_id;
@@ -115,6 +116,7 @@ impl Site {
         update.prepare(&course, &catalog)?;
         update.save()?;
         fixture::grade(&update.class, &BTreeMap::new())?;
+        partial::check_summaries(&update.class, &catalog);
         update.finish(&catalog, "cohort", |_| Ok(())).map(drop)
     }
 
@@ -124,6 +126,7 @@ impl Site {
         let catalog = fixture::read_catalog(&self.course);
         update.prepare(&self.course, &catalog).unwrap();
         update.accept(&remarks.parse().unwrap(), &catalog).unwrap();
+        partial::check_summaries(&update.class, &catalog);
         update.finish(&catalog, "rescore", |_| Ok(())).unwrap();
     }
 

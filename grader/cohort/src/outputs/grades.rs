@@ -1,6 +1,5 @@
 //! `grades.csv`: one line per student.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
@@ -127,41 +126,6 @@ pub(crate) fn render(
         csv.write_record(line.iter().map(escape_cell))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
-}
-
-/// Returns the `old` contents of `grades.csv`, in which the lines of `new`, the same file for some
-/// students, replace those students' lines. Returns `None` if `old` lacks a line or a column.
-pub(crate) fn replace_lines(old: &[u8], new: &[u8]) -> Option<Vec<u8>> {
-    let mut old_reader = csv::Reader::from_reader(old);
-    let mut new_reader = csv::Reader::from_reader(new);
-    let header = old_reader.headers().ok()?.clone();
-
-    // Only the last column, `automatic_part`, comes and goes.
-    if new_reader.headers().ok()?.len() > header.len() {
-        return None;
-    }
-
-    let mut replacements = BTreeMap::new();
-    for line in new_reader.records() {
-        let mut line = line.ok()?;
-        if line.len() < header.len() {
-            line.push_field("");
-        }
-        replacements.insert(line[0].to_owned(), line);
-    }
-
-    let mut csv = writer();
-    csv.write_record(&header).ok()?;
-    for line in old_reader.records() {
-        let line = line.ok()?;
-        let replacement = replacements.remove(&line[0]);
-        csv.write_record(&replacement.unwrap_or(line)).ok()?;
-    }
-
-    if !replacements.is_empty() {
-        return None;
-    }
-    csv.into_inner().ok()
 }
 
 /// Returns the cells of one student's line in `grades.csv`, in the order of the header. There is a

@@ -23,24 +23,25 @@ impl Class {
     ) -> io::Result<String> {
         let json = fs_err::read(self.dir.join(student.scorecard_path()))?;
         let card = serde_json::from_slice(&json)?;
-        Ok(self.render_report(&card, readers, rules))
+        Ok(self.render_report(card, readers, rules))
     }
 
     /// Renders `card` as an HTML report for `students`, who are one student or the members of a
     /// team with the same mark. The report leaves out what students may not see.
     pub(crate) fn render_report(
         &self,
-        card: &Scorecard,
+        card: Scorecard,
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
-        let mut redacted = card.clone().for_audience(Audience::Student);
+        let heading = heading(&card, students, rules);
+        let mut redacted = card.for_audience(Audience::Student);
         if students.iter().any(|it| it.moodle_penalty.is_some()) {
             redacted.notes.insert(0, msg!("note-moodle-penalty"));
         }
 
         let options = Options {
-            heading: Some(heading(card, students, rules)),
+            heading: Some(heading),
             sources: self.listed_files(&redacted, students.first().copied()),
             ..Options::default()
         };

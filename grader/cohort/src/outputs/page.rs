@@ -7,11 +7,11 @@ use std::path::Path;
 use maud::html;
 
 use crate::disk::ledger::Writer;
-use crate::scoring::entry::{Entry, Scorer};
-use crate::{Attempt, AttentionList, Class, ClassState, Concern, Status};
+use crate::scoring::entry::Scorer;
+use crate::{Attempt, AttentionList, Class, ClassState, Concern, Row, Status};
 use moulinette_model::locale::{self, tr, translate_stored};
 use moulinette_model::{advise, command_line, dates};
-use moulinette_report::class::{self, ClassPage, layout};
+use moulinette_report::class::{self, ClassPage, Results, layout};
 use moulinette_report::markup::prose;
 
 /// The folder of the similarity report, relative to the class directory.
@@ -19,11 +19,14 @@ pub const SIMILARITY_FOLDER: &str = "similarity";
 /// The front page of the similarity report, relative to its folder.
 pub(crate) const SIMILARITY_PAGE: &str = "index.html";
 
-/// Adds one student to the class's HTML page. `entry` has the student's row of grades and
-/// scorecard.
-pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) {
+/// Adds one student to the class's HTML page. `results` come from the student's scorecard.
+pub(crate) fn add(
+    page: &mut ClassPage,
+    scorer: &Scorer<'_>,
+    row: &Row<'_>,
+    results: Option<Results>,
+) {
     let language = scorer.class.state.language;
-    let row = &entry.row;
     let student = row.student;
     let listed = class::Student {
         id: student.id.to_string(),
@@ -43,7 +46,7 @@ pub(crate) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) 
             .collect(),
         counted: row.attempt,
     };
-    locale::with(language, || page.add(listed, entry.card.as_ref()));
+    page.add(listed, results);
     page.figures.add(row.standing());
 }
 

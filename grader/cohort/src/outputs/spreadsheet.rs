@@ -9,7 +9,7 @@ use csv::StringRecord;
 use jiff::tz::TimeZone;
 use maud::{Markup, PreEscaped, html};
 use zip::write::SimpleFileOptions;
-use zip::{CompressionMethod, DateTime, ZipArchive, ZipWriter};
+use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use super::grades::{CellType, exercise_columns, list_cell_types, tabulate};
 use crate::Row;
@@ -53,61 +53,6 @@ pub(super) fn render(
     zone: &TimeZone,
 ) -> io::Result<Vec<u8>> {
     pack(&Sheet::new(rows, exercises, zone))
-}
-
-/// Returns the `old` spreadsheet, in which `rows` replace their students' lines. This saves scoring
-/// the other students. Returns `None` if `old` lacks a line or a column.
-pub(super) fn replace_lines(
-    old: &[u8],
-    rows: &[Row<'_>],
-    exercises: &[ExerciseId],
-    zone: &TimeZone,
-) -> Option<Vec<u8>> {
-    let (header, mut lines) = unpack(old)?;
-    let new = Sheet::new(rows, exercises, zone);
-
-    // Only the last column, `automatic_part`, comes and goes.
-    if new.header.len() > header.len() {
-        return None;
-    }
-    let mut types = new.types;
-    types.resize(header.len(), CellType::Mark);
-
-    for mut line in new.lines {
-        if line.len() < header.len() {
-            line.push_field("");
-        }
-        let replaced = lines.iter_mut().find(|it| it.get(0) == line.get(0))?;
-        *replaced = line;
-    }
-    pack(&Sheet {
-        header,
-        types,
-        lines,
-    })
-    .ok()
-}
-
-/// Returns the header and the lines of a file that [`pack`] has written, and nobody has edited.
-fn unpack(bytes: &[u8]) -> Option<(StringRecord, Vec<StringRecord>)> {
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
-    let xml = io::read_to_string(archive.by_name("content.xml").ok()?).ok()?;
-
-    let mut lines = xml.split("<table:table-row>").skip(1).map(|row| {
-        let cells = row.split("<table:table-cell").skip(1);
-        StringRecord::from_iter(cells.map(read_cell))
-    });
-    Some((lines.next()?, lines.collect()))
-}
-
-/// Returns the text in the `xml` of a [`cell`].
-fn read_cell(xml: &str) -> String {
-    let paragraph = xml.split("<text:p>").nth(1).unwrap_or_default();
-    let text = paragraph.split('<').next().unwrap_or_default();
-    text.replace("&lt;", "<")
-        .replace("&gt;", ">")
-        .replace("&quot;", "\"")
-        .replace("&amp;", "&")
 }
 
 /// Returns the contents of the file. The same sheet gives the same bytes.
@@ -261,6 +206,29 @@ mod tests {
     use moulinette_model::locale::{self, Language, msg};
     use moulinette_model::message::Message;
     use moulinette_model::points::Points;
+    use zip::ZipArchive;
+
+    /// Returns the header and the lines of a file that [`pack`] has written.
+    fn unpack(bytes: &[u8]) -> Option<(StringRecord, Vec<StringRecord>)> {
+        let mut archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
+        let xml = io::read_to_string(archive.by_name("content.xml").ok()?).ok()?;
+
+        let mut lines = xml.split("<table:table-row>").skip(1).map(|row| {
+            let cells = row.split("<table:table-cell").skip(1);
+            StringRecord::from_iter(cells.map(read_cell))
+        });
+        Some((lines.next()?, lines.collect()))
+    }
+
+    /// Returns the text in the `xml` of a [`cell`].
+    fn read_cell(xml: &str) -> String {
+        let paragraph = xml.split("<text:p>").nth(1).unwrap_or_default();
+        let text = paragraph.split('<').next().unwrap_or_default();
+        text.replace("&lt;", "<")
+            .replace("&gt;", ">")
+            .replace("&quot;", "\"")
+            .replace("&amp;", "&")
+    }
 
     /// The only exercise is named like another column.
     fn exercises() -> [ExerciseId; 1] {
@@ -328,27 +296,5 @@ mod tests {
             "empty|Zoé <Example> \"&lt;\"||-A|noté|100.00|||non|0.00|||1|0||plafonné, date|\
              no upload ; aucun dépôt"
         );
-    }
-
-    #[test]
-    fn replacing_a_line_gives_the_spreadsheet_of_the_whole_class() {
-        let [ada, bob, cy] = ["ada", "bob", "cy"].map(student);
-        let absent = Row::unmarked(&ada, Status::Absent, Message::default());
-        let awaiting = Row {
-            automatic_part: Some(Points::FULL),
-            ..graded(&bob)
-        };
-        let old = in_french(&[absent, awaiting.clone()]);
-        let replace = |row| {
-            locale::with(Language::French, || {
-                replace_lines(&old, &[row], &exercises(), &TimeZone::UTC)
-            })
-        };
-
-        assert_eq!(
-            replace(graded(&ada)),
-            Some(in_french(&[graded(&ada), awaiting]))
-        );
-        assert_eq!(replace(graded(&cy)), None);
     }
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use maud::{DOCTYPE, html};
 
-use crate::disk::storage;
+use crate::disk::storage::digest_json;
 use crate::scoring::entry::Scorer;
 use crate::scoring::review;
 use crate::{Class, CohortError, Record, Row, Student, Upload};
@@ -47,7 +47,7 @@ impl<'a> Reports<'a> {
             scorer: Scorer::new(class, catalog)?,
             students,
             public: LazyCell::new(Box::new(|| interim::without_secret_checks(catalog))),
-            public_inputs: digest(&(
+            public_inputs: digest_json(&(
                 &state.rubrics,
                 &state.settings,
                 &state.course_version,
@@ -55,7 +55,7 @@ impl<'a> Reports<'a> {
                 state.requires_completions,
                 &state.refused_crates,
             )),
-            private_inputs: digest(&(&state.adjustments, &state.marks_files)),
+            private_inputs: digest_json(&(&state.adjustments, &state.marks_files)),
         })
     }
 
@@ -94,7 +94,7 @@ impl<'a> Reports<'a> {
 
         let mut attempts = student.attempts.clone();
         attempts.retain(|attempt| !state.needs_acceptance(student, attempt));
-        digest(&(counted, attempts))
+        digest_json(&(counted, attempts))
     }
 
     /// Returns a digest of everything that the student's interim or final report depends on. The
@@ -113,7 +113,7 @@ impl<'a> Reports<'a> {
             self.scorer.has_unaccepted_upload(student).ok(),
         );
         let private = is_final.then_some((&self.private_inputs, outcome));
-        digest(&(public, private))
+        digest_json(&(public, private))
     }
 
     /// Returns whether `hidden_results` still withholds results from `student`.
@@ -195,7 +195,7 @@ impl<'a> Reports<'a> {
             ..student.clone()
         };
         let rules = &self.scorer.catalog.rules;
-        Ok(Some(class.render_report(&card, &[&reader], rules)))
+        Ok(Some(class.render_report(card, &[&reader], rules)))
     }
 
     /// Returns the HTML of the student's final report, or `None` if the student has no scorecard.
@@ -203,7 +203,7 @@ impl<'a> Reports<'a> {
     pub fn render_final(&self, student: &'a Student) -> Result<Option<String>, CohortError> {
         let rules = &self.scorer.catalog.rules;
         let card = self.scorer.mark(student)?.card;
-        Ok(card.map(|card| self.scorer.class.render_report(&card, &[student], rules)))
+        Ok(card.map(|card| self.scorer.class.render_report(card, &[student], rules)))
     }
 
     /// Returns the HTML of a page that tells a student without a group why the upload of
@@ -229,8 +229,4 @@ impl<'a> Reports<'a> {
             page.into_string()
         })
     }
-}
-
-fn digest(inputs: &impl serde::Serialize) -> String {
-    storage::digest(&serde_json::to_vec(inputs).expect("all keys are strings"))
 }

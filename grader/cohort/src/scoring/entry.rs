@@ -4,8 +4,10 @@
 //! a whole class in parallel.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 
 use crate::attention::{Separator, join};
 use crate::grading::extra_crates::ask_about_crates;
@@ -26,7 +28,7 @@ mod parallel;
 mod scorer;
 
 pub(crate) use parallel::stream;
-pub(crate) use scorer::Scorer;
+pub(crate) use scorer::{Inputs, Scorer};
 
 /// The result of scoring one student. Scorecards are too large to keep for a whole class, so only
 /// the [`Row`] is kept.
@@ -39,9 +41,10 @@ pub(crate) struct Entry<'a> {
 }
 
 /// A student's line in the table of grades.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Row<'a> {
-    /// The student.
+    /// The student. A stored line has a placeholder.
+    #[serde(skip, default = "nobody")]
     pub student: &'a Student,
     /// The phase that grading reached.
     pub(crate) status: Status,
@@ -83,7 +86,23 @@ pub struct Row<'a> {
     pub(crate) accepted: BTreeSet<Concern>,
 }
 
+/// Returns the placeholder for the student of a line that is stored.
+fn nobody() -> &'static Student {
+    static NOBODY: LazyLock<Student> = LazyLock::new(Student::default);
+    &NOBODY
+}
+
 impl<'a> Row<'a> {
+    /// Returns this line without its student, so that the class can change meanwhile.
+    pub(crate) fn detach(self) -> Row<'static> {
+        self.attach(nobody())
+    }
+
+    /// Returns this line as the line of `student`.
+    pub(crate) fn attach(self, student: &Student) -> Row<'_> {
+        Row { student, ..self }
+    }
+
     /// Returns the line in the table of grades for a student who has no mark. `reason` explains the
     /// `status`.
     pub(crate) fn unmarked(student: &'a Student, status: Status, reason: Message) -> Self {

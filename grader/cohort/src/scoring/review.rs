@@ -17,6 +17,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 mod absence;
 mod attempt;
+mod classmates;
 mod commits;
 mod holds;
 mod lateness;
@@ -24,7 +25,7 @@ mod missing_attempts;
 mod time;
 mod unread;
 
-pub(crate) use absence::has_unmatched_upload;
+pub(crate) use classmates::{Classmates, digest_influence};
 pub(crate) use time::{costs_points, count_late_students, find_release};
 pub(crate) use unread::{list_dropped_work, list_own_exercises};
 
@@ -105,7 +106,7 @@ pub(crate) fn collect(
     }
 
     // Report a teammate who is missing from the latest roster.
-    items.extend(review_team(state, student));
+    items.extend(review_team(scorer, student));
 
     // A remark that has turned out to be a doubt is listed only as such.
     let doubts = Vec::from_iter(items.iter().filter(|it| it.concern.is_doubt()).cloned());
@@ -140,13 +141,13 @@ fn review_matching(state: &ClassState, row: &Row<'_>) -> Vec<Attention> {
 /// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
 /// this run, and the remarks in `rows`. Students with the same remark share one item.
 pub(crate) fn list<'a>(
-    scorer: &Scorer<'_>,
+    state: &ClassState,
+    catalog: &Catalog,
     rows: &[Row<'a>],
     notes: &[Attention],
 ) -> AttentionList<'a> {
     let mut list = AttentionList::new();
-    let state = &scorer.class.state;
-    for item in review_class(state, scorer.catalog) {
+    for item in review_class(state, catalog) {
         if !state.is_accepted(None, &item) {
             list.insert(item, Vec::new());
         }
@@ -231,16 +232,14 @@ fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
 
 /// Returns a remark if the student's team has a member whom the latest roster no longer lists. The
 /// student still shares that member's uploads.
-fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
-    let is_listed = !state.unlisted.contains(&student.id);
-    if state.unlisted.is_empty() || student.team.is_empty() || !is_listed {
+fn review_team(scorer: &Scorer<'_>, student: &Student) -> Option<Attention> {
+    let state = &scorer.class.state;
+    if state.unlisted.contains(&student.id) {
         return None;
     }
 
-    let former = state
-        .students
-        .iter()
-        .find(|other| other.team == student.team && state.unlisted.contains(&other.id))?;
+    let mut team = scorer.classmates.team_of(student).iter();
+    let former = team.find(|other| state.unlisted.contains(&other.id))?;
     let text = msg!(
         "remark-former-member",
         id = former.id.as_str(),

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use crate::class::collected::Period;
+use crate::outputs::summary::Summaries;
 use crate::scoring::entry::Scorer;
-use crate::scoring::review;
 use crate::{Class, CohortError, Concern, Materials, Status, Student, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
@@ -54,8 +54,10 @@ impl Standings {
             return Ok(Self::unknown(msg!("term-no-materials")));
         };
         let catalog = materials.to_catalog(class, class.list_recorded_rubrics())?;
+        let scorer = Scorer::new(class, &catalog)?;
         let reader = Reader {
-            scorer: Scorer::new(class, &catalog)?,
+            scorer: &scorer,
+            summaries: Summaries::as_recorded(&scorer),
             disputed: class.list_lms_conflicts(&catalog.rules)?,
             now,
         };
@@ -83,7 +85,8 @@ impl Standings {
 }
 
 struct Reader<'a> {
-    scorer: Scorer<'a>,
+    scorer: &'a Scorer<'a>,
+    summaries: Summaries<'a>,
     /// The students whose grade in the LMS contradicts their mark.
     disputed: BTreeSet<StudentId>,
     now: Timestamp,
@@ -120,7 +123,7 @@ impl Reader<'_> {
 
         // The row has the reason, and the time of an absentee's 0.
         let Some(mark) = mark else {
-            let row = review::score(&self.scorer, student)?.row;
+            let row = self.summaries.read_or_score(student)?.row;
             return Ok(match status {
                 Status::Absent if row.zero_after.is_some_and(|time| self.now > time) => {
                     Standing::Absent

@@ -8,9 +8,10 @@ use clap::ValueEnum;
 use super::Update;
 use crate::class::acceptance::Acceptance;
 use crate::class::setting_change::{Change, REMARKS};
+use crate::outputs::summary::Summaries;
 use crate::scoring::entry::{Scorer, stream};
 use crate::scoring::review;
-use crate::{Class, CohortError, Concern, StudentId};
+use crate::{Class, CohortError, Concern, Row, Status, Student, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
@@ -74,6 +75,11 @@ impl Class {
     ) -> Result<BTreeSet<Acceptance>, CohortError> {
         let state = &self.state;
         let scorer = Scorer::new(self, catalog)?;
+        let summaries = Summaries::new(&scorer);
+        let may_have_remark = |student: &Student| {
+            let summary = summaries.read(student);
+            summary.is_none_or(|it| may_have_had(&it.row, remarks.concern))
+        };
 
         let mut found = BTreeSet::new();
         for remark in review::review_class(state, catalog) {
@@ -83,7 +89,7 @@ impl Class {
         stream(
             &state.students,
             |student| {
-                if !remarks.includes_student(Some(&student.id)) {
+                if !remarks.includes_student(Some(&student.id)) || !may_have_remark(student) {
                     return Ok((student, Vec::new()));
                 }
                 let entry = scorer.mark(student)?;
@@ -171,17 +177,24 @@ impl Update {
         Ok(())
     }
 
-    /// Accepts all remarks of these `kinds`, if there are any. Returns the students whom that
-    /// concerns.
+    /// Accepts all remarks of these `kinds`, if there are any.
     pub(super) fn accept_kinds(
         &mut self,
         kinds: &[Concern],
         catalog: &Catalog,
-    ) -> Result<Vec<StudentId>, CohortError> {
+    ) -> Result<(), CohortError> {
         let new = self.class.accept_kinds(kinds, catalog)?;
         self.changes.extend(describe(&new, LISTED, ACCEPTED));
-        Ok(new.into_iter().filter_map(|it| it.student).collect())
+        Ok(())
     }
+}
+
+/// Returns whether the review that gave `row` may have found a remark of this `kind`.
+fn may_have_had(row: &Row<'_>, kind: Concern) -> bool {
+    // A doubt takes some remarks out of the row.
+    let may_lack_remarks = matches!(row.status, Status::Held | Status::Failed);
+    let is_listed = row.attention.iter().any(|remark| remark.concern == kind);
+    may_lack_remarks || is_listed || row.accepted.contains(&kind)
 }
 
 const LISTED: &str = "listed";

@@ -1,23 +1,25 @@
 //! The second half of an update: scores the class, and previews or records the new marks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::{io, mem};
 
 use jiff::Timestamp;
 
 use super::announce;
-use super::stale::Scope;
 use super::{Update, encode};
 use crate::class::ResultsError;
 use crate::class::history;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 use crate::outputs;
-use crate::scoring::entry::{Scorer, stream};
-use crate::scoring::review;
-use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
+use crate::outputs::draft::{Draft, Scores};
+use crate::scoring::entry::Scorer;
+use crate::{
+    CohortError, Concern, Outcome, Published, Revision, Row, Status, StudentId, state_numbers,
+};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+use moulinette_model::command_line;
 use moulinette_report::escape;
 use moulinette_report::figures::Figures;
 
@@ -28,7 +30,18 @@ impl Update {
     /// [`Self::finish`] would change, and the number of students whose work would be left without a
     /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        let (marks, doubts, figures) = self.compute_marks(catalog)?;
+        let scorer = Scorer::new(&self.class, catalog)?;
+        let scores = Scores::compute(&scorer)?;
+        self.refuse_withdrawals(&scorer, &scores)?;
+
+        let Scores { marks, rows } = scores;
+        let mut doubts = Vec::new();
+        let mut figures = Figures::default();
+        for (row, student) in rows.into_iter().zip(&self.class.state.students) {
+            let row = row.attach(student);
+            doubts.extend(describe_doubts(&row));
+            figures.add(row.standing());
+        }
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
@@ -89,44 +102,50 @@ impl Update {
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<Published<'_>, CohortError> {
-        self.record(catalog, command, announce)?;
-        outputs::publish(
-            &self.class,
-            catalog,
-            &self.notes,
-            self.export_review.as_ref(),
-            &[],
-        )
+        self.record_and_publish(catalog, command, announce, &[])
     }
 
-    /// Scores the class, announces the changes, and records the new state. Unlike [`Self::finish`],
-    /// this writes no outputs.
-    ///
-    /// `announce` gets a description of the changes for the instructor. `command` names the command
-    /// in the history.
-    pub(crate) fn record(
+    /// Like [`Self::finish`], but leaves the `untouched` files in `applied-rubrics/` as they are.
+    pub(super) fn record_and_publish(
         &mut self,
         catalog: &Catalog,
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
-    ) -> Result<(), CohortError> {
-        let (marks, ..) = self.compute_marks(catalog)?;
-        self.record_marks(marks, Scope::Class, command, announce)
+        untouched: &[String],
+    ) -> Result<Published<'_>, CohortError> {
+        // The class has stored the options `--course` and `--rubrics`, so commands that messages
+        // advise need not repeat them.
+        command_line::update_context(|context| context.is_stored_in_class = true);
+
+        let scorer = Scorer::new(&self.class, catalog)?;
+        let (scores, draft) = Draft::prepare(&scorer)?;
+        self.refuse_withdrawals(&scorer, &scores)?;
+        self.record_marks(scores.marks, &draft.current, command, announce)?;
+
+        let export = self.export_review.as_ref();
+        let rows = scores.rows;
+        outputs::publish(
+            &self.class,
+            catalog,
+            rows,
+            draft,
+            &self.notes,
+            export,
+            untouched,
+        )
     }
 
-    /// Like [`Self::record`], but takes `marks` as the outcomes of all students. `scope` has the
-    /// outputs that the caller writes afterwards.
-    pub(super) fn record_marks(
+    /// Announces the changes, and records the new state with `marks` as the outcomes of all students.
+    /// `current` has the paths of the scorecards and reports that stay right.
+    fn record_marks(
         &mut self,
         marks: Outcomes,
-        scope: Scope<'_>,
+        current: &BTreeSet<String>,
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
         // Record nothing if the user has interrupted the run, as with Ctrl-C.
-        if signals::received().is_some() {
-            return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));
-        }
+        signals::check()?;
 
         let description = announce::describe(&self.class.state, &marks, &self.changes);
         let has_earlier_marks = self.class.state.revision.number > 0;
@@ -156,7 +175,7 @@ impl Update {
             return Ok(());
         }
         if has_earlier_marks {
-            self.withdraw_stale_outputs(&earlier_marks, scope)?;
+            self.withdraw_stale_outputs(&earlier_marks, current)?;
         }
         Ok(self.record_state(command, description)?)
     }
@@ -192,67 +211,30 @@ impl Update {
         storage::write(&dir.join(STATE_FILE), &bytes)
     }
 
-    /// Scores every student, and returns their outcomes by ID. Also returns the *doubts*: an
-    /// indented line for each remark that holds a mark or waits for a decision, and the figures of
-    /// the class.
-    ///
-    /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
-    /// now has none because its results are missing.
-    fn compute_marks(
-        &self,
-        catalog: &Catalog,
-    ) -> Result<(Outcomes, Vec<String>, Figures), CohortError> {
+    /// Fails without `--confirm` if `scores` withdraw a recorded mark: the work had a mark, and now
+    /// has none because its results are missing.
+    fn refuse_withdrawals(&self, scorer: &Scorer<'_>, scores: &Scores) -> Result<(), CohortError> {
         let class = &self.class;
-        let scorer = Scorer::new(class, catalog)?;
 
-        let mut marks = BTreeMap::new();
-        let mut doubts = Vec::new();
         let mut withdrawn = Vec::new();
-        let mut figures = Figures::default();
+        for (student, row) in class.state.students.iter().zip(&scores.rows) {
+            let outcome = &scores.marks[&student.id];
+            let recorded = class.state.marks.get(&student.id);
+            if !recorded.is_some_and(|recorded| is_withdrawal(recorded, outcome)) {
+                continue;
+            }
 
-        // The first closure scores students in parallel, and the second gets the results in order.
-        stream(
-            &class.state.students,
-            |student| -> Result<_, CohortError> {
-                // The outcome is the part of the result that the state stores, and the row is the
-                // student's line of grades.
-                let entry = review::score(&scorer, student)?;
-                Ok((entry.outcome(class), entry.row))
-            },
-            |scored| -> Result<(), CohortError> {
-                let (outcome, row) = scored?;
-                figures.add(row.standing());
-
-                let id = &row.student.id;
-                for item in &row.attention {
-                    let holds_mark = row.status == Status::Held && item.concern.is_doubt();
-                    if holds_mark || item.concern == Concern::Decision {
-                        let text = escape::line(&item.text.text);
-                        doubts.push(format!("  {}: {id}: {text}", item.concern));
-                    }
-                }
-
-                // A mark that lacks an added exercise is wrong, so withdrawing it needs no
-                // confirmation.
-                let lacks_added_exercise = match outcome.attempt {
-                    Some(number) => scorer
-                        .describe_missing_exercise(row.student, number)
-                        .is_some(),
-                    None => false,
-                };
-                if let Some(recorded) = class.state.marks.get(id)
-                    && is_withdrawal(recorded, &outcome)
-                    && !lacks_added_exercise
-                {
-                    withdrawn.push((id.clone(), row.reason.text));
-                }
-                marks.insert(id.clone(), outcome);
-                Ok(())
-            },
-        )?;
+            // A mark that lacks an added exercise is wrong, so withdrawing it needs no confirmation.
+            let added_exercise = outcome
+                .attempt
+                .and_then(|number| scorer.describe_missing_exercise(student, number));
+            if added_exercise.is_none() {
+                withdrawn.push((student.id.clone(), row.reason.text.clone()));
+            }
+        }
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok((marks, doubts, figures));
+            return Ok(());
         }
         Err(ResultsError::MarksWouldBeLost {
             dir: class.dir.clone(),
@@ -260,6 +242,19 @@ impl Update {
         }
         .into())
     }
+}
+
+/// Returns an indented line for each remark of `row` that holds the mark or waits for a decision.
+fn describe_doubts(row: &Row<'_>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for item in &row.attention {
+        let holds_mark = row.status == Status::Held && item.concern.is_doubt();
+        if holds_mark || item.concern == Concern::Decision {
+            let text = escape::line(&item.text.text);
+            lines.push(format!("  {}: {}: {text}", item.concern, row.student.id));
+        }
+    }
+    lines
 }
 
 /// Returns whether a student's mark is withdrawn between the outcomes `old` and `new`: an attempt

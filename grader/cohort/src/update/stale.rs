@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::Update;
+use crate::class::setting_change::Change;
 use crate::disk::ledger::{self, Ledger};
 use crate::disk::{layout, storage};
 use crate::export::{FEEDBACK, GRADEBOOK, WORKSHEET};
@@ -13,42 +14,29 @@ use crate::outputs::{GRADES, PAGE, SPREADSHEET};
 use crate::{Concern, Outcome, StudentId, term};
 use moulinette_model::locale::msg;
 
-/// The outputs that a run writes once it has recorded its state.
-#[derive(Clone, Copy)]
-pub(super) enum Scope<'a> {
-    /// All outputs.
-    Class,
-    /// The grades, and the files of these students. `sync` writes the class page less often.
-    Students(&'a BTreeSet<StudentId>),
-}
-
 impl Update {
-    /// Takes away the outputs in `scope` and the files for an LMS, as far as the state of this
-    /// update can change them. `earlier` has the outcomes that were recorded so far.
+    /// Takes away the outputs and the files for an LMS, as far as the state of this update can change
+    /// them. `earlier` has the outcomes that were recorded so far, and `current` has the paths of the
+    /// scorecards and reports that stay right.
     pub(super) fn withdraw_stale_outputs(
         &mut self,
         earlier: &BTreeMap<StudentId, Outcome>,
-        scope: Scope<'_>,
+        current: &BTreeSet<String>,
     ) -> io::Result<()> {
-        let mut files = vec![GRADES.to_owned(), SPREADSHEET.to_owned()];
-        let students = match scope {
-            Scope::Students(ids) => ids.clone(),
-            Scope::Class => {
-                term::withdraw_gradebook_around(&self.class.dir)?;
-                files.push(PAGE.to_owned());
-                self.find_stale_reports(earlier)
-            }
-        };
-        for id in &students {
+        term::withdraw_gradebook_around(&self.class.dir)?;
+
+        let mut files = Vec::from([GRADES, SPREADSHEET, PAGE].map(str::to_owned));
+        for id in earlier.keys() {
             files.push(layout::report_path(id.as_str()));
             files.push(layout::scorecard_path(id.as_str()));
         }
+        files.retain(|file| !current.contains(file));
         for message in ledger::remove_outputs(&self.class.dir, &files)? {
             self.note(Concern::Ignored, message);
         }
 
         // A setting can also change a report, or the time from which an absentee gets 0.
-        if *earlier != self.class.state.marks || !students.is_empty() {
+        if *earlier != self.class.state.marks || self.has_change_for_students() {
             self.withdraw_export(WORKSHEET, "--moodle-worksheet")?;
             self.withdraw_export(GRADEBOOK, "--canvas-gradebook")?;
             self.withdraw_export(FEEDBACK, "--moodle-feedback")?;
@@ -56,27 +44,13 @@ impl Update {
         Ok(())
     }
 
-    /// Returns the students of `earlier` whose report may change.
-    fn find_stale_reports(&self, earlier: &BTreeMap<StudentId, Outcome>) -> BTreeSet<StudentId> {
-        let state = &self.class.state;
-
-        // A report shows more than the outcome, such as the automatic part of an awaited mark.
-        if self.changes.iter().any(|change| !change.is_personal()) {
-            return earlier.keys().cloned().collect();
-        }
-
-        let mut stale = BTreeSet::new();
-        for (id, outcome) in earlier {
-            if state.marks.get(id) != Some(outcome) {
-                stale.insert(id.clone());
-            }
-        }
-        for student in &state.students {
-            if self.changes.iter().any(|change| change.concerns(student)) {
-                stale.insert(student.id.clone());
-            }
-        }
-        stale
+    /// Returns whether a changed setting concerns any student of the class.
+    fn has_change_for_students(&self) -> bool {
+        let students = &self.class.state.students;
+        let concerns_anybody = |change: &Change| {
+            !change.is_personal() || students.iter().any(|student| change.concerns(student))
+        };
+        self.changes.iter().any(concerns_anybody)
     }
 
     /// Moves the export `file` to `kept/`, or removes it if this run writes it again. `option` is

@@ -1,34 +1,26 @@
 //! The update with which `sync` records what Moodle shows.
 //!
 //! Nobody watches this update, so it applies none of the instructor's edits and asks for no
-//! confirmation. It scores only the students whom the news concerns.
+//! confirmation.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
 use super::Update;
-use super::stale::Scope;
 use crate::class::state_diff;
 use crate::class::synced::Participant;
 use crate::decisions::adjustments;
 use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
-use crate::disk::ledger::Ledger;
 use crate::disk::storage;
-use crate::outputs;
 use crate::scoring::entry::Scorer;
-use crate::scoring::review;
 use crate::uploads::roster::{GroupChange, Line};
-use crate::{Class, ClassState, CohortError, Concern, Outcome, Status, StudentId, Upload};
+use crate::{ClassState, CohortError, Concern, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
 /// The command's name in the history.
 const COMMAND: &str = "sync";
-
-/// The class page needs the scorecards of all students. It is written again once one student in
-/// this many has changed, so that its cost per upload does not grow with the class.
-const STUDENTS_PER_CHANGE: usize = 20;
 
 /// The students that Moodle shows now, and the work that `sync` has done since its last update.
 #[derive(Debug, Default)]
@@ -37,14 +29,10 @@ pub struct News {
     pub participants: Vec<Participant>,
     /// The uploads that the class lacks, oldest first.
     pub uploads: Vec<Upload>,
-    /// The students to score even if nothing else about them has changed.
-    pub concerned: BTreeSet<StudentId>,
     /// The kinds of remarks that the instructor accepts.
     pub accepted: Vec<Concern>,
     /// The time at which the first final report was sent, by Moodle's clock.
     pub first_final_report: Option<Timestamp>,
-    /// Whether the class page must be brought up to date.
-    pub needs_page: bool,
 }
 
 impl Update {
@@ -67,46 +55,14 @@ impl Update {
         self.changes = saved.unannounced_changes.clone().unwrap_or_default();
         self.changes.extend(state_diff::between(saved, state));
         self.follow_online_grades(&catalog.rules)?;
+        self.accept_kinds(&news.accepted, catalog)?;
 
-        let mut concerned = news.concerned.clone();
-        concerned.extend(self.accept_kinds(&news.accepted, catalog)?);
-
-        let saved = self
-            .saved_state
-            .as_ref()
-            .expect("`sync` creates the class first");
-        let (marks, changed) = self.score_news(saved, concerned, catalog)?;
-
-        let ledger = Ledger::read(&self.class.dir);
-        let is_interrupted = saved.unannounced_changes.is_some() || self.lacks_outputs();
-        let changes_since_page = ledger.page_lacks + changed.len();
-        let is_page_due =
-            news.needs_page || changes_since_page * STUDENTS_PER_CHANGE >= marks.len();
-
-        // Moodle's due date is recorded with the rubrics, and concerns everybody.
-        let has_new_due = saved.rubrics != self.class.state.rubrics;
-        if is_interrupted || has_new_due || (changes_since_page > 0 && is_page_due) {
-            self.record(catalog, COMMAND, |_| Ok(()))?;
-            return self.publish_all(catalog);
+        // The rubrics that the instructor has edited stay as they are.
+        let mut edited = Vec::new();
+        for (name, _) in self.class.edited_rubrics()? {
+            edited.push(format!("{APPLIED_RUBRICS}/{name}"));
         }
-        if changed.is_empty() && !self.has_unsaved_changes() {
-            return Ok(());
-        }
-
-        // Recording takes `grades.csv` away, and the other students' lines are still needed.
-        let old_grades = outputs::read_unedited_grades(&self.class)?;
-        self.record_marks(marks, Scope::Students(&changed), COMMAND, |_| Ok(()))?;
-
-        let class = &self.class;
-        let is_published = match &old_grades {
-            Some(old) => {
-                outputs::publish_students(class, catalog, old, &changed, changes_since_page)?
-            }
-            None => false,
-        };
-        if !is_published {
-            self.publish_all(catalog)?;
-        }
+        self.record_and_publish(catalog, COMMAND, |_| Ok(()), &edited)?;
         Ok(())
     }
 
@@ -188,61 +144,6 @@ impl Update {
             lines.insert(user, line);
         }
         self.class.state.replace_lines(&lines);
-    }
-
-    /// Scores the students who differ from the `saved` state, who lack results, or who are
-    /// `concerned`. Returns the outcomes of all students, and the students whose outputs change.
-    fn score_news(
-        &self,
-        saved: &ClassState,
-        concerned: BTreeSet<StudentId>,
-        catalog: &Catalog,
-    ) -> Result<(BTreeMap<StudentId, Outcome>, BTreeSet<StudentId>), CohortError> {
-        let class: &Class = &self.class;
-        let scorer = Scorer::new(class, catalog)?;
-        let earlier: BTreeMap<_, _> = saved.students.iter().map(|it| (&it.id, it)).collect();
-
-        let mut marks = saved.marks.clone();
-        let mut changed = concerned;
-        for student in &class.state.students {
-            let id = &student.id;
-            let is_unlisted_now = class.state.unlisted.contains(id) != saved.unlisted.contains(id);
-            let has_other_grade =
-                class.state.teachers_grades.get(id) != saved.teachers_grades.get(id);
-            if is_unlisted_now || has_other_grade || earlier.get(id) != Some(&student) {
-                changed.insert(id.clone());
-            }
-
-            let recorded = saved.marks.get(id);
-            let may_have_new_results = recorded.is_none_or(|outcome| {
-                matches!(
-                    outcome.status,
-                    Status::Pending | Status::Failed | Status::Provisional | Status::Held
-                )
-            });
-            if !changed.contains(id) && !may_have_new_results {
-                continue;
-            }
-
-            let outcome = review::score(&scorer, student)?.outcome(class);
-            if recorded != Some(&outcome) {
-                changed.insert(id.clone());
-            }
-            marks.insert(id.clone(), outcome);
-        }
-
-        changed.retain(|id| marks.contains_key(id));
-        Ok((marks, changed))
-    }
-
-    /// Writes all outputs, except for the rubrics that the instructor has edited.
-    fn publish_all(&self, catalog: &Catalog) -> Result<(), CohortError> {
-        let mut edited = Vec::new();
-        for (name, _) in self.class.edited_rubrics()? {
-            edited.push(format!("{APPLIED_RUBRICS}/{name}"));
-        }
-        outputs::publish(&self.class, catalog, &self.notes, None, &edited)?;
-        Ok(())
     }
 }
 

@@ -179,6 +179,22 @@ impl Student {
         &self.attempts[number - 1]
     }
 
+    /// Sets `upload` and `submitted_at` from the attempt with this `number`, or else from the last
+    /// attempt. `uploads` are those of the class.
+    pub(crate) fn select_attempt(&mut self, number: Option<usize>, uploads: &[Upload]) {
+        let counted = match number {
+            Some(number) if (1..=self.attempts.len()).contains(&number) => {
+                Some(self.attempt(number))
+            }
+            _ => self.attempts.last(),
+        };
+
+        if let Some(&attempt) = counted {
+            self.upload = Some(uploads[attempt.upload].clone());
+            self.submitted_at = attempt.submitted_at;
+        }
+    }
+
     /// Returns the student's due date for `exercise`: the latest date that the course, the roster or
     /// `adjustments.toml` gives. Returns `None` if the exercise has no due date.
     pub(crate) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
@@ -321,7 +337,12 @@ impl Upload {
 
     /// Returns whether `version` is, or once was, the upload's version.
     pub(crate) fn has_version(&self, version: &str) -> bool {
-        self.version() == version || self.earlier_versions.iter().any(|it| it == version)
+        // Searches call this for every upload, so the version is not put together.
+        let is_current = match self.key.as_str() {
+            "" => version == NO_UPLOAD,
+            key => work::split_version(version) == (key, self.other_files.as_str()),
+        };
+        is_current || self.earlier_versions.iter().any(|it| it == version)
     }
 
     /// Returns whether `key` is, or once was, the key of the upload's graded sources.

@@ -19,7 +19,6 @@ impl Exchange<'_> {
     /// student is returned once all other students have their grades.
     pub(crate) fn send_grades(&mut self, sending: &Sending) -> Result<(), SyncError> {
         let _lock = self.lock()?;
-        self.needs_page = true;
         let mut round = self.work(None)?;
 
         self.require_applied_edits(&round.class)?;
@@ -34,8 +33,6 @@ impl Exchange<'_> {
         }
 
         let outcome = self.run_sender(&round, sending)?;
-        round.concerned = outcome.concerned;
-        self.needs_page = true;
         self.record(&mut round)?;
 
         if sending.applies {

@@ -40,7 +40,6 @@ impl Exchange<'_> {
             }
             if sent.record_lms_grade(&id, &shown) {
                 (self.log)(&format!("{id}: the grade has changed in Moodle"));
-                round.concerned.insert(id);
             }
         }
         Ok(sent.save()?)

@@ -140,18 +140,14 @@ impl Exchange<'_> {
         let news = News {
             participants: participants.into_values().collect(),
             uploads: round.fetched.clone(),
-            concerned: round.concerned.clone(),
             accepted: round.accepted.clone(),
             first_final_report: round.memory.first_final_report,
-            needs_page: self.needs_page,
         };
         update.follow_moodle(&news, &round.catalog)?;
 
         round.class = update.into_class();
         round.fetched.clear();
-        round.concerned.clear();
         round.accepted.clear();
-        self.needs_page = false;
 
         self.log_held_back(round, &news.participants);
         Ok(())

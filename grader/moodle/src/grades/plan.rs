@@ -17,10 +17,8 @@ impl Sender<'_> {
         let mut decisions = Vec::new();
         for &user in members {
             let shown = self.snapshot.read_grade(self.moodle, user)?;
-            if let Some(row) = self.rows.get(&user)
-                && sent.record_lms_grade(&row.student.id, &shown)
-            {
-                outcome.concerned.insert(row.student.id.clone());
+            if let Some(row) = self.rows.get(&user) {
+                sent.record_lms_grade(&row.student.id, &shown);
             }
 
             let mut decision = self.decide(sent, &shown);

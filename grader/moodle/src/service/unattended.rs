@@ -190,7 +190,6 @@ impl<'a> Service<'a> {
             None => class.exchange.insert(self.connect(&class.dir)?),
         };
         exchange.takes_turns = true;
-        exchange.needs_page = depth == Depth::Everything;
         exchange.run_round(depth)?;
 
         let has_unfinished_work = exchange.fault.is_some() || exchange.is_outdated;

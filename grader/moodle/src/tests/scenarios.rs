@@ -393,7 +393,7 @@ fn outputs_catch_up_after_a_kill_that_follows_the_new_state() {
 }
 
 #[test]
-fn upload_in_a_large_class_touches_only_its_student() {
+fn upload_in_a_large_class_gives_the_outputs_of_a_full_update() {
     let mut site = Site::new(100);
     for user in 11..=110 {
         upload(&mut site, user, user as u32, 0b0011);
@@ -407,9 +407,7 @@ fn upload_in_a_large_class_touches_only_its_student() {
     fs::remove_file(fixture.path("class/reports/user-12.html")).unwrap();
     upload(&mut fixture.moodle.site(), 11, 200, 0b1111);
     fixture.sync();
-    assert!(
-        read("class/index.html") == page && !fixture.path("class/reports/user-12.html").exists()
-    );
+    assert_ne!(read("class/index.html"), page);
 
     let state = Class::open(&fixture.dir()).unwrap().state;
     let number = state.revision.number;
@@ -420,12 +418,15 @@ fn upload_in_a_large_class_touches_only_its_student() {
     let outputs = || {
         [
             "class/grades.csv",
+            "class/index.html",
             "class/reports/user-11.html",
+            "class/reports/user-12.html",
             "class/class.json",
         ]
         .map(|it| fs::read(fixture.path(it)).unwrap())
     };
     let before = outputs();
+    fs::remove_dir_all(fixture.path("class/.memos")).unwrap();
     fixture.rescore();
     assert!(outputs() == before && !fixture.path("class/kept").exists());
 }

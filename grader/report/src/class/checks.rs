@@ -3,7 +3,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::{Ratio, Row};
+use serde::{Deserialize, Serialize};
+
+use super::{ExerciseResults, Ratio, Row};
 use crate::failures::{Failure, lacks_code};
 use crate::{escape, values, view};
 use moulinette_model::ids::CheckId;
@@ -45,6 +47,16 @@ pub(super) struct CheckStats {
     pub(super) id: CheckId,
     pub(super) summary: String,
     results: Vec<StudentResult>,
+}
+
+/// The verdict of one check in a student's [`ExerciseResults`].
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct CheckResult {
+    id: CheckId,
+    summary: String,
+    pub(super) passed: bool,
+    /// Whether the check ran on code that the student wrote.
+    is_written: bool,
 }
 
 /// One student's result in a check.
@@ -91,7 +103,7 @@ pub(super) struct Suspect<'a> {
 /// Returns the checks of `exercise` whose verdict says something about the student's work.
 /// Leaves out inconclusive checks, checks that wait for a completion, and all checks of a missing or
 /// unfinished exercise.
-pub(super) fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
+fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
     let is_graded = !matches!(exercise.state, State::Missing | State::Unfinished);
     let awaits_completion = exercise.provisional && exercise.missing_completion.is_some();
 
@@ -105,55 +117,68 @@ pub(super) fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item 
         })
 }
 
+/// Returns the results of the [`conclusive_checks`] of `exercise`.
+pub(super) fn list_results(exercise: &ExerciseScore) -> Vec<CheckResult> {
+    // The unchanged starter code may pass up to a third of the checks, so only a student who passes
+    // more has certainly begun the exercise.
+    let is_started = exercise.passed() * 3 > exercise.checks.len();
+
+    let mut results = Vec::new();
+    for check in conclusive_checks(exercise) {
+        // A failure is one of written code only if the student has begun the exercise, the check
+        // ran, and the check did not end in a `todo!()`.
+        let passed = check.verdict.is_pass();
+        let has_run = is_started && check.verdict != Verdict::NotRun;
+        results.push(CheckResult {
+            id: check.id.clone(),
+            summary: check.summary.clone(),
+            passed,
+            is_written: passed || (has_run && !lacks_code(exercise, check)),
+        });
+    }
+    results
+}
+
 impl ExerciseStats {
     /// Records one student's result in the exercise, and groups the student with others who fail in
     /// the same way. `row` is the student's index in the class's table.
-    pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
+    pub(super) fn add(&mut self, row: usize, exercise: &ExerciseResults) {
         self.title.clone_from(&exercise.title);
-        let failed = match exercise.state {
+        let state = exercise.cell.state;
+        let failed = match state {
             State::Missing | State::Unfinished => return,
             State::Refused | State::BuildFailed => Vec::new(),
-            State::Graded => self.record_checks(row, exercise),
+            State::Graded => self.record_checks(row, &exercise.checks),
         };
 
-        let has_failures = exercise.state != State::Graded || !failed.is_empty();
+        let has_failures = state != State::Graded || !failed.is_empty();
         if has_failures {
-            let pattern = FailurePattern {
-                state: exercise.state,
-                failed,
-            };
+            let pattern = FailurePattern { state, failed };
             let group = self.groups.entry(pattern).or_default();
             group.student_rows.push(row);
 
             // The second member supplies the example, so that a group of one stores none.
             if group.student_rows.len() == 2 {
-                group.example = example(card, exercise).map(|lines| (row, shorten(lines)));
+                group.example = exercise.example.clone().map(|text| (row, text));
             }
         }
     }
 
     /// Records the verdicts of one student, whose index in the class's table is `row`. Returns the
     /// checks that did not pass, as sorted indices into `self.checks`.
-    fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
-        // The unchanged starter code may pass up to a third of the checks, so only a student who
-        // passes more has certainly begun the exercise.
-        let is_started = exercise.passed() * 3 > exercise.checks.len();
-
+    fn record_checks(&mut self, row: usize, checks: &[CheckResult]) -> Vec<usize> {
         let mut failed = Vec::new();
 
-        for check in conclusive_checks(exercise) {
+        for check in checks {
             let position = self.find_or_add(check);
-            let passed = check.verdict.is_pass();
+            let passed = check.passed;
             if !passed {
                 failed.push(position);
             }
 
             // The recorded results serve to find unfair checks, and code that was never written
-            // says nothing about fairness. So a failure is recorded only if the student has begun
-            // the exercise, the check ran, and the check did not end in a `todo!()`.
-            let has_run = is_started && check.verdict != Verdict::NotRun;
-            let is_written = passed || (has_run && !lacks_code(exercise, check));
-            if is_written {
+            // says nothing about fairness.
+            if check.is_written {
                 self.checks[position]
                     .results
                     .push(StudentResult { row, passed });
@@ -165,7 +190,7 @@ impl ExerciseStats {
     }
 
     /// Returns the position of `check` in `self.checks`, and adds the check if it is not there yet.
-    fn find_or_add(&mut self, check: &CheckScore) -> usize {
+    fn find_or_add(&mut self, check: &CheckResult) -> usize {
         if let Some(&position) = self.positions.get(&check.id) {
             return position;
         }
@@ -219,9 +244,12 @@ impl CheckStats {
             .iter()
             .map(|result| result.strength(rows))
             .collect();
-        strengths.sort_by(f64::total_cmp);
-        let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
-        let threshold = upper_quartile.min(STRONG_PASS_RATE);
+        if strengths.is_empty() {
+            return None;
+        }
+        let rank = strengths.len() * 3 / 4;
+        let (_, upper_quartile, _) = strengths.select_nth_unstable_by(rank, f64::total_cmp);
+        let threshold = STRONG_PASS_RATE.min(*upper_quartile);
 
         let mut rates = Suspect {
             check: self,
@@ -246,7 +274,7 @@ impl CheckStats {
 
 /// Returns the lines that describe one problem of a student's exercise: the first compiler error,
 /// the reason for a refusal, or the failed check with the shortest counterexample.
-fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
+pub(super) fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
     match exercise.state {
         State::BuildFailed => exercise.errors.first().map(view::compile_error),
         State::Refused => {
@@ -273,7 +301,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
 
 /// Joins the `lines` of an example failure, shortened for the class page. Excess lines are cut from
 /// the middle, because the first lines name the failure and the last lines show what went wrong.
-fn shorten(mut lines: Vec<String>) -> String {
+pub(super) fn shorten(mut lines: Vec<String>) -> String {
     values::fit(&mut lines, EXAMPLE_COLUMNS);
     if lines.len() > EXAMPLE_LINES {
         let middle = EXAMPLE_LINES / 2..lines.len() - EXAMPLE_LINES / 2;

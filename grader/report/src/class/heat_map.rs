@@ -1,5 +1,7 @@
 //! The table of students by exercises. Each cell links to its part of the student's report.
 
+use std::collections::BTreeSet;
+
 use maud::{Markup, html};
 
 use super::layout::{filter, sortable_heading};
@@ -28,6 +30,7 @@ const SYMBOLS: [(State, &str, &str); 4] = [
 /// are rounded as in `grades.csv`.
 pub(super) fn render(page: &ClassPage) -> Markup {
     let has_late_work = page.count(|row| row.student.days_late > 0) > 0;
+    let shared_names = find_shared_names(page);
 
     html! {
         (filter("heat-map", page.rows.len()))
@@ -39,7 +42,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
                     @if has_late_work { (sortable_heading(&tr!("class-days-late"))) }
                     @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
                 } }
-                tbody { @for row in &page.rows { (student(page, row, has_late_work)) } }
+                tbody { @for row in &page.rows { (student(page, row, &shared_names, has_late_work)) } }
                 tfoot { tr {
                     th { (tr!("class-submitted-mean")) }
                     td {}
@@ -55,6 +58,13 @@ pub(super) fn render(page: &ClassPage) -> Markup {
             (tr!("class-table-help")) " " (key(page))
         }
     }
+}
+
+/// Returns the names that several students have.
+fn find_shared_names(page: &ClassPage) -> BTreeSet<&str> {
+    let mut seen = BTreeSet::new();
+    let names = page.rows.iter().map(|row| row.student.name.as_str());
+    names.filter(|name| !seen.insert(*name)).collect()
 }
 
 /// Explains the symbols that the table uses.
@@ -86,9 +96,14 @@ fn key(page: &ClassPage) -> String {
 
 /// Renders a student's row in the table of marks: the name, the overall mark or the reason why
 /// there is none, the days late if the table has that column, and a cell per exercise.
-fn student(page: &ClassPage, row: &Row, has_days_late: bool) -> Markup {
+fn student(
+    page: &ClassPage,
+    row: &Row,
+    shared_names: &BTreeSet<&str>,
+    has_days_late: bool,
+) -> Markup {
     let name = escape::line(&row.student.name);
-    let has_namesake = page.count(|other| other.student.name == row.student.name) > 1;
+    let has_namesake = shared_names.contains(row.student.name.as_str());
     let days_late = row.student.days_late;
 
     html! {

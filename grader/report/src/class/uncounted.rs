@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
+use serde::{Deserialize, Serialize};
 
 use super::ClassPage;
 use super::layout::text;
@@ -35,26 +36,57 @@ struct Results {
     failures: BTreeMap<Vec<String>, Vec<usize>>,
 }
 
-impl Checks {
-    /// Adds the results in `exercise` of the student whose row has the index `row`.
-    pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
-        for voided in &exercise.voided {
-            let check = &voided.check;
-            let results = self
-                .0
-                .entry((exercise.id.clone(), check.id.clone()))
-                .or_default();
-            results.reason.clone_from(&voided.reason);
+/// One student's result in a check that does not count.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct CheckResult {
+    id: CheckId,
+    /// The reason why the check does not count.
+    reason: String,
+    outcome: Outcome,
+}
 
-            let is_undecided = matches!(check.verdict, Verdict::NotRun | Verdict::Inconclusive);
-            if is_undecided || exercise.state != State::Graded {
-                results.undecided += 1;
-            } else if check.verdict.is_pass() {
-                results.passed += 1;
-            } else {
-                let lines = view::failure(card, exercise, &Failure::from_check(check));
-                results.failures.entry(lines).or_default().push(row);
-            }
+#[derive(Debug, Serialize, Deserialize)]
+enum Outcome {
+    Passed,
+    /// The work was not built, or gave the check no verdict.
+    Undecided,
+    /// The check failed as these lines describe.
+    Failed(Vec<String>),
+}
+
+/// Returns the results of the checks of `exercise` that do not count.
+pub(super) fn list_results(card: &Scorecard, exercise: &ExerciseScore) -> Vec<CheckResult> {
+    let mut results = Vec::new();
+    for voided in &exercise.voided {
+        let check = &voided.check;
+        let is_undecided = matches!(check.verdict, Verdict::NotRun | Verdict::Inconclusive);
+        let outcome = if is_undecided || exercise.state != State::Graded {
+            Outcome::Undecided
+        } else if check.verdict.is_pass() {
+            Outcome::Passed
+        } else {
+            Outcome::Failed(view::failure(card, exercise, &Failure::from_check(check)))
+        };
+
+        results.push(CheckResult {
+            id: check.id.clone(),
+            reason: voided.reason.clone(),
+            outcome,
+        });
+    }
+    results
+}
+
+impl Checks {
+    /// Adds the result in one `check` of `exercise`, for the student whose row has the index `row`.
+    pub(super) fn add(&mut self, row: usize, exercise: &ExerciseId, check: CheckResult) {
+        let results = self.0.entry((exercise.clone(), check.id)).or_default();
+        results.reason = check.reason;
+
+        match check.outcome {
+            Outcome::Passed => results.passed += 1,
+            Outcome::Undecided => results.undecided += 1,
+            Outcome::Failed(lines) => results.failures.entry(lines).or_default().push(row),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Tests of the class page's statistics. `.ci/browser` tests the page in a browser.
 
 use super::sample::card;
-use crate::class::{ClassPage, Student};
+use crate::class::{ClassPage, Results, Student};
 use crate::figures::Standing;
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::locale::{self, Language};
@@ -44,7 +44,7 @@ fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
     let mut page = ClassPage::default();
     for (count, card) in class {
         for _ in 0..*count {
-            page.add(Student::default(), card.as_ref());
+            page.add(Student::default(), card.as_ref().map(Results::of));
             page.figures
                 .add(match card.as_ref().and_then(|it| it.mark) {
                     Some(mark) => Standing::Marked {

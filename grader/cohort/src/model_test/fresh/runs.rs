@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use super::lms::{DUE, Delivery, Work};
 use crate::Update;
 use crate::model_test::fixture::{self, Fixture};
+use crate::model_test::partial;
 use crate::{Class, ClassState, CohortError, Download, RosterFiles, Settings};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -157,7 +158,8 @@ impl Directory {
         if is_cohort {
             fixture::grade(&update.class, &BTreeMap::new())?;
         }
-        update.record(&catalog, "test", |_| Ok(()))?;
+        partial::check_summaries(&update.class, &catalog);
+        update.finish(&catalog, "test", |_| Ok(()))?;
         self.state = update.into_class().state;
         Ok(())
     }

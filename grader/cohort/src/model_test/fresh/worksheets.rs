@@ -7,6 +7,7 @@ use super::runs::{Directory, Plan};
 use crate::disk::sheet::Sheet;
 use crate::export::{Review, WORKSHEET, Worksheet};
 use crate::model_test::Dice;
+use crate::model_test::partial;
 use crate::uploads::roster::count_headings;
 use crate::{Concern, Update};
 
@@ -46,6 +47,7 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
     update.confirmed = true;
     update.prepare(&PLAN.course(), &catalog).unwrap();
     update.review_export(review, &catalog).unwrap();
+    partial::check_summaries(&update.class, &catalog);
     let rows = update.finish(&catalog, "test", |_| Ok(())).unwrap().rows;
 
     let filled = worksheet.fill(&rows, &[]).unwrap();

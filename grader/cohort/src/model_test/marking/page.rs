@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{CODE, Site, comment, deduction, fixture, points};
+use crate::model_test::partial;
 use crate::{AdjustmentEdit, CohortError, Update};
 use moulinette_report::results;
 
@@ -212,6 +213,7 @@ fn held_student_has_results_and_is_released_by_an_acceptance() {
     update
         .accept(&"decision".parse().unwrap(), &catalog)
         .unwrap();
+    partial::check_summaries(&update.class, &catalog);
     update.finish(&catalog, "rescore", |_| Ok(())).unwrap();
 
     assert_eq!(site.fixture.grades()[0], "ada 20.00");

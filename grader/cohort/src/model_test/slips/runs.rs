@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use super::super::fixture::{self, Fixture};
+use crate::model_test::partial;
 use crate::{Class, CohortError, Completion, Input, Record, Remarks, Roster, RosterFiles};
 use crate::{Settings, Update};
 use moulinette_course::Course;
@@ -118,6 +119,7 @@ impl Directory {
         update.refuse_slips(&catalog, &[&self.fixture.path(&folder)])?;
         update.save()?;
         grade(&update.class)?;
+        partial::check_summaries(&update.class, &catalog);
         update.finish(&catalog, "cohort", |_| Ok(())).map(drop)
     }
 
@@ -150,6 +152,7 @@ impl Directory {
         let catalog = self.catalog(update.class.state.assignment.as_deref());
         update.prepare(&self.course, &catalog).unwrap();
         edit(&mut update, &catalog);
+        partial::check_summaries(&update.class, &catalog);
         read(&update.finish(&catalog, "rescore", |_| Ok(())).unwrap().rows)
     }
 

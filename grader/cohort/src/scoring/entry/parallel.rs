@@ -1,7 +1,9 @@
 //! Works through the students of a class on several threads, in bounded memory.
 
 use std::sync::mpsc;
-use std::thread;
+use std::{io, thread};
+
+use moulinette_host::signals;
 
 /// The most threads that are used. This bounds memory, because each thread holds a few scorecards
 /// of some megabytes.
@@ -10,12 +12,18 @@ const MAX_THREADS: usize = 8;
 const STUDENTS_PER_THREAD: usize = 16;
 
 /// Calls `map` for each of `students` in parallel, and passes the results to `consume` in the order
-/// of the students. Stops at the first error of `consume`. Only a few results exist at a time.
-pub(crate) fn stream<'a, S: Sync, T: Send, E>(
+/// of the students. Stops at a signal, and at the first error of `consume`. Only a few results exist
+/// at a time.
+pub(crate) fn stream<'a, S: Sync, T: Send, E: From<io::Error>>(
     students: &'a [S],
     map: impl Fn(&'a S) -> T + Sync,
     mut consume: impl FnMut(T) -> Result<(), E>,
 ) -> Result<(), E> {
+    let mut consume = |result| {
+        signals::check()?;
+        consume(result)
+    };
+
     let useful_threads = students
         .len()
         .div_ceil(STUDENTS_PER_THREAD)

@@ -8,7 +8,7 @@ use super::Entry;
 use crate::attention::{Separator, join};
 use crate::decisions::adjustments;
 use crate::decisions::marking::Store;
-use crate::scoring::review;
+use crate::scoring::review::Classmates;
 use crate::uploads::attempts;
 use crate::uploads::roster::Line;
 use crate::{Attention, Class, CohortError, Concern, Record, Status, Student, StudentId};
@@ -25,11 +25,16 @@ use moulinette_score::scorecard::Scorecard;
 mod acceptance;
 mod caps;
 mod commits;
+mod inputs;
 mod manual;
 mod slips;
 mod so_far;
 
+pub(crate) use inputs::Inputs;
+
 /// Scores the students of a class. Nothing is compiled or written.
+///
+/// [`Inputs`] must cover everything that scoring reads.
 pub(crate) struct Scorer<'a> {
     pub(crate) class: &'a Class,
     pub(crate) catalog: &'a Catalog,
@@ -37,8 +42,7 @@ pub(crate) struct Scorer<'a> {
     hand_marks: Store<'a>,
     /// The lines of the roster, by the IDs of their students.
     lines: BTreeMap<&'a StudentId, &'a Line>,
-    /// Whether the class has an upload that may be an absentee's.
-    pub(crate) has_unmatched_upload: bool,
+    pub(crate) classmates: Classmates<'a>,
 }
 
 impl<'a> Scorer<'a> {
@@ -59,7 +63,7 @@ impl<'a> Scorer<'a> {
         let lines = class.state.roster.iter().flat_map(|roster| &roster.lines);
         Ok(Self {
             lines: lines.map(|line| (&line.student.id, line)).collect(),
-            has_unmatched_upload: review::has_unmatched_upload(&class.state),
+            classmates: Classmates::new(&class.state, &catalog.rules),
             class,
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,

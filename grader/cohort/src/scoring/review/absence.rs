@@ -23,7 +23,7 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
     // Any other remark may be the reason why the student seems absent.
     let has_other_remark = row.attention.iter().any(|it| it.concern != Concern::Absent);
     let may_own_upload = row.accepted.contains(&Concern::Unmatched);
-    if has_other_remark || may_own_upload || scorer.has_unmatched_upload {
+    if has_other_remark || may_own_upload || scorer.classmates.has_unmatched_upload {
         return None;
     }
 
@@ -33,12 +33,17 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
         return None;
     }
 
-    // A teammate with a later due date can still hand in the student's work.
+    late::find_end_of_period(
+        &scorer.catalog.rules,
+        find_last_due_of_team(scorer, student)?,
+    )
+}
+
+/// Returns the last due date of `student` and their teammates, who can still hand in the student's
+/// work. Returns `None` if an exercise has no due date.
+pub(super) fn find_last_due_of_team(scorer: &Scorer<'_>, student: &Student) -> Option<Timestamp> {
     let mut members = vec![student];
-    if !student.team.is_empty() {
-        let students = scorer.class.state.students.iter();
-        members.extend(students.filter(|other| other.team == student.team));
-    }
+    members.extend(scorer.classmates.team_of(student));
 
     let rules = &scorer.catalog.rules;
     let mut last_due = Timestamp::MIN;
@@ -47,12 +52,12 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
             last_due = last_due.max(member.due_date(rules, id)?);
         }
     }
-    late::find_end_of_period(rules, last_due)
+    Some(last_due)
 }
 
 /// Returns whether the class has an upload or a loose file that belongs to no student, and that the
 /// instructor has not accepted as such.
-pub(crate) fn has_unmatched_upload(state: &ClassState) -> bool {
+pub(super) fn has_unmatched_upload(state: &ClassState) -> bool {
     let loose_files = review_ignored_paths(state);
     let mut authors = state.students.iter().filter(|it| it.is_unmatched_author);
 

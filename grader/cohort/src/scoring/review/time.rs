@@ -6,7 +6,7 @@ use super::{attempt, commits, has_due_date};
 use crate::scoring::entry::Scorer;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{Attempt, Attention, ClassState, Concern, Platform, Row, Student, Upload};
+use crate::{Attempt, Attention, ClassState, Concern, Platform, Row, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
@@ -61,12 +61,15 @@ pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<A
 
 /// Returns a message if Moodle's zip dates the files of `attempt` so late that they would lose more
 /// points than by the submission time. A time that the instructor has written is not doubted.
-fn find_later_files(scorer: &Scorer<'_>, student: &Student, attempt: &Attempt) -> Option<Message> {
+pub(super) fn find_later_files(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    attempt: &Attempt,
+) -> Option<Message> {
     let state = &scorer.class.state;
     let rules = &scorer.catalog.rules;
-    let time_of = |upload: &Upload| rules.time_zone.to_timestamp(upload.found.files_time?).ok();
-    let upload = state.upload_of(attempt);
-    let files_time = time_of(upload)?;
+    let files_time = state.upload_of(attempt).found.files_time?;
+    let files_time = rules.time_zone.to_timestamp(files_time).ok()?;
 
     let exercises = || scorer.catalog.packages.keys();
     let due = student.last_due_date(scorer.catalog)?;
@@ -88,8 +91,7 @@ fn find_later_files(scorer: &Scorer<'_>, student: &Student, attempt: &Attempt) -
 
     // In a zip that was packed again, all files have the time of that act.
     let course_due = exercises().filter_map(|id| rules.due(id)).max()?;
-    let mut times = state.uploads.iter().filter_map(time_of);
-    let is_original = times.any(|time| time <= course_due);
+    let is_original = scorer.classmates.first_files_time? <= course_due;
 
     let date = dates::show(files_time, &rules.time_zone);
     is_original.then(|| msg!("remark-later-files", date = date))
@@ -97,7 +99,7 @@ fn find_later_files(scorer: &Scorer<'_>, student: &Student, attempt: &Attempt) -
 
 /// Returns a remark on an `attempt` without a time, which counts as on time. The remark is a doubt
 /// only if something suggests that the attempt is late.
-fn review_missing_time(scorer: &Scorer<'_>, attempt: &Attempt) -> Option<Attention> {
+pub(super) fn review_missing_time(scorer: &Scorer<'_>, attempt: &Attempt) -> Option<Attention> {
     let state = &scorer.class.state;
     let upload = state.upload_of(attempt);
     if upload.found.late {
@@ -108,10 +110,9 @@ fn review_missing_time(scorer: &Scorer<'_>, attempt: &Attempt) -> Option<Attenti
     }
 
     // Canvas would have called the upload late.
+    let first_dated = scorer.classmates.first_dated_download;
     let follows_dated_work = upload.found.platform != Platform::Canvas
-        && state.uploads.iter().any(|other| {
-            other.download_number < upload.download_number && !other.roster_times.is_empty()
-        });
+        && first_dated.is_some_and(|number| number < upload.download_number);
     if follows_dated_work {
         let text = msg!("remark-later-without-time");
         return Some(Attention::new(Concern::Undated, text));

@@ -1,0 +1,73 @@
+//! The ways in which the rest of a class affects the remarks on one student.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use super::{absence, attempt, review_team, time};
+use crate::disk::storage;
+use crate::scoring::entry::Scorer;
+use crate::{ClassState, Student};
+use moulinette_model::rules::CourseRules;
+
+/// The facts about a whole class that the review of each student needs.
+pub(crate) struct Classmates<'a> {
+    /// The members of each team, sorted by ID.
+    teams: BTreeMap<&'a str, Vec<&'a Student>>,
+    /// Whether the class has an upload that may be an absentee's.
+    pub(super) has_unmatched_upload: bool,
+    /// The number of the first download that has an upload with a time from a roster.
+    pub(super) first_dated_download: Option<u32>,
+    /// The earliest time that a zip of Moodle's gives to the files of an upload.
+    pub(super) first_files_time: Option<Timestamp>,
+}
+
+impl<'a> Classmates<'a> {
+    pub(crate) fn new(state: &'a ClassState, rules: &CourseRules) -> Self {
+        let mut teams: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for student in state.students.iter().filter(|it| !it.team.is_empty()) {
+            teams
+                .entry(student.team.as_str())
+                .or_default()
+                .push(student);
+        }
+
+        let uploads = || state.uploads.iter();
+        let dated = uploads().filter(|upload| !upload.roster_times.is_empty());
+        let local_times = uploads().filter_map(|upload| upload.found.files_time);
+        let files_times = local_times.filter_map(|time| rules.time_zone.to_timestamp(time).ok());
+        Self {
+            teams,
+            has_unmatched_upload: absence::has_unmatched_upload(state),
+            first_dated_download: dated.map(|upload| upload.download_number).min(),
+            first_files_time: files_times.min(),
+        }
+    }
+
+    /// Returns the members of the team of `student`, or nobody if the student has no team.
+    pub(super) fn team_of(&self, student: &Student) -> &[&'a Student] {
+        self.teams
+            .get(student.team.as_str())
+            .map_or(&[], Vec::as_slice)
+    }
+}
+
+/// Returns a digest of all that the review of `student` learns from other students, and from the
+/// contents of the latest download. A rule that looks at either must be called here.
+pub(crate) fn digest_influence(scorer: &Scorer<'_>, student: &Student) -> String {
+    let mut of_absentee = None;
+    if student.attempts.is_empty() {
+        let last_due = absence::find_last_due_of_team(scorer, student);
+        of_absentee = Some((scorer.classmates.has_unmatched_upload, last_due));
+    }
+
+    let mut of_attempts = Vec::new();
+    for (number, attempt) in (1..).zip(&student.attempts) {
+        of_attempts.push((
+            attempt::review_choice(scorer, student, number),
+            time::find_later_files(scorer, student, attempt),
+            time::review_missing_time(scorer, attempt),
+        ));
+    }
+    storage::digest_json(&(review_team(scorer, student), of_absentee, of_attempts))
+}
