@@ -362,12 +362,14 @@ fn find_modules(sources: &Sources, targets: &Targets) -> Files {
 /// Returns the words that follow `mod` in `code`.
 fn declared_modules(code: &str) -> BTreeSet<&str> {
     let mut names = BTreeSet::new();
-    let mut previous = "";
-    for word in words(code) {
-        if previous == "mod" {
-            names.insert(word);
+    for (start, _) in code.match_indices("mod") {
+        let (before, rest) = code.split_at(start);
+        let is_in_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
+
+        let mut following = words(rest);
+        if !is_in_word && following.next() == Some("mod") {
+            names.extend(following.next());
         }
-        previous = word;
     }
     names
 }

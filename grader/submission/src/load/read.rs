@@ -349,7 +349,12 @@ impl<'a> Reader<'a> {
     }
 
     fn add_words(&mut self, text: &str) {
-        self.words.extend(words(text).map(str::to_owned));
+        // Most words repeat, and need no copy.
+        for word in words(text) {
+            if !self.words.contains(word) {
+                self.words.insert(word.to_owned());
+            }
+        }
     }
 
     /// Returns whether the loaded code may refer to the file or folder at `path`. That is so if
