@@ -94,7 +94,8 @@ fn messages(path: &str) -> Vec<(String, String)> {
 /// Returns the paths of the French message files.
 fn message_files() -> Vec<String> {
     let entries = fs::read_dir(repository().join(MESSAGES)).expect("the folder exists");
-    let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let entries = entries.map(|entry| entry.expect("the folder is readable"));
+    let names = entries.map(|entry| entry.file_name().display().to_string());
     let french = names.filter(|name| name.ends_with("fr.ftl"));
     french.map(|name| format!("{MESSAGES}/{name}")).collect()
 }
@@ -109,7 +110,7 @@ fn passages() -> Vec<Passage> {
                 texts = paragraphs(&content);
             } else if name.ends_with(".toml") {
                 let is_french = folder == "templates/fr" || name.ends_with(".fr.toml");
-                let value = toml::Value::Table(toml::from_str(&content).unwrap());
+                let value = toml::Value::Table(toml::from_str(&content).expect(&path));
                 collect_strings(&value, is_french, &mut texts);
             }
             files.push((format!("{folder}/{name}"), texts));
