@@ -110,7 +110,7 @@ fn passages() -> Vec<Passage> {
                 texts = paragraphs(&content);
             } else if name.ends_with(".toml") {
                 let is_french = folder == "templates/fr" || name.ends_with(".fr.toml");
-                let value = toml::Value::Table(toml::from_str(&content).expect(&path));
+                let value = toml::Value::Table(toml::from_str(&content).expect("valid TOML"));
                 collect_strings(&value, is_french, &mut texts);
             }
             files.push((format!("{folder}/{name}"), texts));
