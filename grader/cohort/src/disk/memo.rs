@@ -28,6 +28,9 @@ static BUILD: LazyLock<String> = LazyLock::new(|| match fs::metadata("/proc/self
     Err(_) => Timestamp::now().to_string(),
 });
 
+/// The end of a memo's file name. Other files are the user's, and are never removed.
+const SUFFIX: &str = ".memo";
+
 /// The folder with one kind of memo. Each file has a line with a checksum, and then JSON.
 pub(crate) struct Memos {
     folder: PathBuf,
@@ -42,7 +45,7 @@ impl Memos {
 
     /// Returns the memo `name`, if it was written for the same digest of `inputs`.
     pub(crate) fn read<T: DeserializeOwned>(&self, name: &str, inputs: &str) -> Option<T> {
-        let text = fs::read_to_string(self.folder.join(name)).ok()?;
+        let text = fs::read_to_string(self.path_of(name)).ok()?;
         let (checksum, json) = text.split_once('\n')?;
         if checksum != compute_checksum(inputs, json) {
             return None;
@@ -56,7 +59,7 @@ impl Memos {
         let text = format!("{}\n{json}", compute_checksum(inputs, &json));
 
         // The checksum reveals half a file, so the write need be neither atomic nor durable.
-        let path = self.folder.join(name);
+        let path = self.path_of(name);
         storage::remove(&path)?;
         storage::append(&path, text.as_bytes())
     }
@@ -68,11 +71,18 @@ impl Memos {
         }
         for entry in fs::read_dir(&self.folder)? {
             let entry = entry?;
-            if !names.contains(&*entry.file_name().to_string_lossy()) {
+            let file_name = entry.file_name();
+            if let Some(name) = file_name.to_string_lossy().strip_suffix(SUFFIX)
+                && !names.contains(name)
+            {
                 storage::remove(&entry.path())?;
             }
         }
         Ok(())
+    }
+
+    fn path_of(&self, name: &str) -> PathBuf {
+        self.folder.join(format!("{name}{SUFFIX}"))
     }
 }
 
@@ -93,7 +103,7 @@ mod tests {
         assert_eq!(memos.read("ada", "inputs"), Some(1234));
         assert_eq!(memos.read::<u32>("ada", "other inputs"), None);
 
-        let path = memos.folder.join("ada");
+        let path = memos.path_of("ada");
         let text = fs::read_to_string(&path).unwrap();
         for damaged in [&text[..text.len() - 1], &text.replace("\n1", "\n9")] {
             fs::write(&path, damaged).unwrap();

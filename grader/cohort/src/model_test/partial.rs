@@ -111,7 +111,7 @@ fn damage_derived_file(sequence: &mut Sequence) {
     let files = [
         format!("reports/{id}.html"),
         format!("scorecards/{id}.json"),
-        format!("{MEMOS}/students/{id}"),
+        format!("{MEMOS}/students/{id}.memo"),
         "index.html".to_owned(),
         LEDGER.to_owned(),
     ];
@@ -251,6 +251,6 @@ fn a_removed_student_leaves_no_summary() {
     });
 
     let folder = fixture.path("class").join(MEMOS).join("students");
-    assert!(folder.join("ada").exists());
-    assert!(!folder.join("bob").exists());
+    assert!(folder.join("ada.memo").exists());
+    assert!(!folder.join("bob.memo").exists());
 }
