@@ -1,5 +1,6 @@
 //! Times the commands of an instructor who has one class.
 
+use std::fs;
 use std::io::{self, Write};
 use std::net::TcpStream;
 
@@ -17,10 +18,13 @@ pub fn time_class(session: &mut Session<'_>) -> Result<()> {
     let count = session.scale(STUDENTS);
     let grade = prepare(session, count)?;
     session.time("cohort, results cached", &grade)?;
-    session.time("cohort, nothing new", &grade)?;
 
     class_input::write_upload(session, "late", count)?;
     session.time("cohort, one more upload", "cohort late -o class")?;
+
+    class_input::write_upload(session, "uploads", count)?;
+    class_input::write_upload(session, "uploads", count + 1)?;
+    session.time("cohort, all uploads and one more", &grade)?;
 
     let adjustment = format!(
         "[[adjustment]]\nstudent = '{}'\npoints = -5\nreason = 'An example.'\n",
@@ -31,12 +35,12 @@ pub fn time_class(session: &mut Session<'_>) -> Result<()> {
     session.time("rescore --apply, one adjustment", "rescore class --apply")?;
 
     class_input::change_scale(session)?;
-    session.time("rescore --apply, every mark", "rescore class --apply")?;
+    let apply = "rescore class --apply --confirm";
+    session.time("rescore --apply, every mark", apply)?;
 
     session.time("history", "history class")?;
     time_marking(session)?;
 
-    let apply = "rescore class --apply --confirm";
     let for_canvas = format!("{apply} --canvas-gradebook canvas.csv");
     session.time("rescore --apply, for Canvas", &for_canvas)?;
     let for_moodle = format!("{apply} --moodle-worksheet moodle.csv --moodle-feedback");
@@ -44,19 +48,20 @@ pub fn time_class(session: &mut Session<'_>) -> Result<()> {
     session.time("history --restore", "history class --restore 1 --confirm")?;
 
     // A French class also writes a workbook.
+    fs::remove_dir_all(session.path("rubrics"))?;
     let selection = select(&EXERCISES);
     let french =
         format!("cohort uploads -o french --roster roster.xlsx --lang fr {SEED} {selection}");
     session.time("cohort, from and to a workbook", &french)
 }
 
-/// Writes the input of a class of `count` students, with one more student in its lists. Returns the
+/// Writes the input of a class of `count` students, with two more students in its lists. Returns the
 /// arguments that grade the class.
 pub fn prepare(session: &Session<'_>, count: usize) -> Result<String> {
     class_input::fill_cache(session)?;
     class_input::export_rubrics(session)?;
     class_input::write_uploads(session, count)?;
-    class_input::write_lists(session, count + 1)?;
+    class_input::write_lists(session, count + 2)?;
 
     let selection = select(&EXERCISES);
     Ok(format!(

@@ -11,6 +11,16 @@ use crate::{Result, clock, git_server, sync};
 
 const STUDENTS: usize = 100;
 
+/// The start of the term's `course.toml`.
+const RULES: &str = "
+pass_mark = 50
+critical_cap = 80
+trust_commit_dates = true
+
+[late]
+percent_per_day = 0
+";
+
 /// Times a term that has a week for each exercise.
 pub fn time_term(session: &mut Session<'_>) -> Result<()> {
     let count = session.scale(STUDENTS);
@@ -45,7 +55,7 @@ pub fn time_term(session: &mut Session<'_>) -> Result<()> {
 
 /// Writes the folder `rubrics`, with assignments that are due and still take late work.
 fn write_weeks(session: &Session<'_>) -> Result<()> {
-    let mut rules = "trust_commit_dates = true\n[late]\npercent_per_day = 0\n".to_owned();
+    let mut rules = RULES.to_owned();
     for (week, id) in EXERCISES.iter().enumerate() {
         rules += &format!(
             "[[assignment]]\nname = 'week-{week}'\nexercises = ['{id}']\ndue = 2020-01-01T00:00:00Z\n"
