@@ -5,6 +5,10 @@ use std::fmt::Write;
 /// Returns `text` as one line, with control, invisible and bidirectional characters written as Rust
 /// escapes.
 pub fn line(text: &str) -> String {
+    if !text.contains(is_harmful) {
+        return text.to_owned();
+    }
+
     let mut shown = String::with_capacity(text.len());
     for c in text.chars() {
         if is_harmful(c) {

@@ -133,7 +133,12 @@ pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
                 lines.push(PreEscaped(std::mem::take(&mut line)));
             }
             match class {
-                Some(class) => html! { span class=(class) { (part) } }.render_to(&mut line),
+                // `html!` would allocate a string for each token of a class's reports.
+                Some(class) => {
+                    line.extend(["<span class=\"", class, "\">"]);
+                    part.render_to(&mut line);
+                    line.push_str("</span>");
+                }
                 None => part.render_to(&mut line),
             }
         }
