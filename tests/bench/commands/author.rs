@@ -15,7 +15,7 @@ pub fn time_authoring(session: &mut Session<'_>) -> Result<()> {
     session.time("kit status", "kit status --course course")?;
     session.time("rubric check", "rubric check --course course")?;
     session.time("rubric show", "rubric show --course course")?;
-    session.time("rubric export", "rubric export rubrics --course course")?;
+    session.time("rubric export", "rubric export exported --course course")?;
 
     let handout = "handout handout --course course --archive handout.tar.gz";
     session.time("handout, adopted course", handout)?;

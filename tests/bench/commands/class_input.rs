@@ -129,15 +129,18 @@ pub fn export_rubrics(session: &Session<'_>) -> Result<()> {
     session.run("rubric export rubrics").map(drop)
 }
 
-/// Changes the scale in the folder `rubrics`, which moves every mark.
+/// Changes the scale in the folder `rubrics`, which moves every mark and no verdict.
 pub fn change_scale(session: &Session<'_>) -> Result<()> {
+    const RULES: &str = "
+        scale = 20
+        pass_mark = '50%'
+        critical_cap = '80%'
+        penalties.compile_error = '10%'
+        letter = []";
+
     let rules = fs::read_to_string(session.path("rubrics/course.toml"))?;
     let mut rules: toml::Table = rules.parse()?;
-
-    // On another scale, a plain number would be ambiguous.
-    rules.insert("scale".to_owned(), 20.into());
-    rules.insert("pass_mark".to_owned(), "50%".into());
-    rules.insert("critical_cap".to_owned(), "80%".into());
-    rules.retain(|key, _| !["letter", "penalties", "late"].contains(&key));
+    rules.extend(RULES.parse::<toml::Table>()?);
+    rules.remove("late");
     session.write("rubrics/course.toml", &rules.to_string())
 }

@@ -17,6 +17,10 @@ pass_mark = 50
 critical_cap = 80
 trust_commit_dates = true
 
+# Without this key, verdicts would differ from the cached ones.
+[penalties]
+compile_error = 10
+
 [late]
 percent_per_day = 0
 ";
