@@ -170,6 +170,16 @@ pub(crate) fn write_without_search(
     Ok(writer.summary)
 }
 
+/// Returns the exercises of `course` that have a folder in the repository at `root`, although
+/// `init` has not written them. A student who has only cargo copies such folders from a handout.
+pub fn find_copied_exercises(root: &Path, course: &Course) -> Vec<ExerciseId> {
+    let record = Record::read(root);
+    let names = course.entries("exercises");
+    let ids = names.iter().filter_map(|name| name.parse().ok());
+    ids.filter(|id: &ExerciseId| root.join(id.as_str()).is_dir() && !record.has(id))
+        .collect()
+}
+
 /// Returns the Rust release that a repository pins for the compiler whose `rustc -vV` prints
 /// `version`. If that release is unknown or not stable, returns the oldest supported release.
 pub fn rust_release(version: &str) -> &str {
@@ -217,9 +227,7 @@ impl Writer<'_> {
             // If the student has renamed the exercise's folder, use the renamed folder. A new
             // starter in `exNN` would be graded instead of the student's work.
             if let Some(renamed) = starter::find_renamed(self.root, catalog, id) {
-                self.warn(format!(
-                    "{id} is already in `{renamed}`, so no starter was written"
-                ));
+                self.warn(tr!("init-renamed", exercise = id, folder = renamed));
                 files.rename(id, &renamed);
                 folders.insert(id, renamed);
 
@@ -358,7 +366,7 @@ impl Writer<'_> {
             let edited = text.replacen(&list_start, &format!("{list_start}{quoted}, "), 1);
             fs::write(path, edited)?;
         } else {
-            self.warn(format!("add {quoted} to the `{key}` of `Cargo.toml`"));
+            self.warn(tr!("init-add-to-list", entry = quoted, list = key));
         }
         Ok(())
     }
@@ -386,9 +394,7 @@ impl Writer<'_> {
             let required = fill(template.required, placeholders);
             let on_disk = fs::read_to_string(self.root.join(name)).unwrap_or_default();
             if !on_disk.contains(&required) {
-                self.warn(format!(
-                    "kept `{name}`, which lacks `{required}`; edit it, or move it away and run the same command again"
-                ));
+                self.warn(tr!("init-lacks", path = name, text = required));
             }
         }
         Ok(())
@@ -415,7 +421,7 @@ impl Writer<'_> {
             self.summary.updated.push(name.to_owned());
         } else {
             let lines = missing.join("`, `");
-            self.warn(format!("cannot change `{name}`; add the lines `{lines}`"));
+            self.warn(tr!("init-add-lines", path = name, lines = lines));
         }
     }
 

@@ -60,10 +60,16 @@ struct Diagnosis {
     can_grade: bool,
 }
 
+/// Returns the width of the column of labels. Only the linker's label may exceed 11 characters.
+fn label_width() -> usize {
+    tr!("doctor-label-linker").chars().count().max(11) + 1
+}
+
 impl Diagnosis {
     /// Adds a line to the report. With an empty `label`, the line continues the previous line.
     fn line(&mut self, label: &str, text: impl Display) {
-        self.text += &format!("{label:12}{text}\n");
+        let width = label_width();
+        self.text += &format!("{label:width$}{text}\n");
     }
 
     /// Adds a line about something that prevents grading.

@@ -37,6 +37,10 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     {
         file = Some(Path::new(subjects.remove(index)));
     }
+    if let [_, _, surplus, ..] = subjects.as_slice() {
+        return Err(refuse_surplus(surplus));
+    }
+
     let mut named = subjects.clone();
     named.extend(args.exercise.as_deref());
     let recalled = file.is_none().then(|| last_card::recall(&named, common));
@@ -87,15 +91,14 @@ fn classify_subjects<'a>(
             Some(id) if exercise.is_none() => exercise = Some(id),
             // An argument that is not an exercise is taken for a check.
             None if check.is_none() && !subject.ends_with(".json") => check = Some(subject),
-            _ => {
-                return Err(CliError::Usage(tr!(
-                    "usage-surplus-subject",
-                    subject = subject
-                )));
-            }
+            _ => return Err(refuse_surplus(subject)),
         }
     }
     Ok((exercise, check))
+}
+
+fn refuse_surplus(subject: &str) -> CliError {
+    CliError::Usage(tr!("usage-surplus-subject", subject = subject))
 }
 
 /// Returns the exercise of `card` that `subject` names. The name of a check may resemble a title,

@@ -14,6 +14,7 @@ use moulinette_course::suite::COMPILES;
 use moulinette_host::input;
 use moulinette_model::gate::{GateOutcome, GateResult};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
 use moulinette_model::percentage::Percentage;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -50,24 +51,24 @@ pub(super) struct Baseline {
     card: Box<Scorecard>,
 }
 
-fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
+fn parse_threshold(text: &str) -> Result<Threshold, String> {
     if text == "pass-mark" {
         return Ok(Threshold::PassMark);
     }
     match text.parse() {
         Ok(percentage) => Ok(Threshold::Percentage(percentage)),
-        Err(_) => Err("give a percentage such as `60%` or `12/20`, or `pass-mark`"),
+        Err(_) => Err(tr!("value-threshold")),
     }
 }
 
 /// The file given as `--baseline` cannot be used.
 #[derive(Debug, thiserror::Error)]
 enum BaselineError {
-    #[error("{0}; give a scorecard that `--output` wrote")]
+    #[error("{}", tr!("baseline-unreadable", reason = .0))]
     Unreadable(#[from] io::Error),
-    #[error("not a scorecard ({0}); give one that `--output` wrote")]
+    #[error("{}", tr!("baseline-malformed", reason = .0))]
     Malformed(#[from] serde_json::Error),
-    #[error("that grading gave no mark; write a new baseline with `--output`")]
+    #[error("{}", tr!("baseline-no-mark"))]
     NoMark,
 }
 

@@ -12,8 +12,8 @@ use super::destination::{Destination, Readers};
 use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
 use super::{
-    CliError, Common, Exit, SandboxArg, current_course, current_rubrics, default_card, isolation,
-    last_card, output, selection, session,
+    CliError, Common, Exit, SandboxArg, ci_assignment, current_course, current_rubrics,
+    default_card, isolation, last_card, output, selection, session,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -67,21 +67,19 @@ pub struct GradeArgs {
 }
 
 /// Parses a number of seconds, or a duration with units.
-fn duration(text: &str) -> Result<Duration, &'static str> {
+fn duration(text: &str) -> Result<Duration, String> {
     let parsed = match text.parse() {
         Ok(seconds) => Ok(SignedDuration::from_secs(seconds)),
         Err(_) => text.parse::<SignedDuration>(),
     };
     match parsed {
         Ok(duration) if duration.is_positive() => Ok(duration.unsigned_abs()),
-        _ => Err("give a positive duration, such as `540`, `90s` or `9m`"),
+        _ => Err(tr!("value-duration")),
     }
 }
 
-fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
-    text.parse().or(Err(
-        "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`",
-    ))
+fn timestamp(text: &str) -> Result<Timestamp, String> {
+    text.parse().map_err(|_| tr!("value-time"))
 }
 
 /// Runs the command `grade`: grades a submission, writes the reports, and returns the exit status.
@@ -117,6 +115,13 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
     selection::refuse_exercise_as_folder(advise!("grade"), &args.dir, &args.exercises, &course)?;
     let request = args.request(&course, started)?;
     refuse_several_exercises_in_one_file(&request)?;
+
+    // Named exercises belong to the assignment that was given, and maybe not to a later one.
+    let common = &if request.exercises.is_empty() {
+        ci_assignment::follow_term(&args.dir, &course, common)?
+    } else {
+        common.clone()
+    };
     let (catalog, unreleased_note) = read_catalog(args, &course, common)?;
     selection::refuse_folder_of_other_exercise(
         advise!("grade"),

@@ -9,8 +9,9 @@ use clap::Args;
 use fs_err as fs;
 use jiff::Timestamp;
 
-use super::{CliError, Common, Exit, output, selection, session};
+use super::{CliError, Common, Exit, ci_assignment, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
+use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::files::handout::Handout;
 use moulinette_model::advise;
@@ -43,19 +44,19 @@ pub struct InitArgs {
     handout_sha256: Vec<String>,
 }
 
-pub(super) fn parse_url(text: &str) -> Result<String, &'static str> {
+pub(super) fn parse_url(text: &str) -> Result<String, String> {
     let is_web_address =
         matches!(text.split_once("://"), Some(("https" | "http", rest)) if !rest.is_empty());
     if !is_web_address || text.contains(char::is_whitespace) {
-        return Err("expected an https:// or http:// address without spaces");
+        return Err(tr!("value-url"));
     }
     Ok(text.to_owned())
 }
 
-fn parse_checksum(text: &str) -> Result<String, &'static str> {
+fn parse_checksum(text: &str) -> Result<String, String> {
     let is_valid = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
     if !is_valid {
-        return Err("expected the 64 hexadecimal digits of the .sha256 file");
+        return Err(tr!("value-checksum"));
     }
     Ok(text.to_lowercase())
 }
@@ -68,14 +69,15 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let named = args.exercises.ids(&course)?;
     let assignments = Vec::from_iter(common.assignment.as_deref());
     let catalog = selection::to_publish(&course, &named, &assignments, common)?;
-    require_handout_url_for_ci(args)?;
+    let old_settings = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
+    require_handout_url_for_ci(args, &old_settings)?;
+    let stored = settings::get(&old_settings, "ASSIGNMENT");
+    let assignment = choose_assignment(args, stored, &course, &catalog, common)?;
 
     let rust_version = rust_release(course.handout());
     let summary =
         repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
-    let newer_assignment = find_newer_assignment(args, &catalog, common);
-    let assignment = common.assignment.as_deref().or(newer_assignment);
-    update_settings(args, assignment).map_err(failed)?;
+    update_settings(args, assignment.as_deref()).map_err(failed)?;
     session::record_starters(&course, &catalog, common);
     if args
         .handout_url
@@ -97,7 +99,10 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
 
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let mut changes = describe_changes(&summary, &ids, &args.dir);
-    if let Some(name) = newer_assignment {
+    let expected = [stored, common.assignment.as_deref()];
+    if let Some(name) = &assignment
+        && expected.into_iter().flatten().any(|other| other != name)
+    {
         let line = tr!("init-assignment", name = name, path = settings::PATH);
         changes += &format!("\n{line}");
     }
@@ -136,19 +141,15 @@ fn describe_changes(summary: &repository::Summary, ids: &[&str], dir: &Path) -> 
 }
 
 fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
-    CliError::Failed(format!("cannot write the repository: {}", error.into()))
+    CliError::Failed(tr!("init-failed", reason = error.into()))
 }
 
 /// Fails if `--ci` is given, but the handout's URL is neither given as `--handout-url` nor stored
-/// in the repository's settings.
-fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
-    let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
-    let has_url = args.handout_url.is_some() || settings::get(&stored, "HANDOUT_URL").is_some();
+/// in the repository's settings, whose text is `stored`.
+fn require_handout_url_for_ci(args: &InitArgs, stored: &str) -> Result<(), CliError> {
+    let has_url = args.handout_url.is_some() || settings::get(stored, "HANDOUT_URL").is_some();
     if args.ci.is_some() && !has_url {
-        return Err(CliError::Usage(
-            "`--ci` needs `--handout-url URL`, the address where the instructor publishes the handout archive"
-                .to_owned(),
-        ));
+        return Err(CliError::Usage(tr!("init-ci-needs-url")));
     }
     Ok(())
 }
@@ -167,12 +168,7 @@ pub(super) fn warn_of_unseen_workflows(dir: &Path, common: &Common) {
 
     let is_root = dir.exists() && root == existing;
     if !is_root {
-        let warning = format!(
-            "the workflows will not run, because GitHub and GitLab look only at the root of the \
-             repository, `{}`; make the new folder a repository of its own, or move the workflows \
-             to that root and adapt their paths",
-            root.display()
-        );
+        let warning = tr!("init-unseen-workflows", root = root.display());
         output::warn(&warning, common);
     }
 }
@@ -187,21 +183,28 @@ fn grade_command(dir: &Path, named: &[ExerciseId]) -> CommandLine {
     command
 }
 
-/// Returns the assignment of `catalog` that CI should grade in place of the stored one, so that the
-/// gate follows the term. Returns `None` if the user has chosen an assignment, or if CI grades all
-/// exercises.
-fn find_newer_assignment<'c>(
+/// Returns the assignment that CI grades once `init` has written `catalog`, or `None` if CI grades
+/// all exercises. `stored` is the assignment in the repository's settings.
+fn choose_assignment(
     args: &InitArgs,
-    catalog: &'c Catalog,
+    stored: Option<&str>,
+    course: &Course,
+    catalog: &Catalog,
     common: &Common,
-) -> Option<&'c str> {
-    if common.assignment.is_some() {
-        return None;
-    }
+) -> Result<Option<String>, CliError> {
+    let current = match (common.assignment.as_deref(), stored) {
+        (Some(given), _) => given,
+        // An assignment that `init` writes whole is begun, even if it only adds tests.
+        (None, Some(stored)) => catalog
+            .newer_assignment(stored, Timestamp::now(), |_| true)
+            .unwrap_or(stored),
+        (None, None) => return Ok(None),
+    };
 
-    let stored = fs::read_to_string(args.dir.join(settings::PATH)).ok()?;
-    let current = settings::get(&stored, "ASSIGNMENT")?;
-    catalog.newer_assignment(current, Timestamp::now())
+    let mut gained = repository::find_copied_exercises(&args.dir, course);
+    gained.extend(catalog.packages.keys().cloned());
+    let later = ci_assignment::find_later(course, current, &gained, common)?;
+    Ok(Some(later.unwrap_or_else(|| current.to_owned())))
 }
 
 /// Stores `--handout-url`, `--handout-sha256` and the `assignment` that CI grades in the

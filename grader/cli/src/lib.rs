@@ -12,6 +12,7 @@
 mod applied_course;
 mod args;
 mod catalog;
+mod ci_assignment;
 mod class_course;
 mod class_folder;
 mod cohort;

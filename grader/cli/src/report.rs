@@ -63,24 +63,14 @@ pub struct ReportArgs {
     output: OutputArgs,
 }
 
-/// The value of `--report` is not `FORMAT=FILE`.
-#[derive(Debug, thiserror::Error)]
-enum ReportArgError {
-    #[error("expected a format and a file, as in `junit=report.xml`")]
-    NoFile,
-    #[error("unknown format `{0}`; expected one of {names}", names = format_names())]
-    UnknownFormat(String),
-}
-
-fn parse_report(text: &str) -> Result<(Format, PathBuf), ReportArgError> {
-    let (name, file) = text.split_once('=').ok_or(ReportArgError::NoFile)?;
-    if file.is_empty() {
-        return Err(ReportArgError::NoFile);
-    }
+fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
+    let Some((name, file)) = text.split_once('=').filter(|(_, file)| !file.is_empty()) else {
+        return Err(tr!("value-report"));
+    };
 
     match Format::from_str(name, false) {
         Ok(format) => Ok((format, file.into())),
-        Err(_) => Err(ReportArgError::UnknownFormat(name.to_owned())),
+        Err(_) => Err(tr!("value-format", name = name, known = format_names())),
     }
 }
 
@@ -93,14 +83,14 @@ fn format_names() -> String {
 }
 
 /// Parses the value of `--max-score`.
-pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
+pub(super) fn parse_max_score(text: &str) -> Result<Points, String> {
     if let Ok(number) = text.parse()
         && let Ok(points) = Points::new(number)
         && points > Points::ZERO
     {
         return Ok(points);
     }
-    Err("expected a positive number with at most two decimals")
+    Err(tr!("value-points"))
 }
 
 /// Fails if `--max-score` has decimals, which Classroom 50 does not accept.

@@ -16,7 +16,7 @@ use moulinette_engine::grade::listing;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::message::Message;
 
 /// The selection that stands for every exercise of the course.
@@ -363,11 +363,11 @@ pub(super) fn named_or_released(
             .retain_released(Timestamp::now())
             .map_err(CliError::usage)?;
         if let Some(note) = note {
-            output::warn(&note.text, common);
+            output::warn(&translate_stored(&note), common);
         }
     }
     if let Some(note) = retain_released_tests(&mut catalog, Timestamp::now(), named, common)? {
-        output::warn(&note.text, common);
+        output::warn(&translate_stored(&note), common);
     }
     Ok(catalog)
 }

@@ -23,7 +23,7 @@ use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
 use moulinette_model::command_line;
 use moulinette_model::language::Language;
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::progress::Event;
 use moulinette_score::scorecard::Scorecard;
 use sandbox::{ProcessSandbox, SandboxMode};
@@ -271,7 +271,7 @@ pub(super) fn record_starters(course: &Course, catalog: &Catalog, common: &Commo
 pub(super) fn warn_of_weak_isolation(grader: &Grader, common: &Common) {
     let report = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode);
     if let Some(warning) = report.warning {
-        output::warn(&warning.text, common);
+        output::warn(&translate_stored(&warning), common);
     }
 }
 

@@ -19,7 +19,7 @@ use moulinette_engine::run::RunOptions;
 use moulinette_feedback::watch::{Notify, Watch, WatchError};
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::progress::{Event, Observer};
 use moulinette_model::{advise, command_line};
 use moulinette_report::watch::Log;
@@ -182,7 +182,7 @@ fn select(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Cata
 
     let now = jiff::Timestamp::now();
     if let Some(note) = selection::retain_released_tests(&mut catalog, now, named, common)? {
-        output::warn(&note.text, common);
+        output::warn(&translate_stored(&note), common);
     }
     Ok(catalog)
 }

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use fs_err::File;
 
+use moulinette_model::locale::tr;
+
 /// The size limit of a roster, a worksheet or a gradebook, in MiB. A roster of 1,000 students has
 /// about 0.1 MiB.
 pub const SHEET_MIB: u64 = 32;
@@ -17,6 +19,18 @@ pub const SCORECARD_MIB: u64 = 256;
 ///
 /// Fails if the file cannot be read, or has more than `limit_mib` MiB. The error names the file.
 pub fn read(path: &Path, limit_mib: u64) -> io::Result<Vec<u8>> {
+    read_up_to(path, limit_mib).map_err(|error| {
+        let message = match error.kind() {
+            ErrorKind::NotFound => "usage-no-file",
+            ErrorKind::PermissionDenied => "usage-forbidden-file",
+            ErrorKind::IsADirectory => "usage-folder-as-file",
+            _ => return error,
+        };
+        io::Error::new(error.kind(), tr!(message, path = path.display()))
+    })
+}
+
+fn read_up_to(path: &Path, limit_mib: u64) -> io::Result<Vec<u8>> {
     let limit = limit_mib << 20;
     let too_large = || {
         let path = path.display();

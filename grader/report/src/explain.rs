@@ -27,12 +27,10 @@ const MIN_SIMILARITY: f32 = 0.6;
 #[derive(Debug, thiserror::Error)]
 pub enum ExplainError {
     /// The exercise was not part of the grading.
-    #[error(
-        "the scorecard does not include {0}; grade it first, or give another scorecard with `--scorecard`"
-    )]
+    #[error("{}", tr!("exercise-not-in-card", name = .0))]
     Exercise(ExerciseId),
     /// No check has the given name.
-    #[error("the scorecard has no check `{name}`; {advice}")]
+    #[error("{}", tr!("usage-unknown-check", name = .name, advice = .advice))]
     Check {
         /// The requested name.
         name: String,
@@ -140,8 +138,8 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
     let containing = candidates.iter().find(|id| id.contains(name));
 
     match closest.first().or(containing) {
-        Some(id) => format!("did you mean `{id}`?"),
-        None => "leave out the name to see the failures".to_owned(),
+        Some(id) => tr!("usage-similar-check", check = id),
+        None => tr!("usage-omit-check"),
     }
 }
 

@@ -10,6 +10,7 @@ use jiff::Timestamp;
 
 use super::Catalog;
 use super::assignments::PartError;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
@@ -20,27 +21,37 @@ pub struct NothingReleased;
 
 impl Catalog {
     /// Returns the assignment that supersedes the assignment `current`, if there is one. That is the
-    /// newest assignment which is released at `time`, and whose exercises and tests are all here.
+    /// newest assignment which is released at `time`, whose exercises and tests are all here, and
+    /// for which `is_begun` holds. `is_begun` gets the assignment's new exercises, which no earlier
+    /// assignment from `current` on has.
     ///
     /// Assignments are ordered by their release, and then as in `course.toml`. An assignment without
     /// any date comes before one with a date, and an unknown `current` comes before all.
-    pub fn newer_assignment(&self, current: &str, time: Timestamp) -> Option<&str> {
+    pub fn newer_assignment(
+        &self,
+        current: &str,
+        time: Timestamp,
+        is_begun: impl Fn(&[&ExerciseId]) -> bool,
+    ) -> Option<&str> {
         let mut term = Vec::from_iter(&self.rules.assignments);
         term.sort_by_key(|assignment| (assignment.release, assignment.has_dates()));
+        let start = term.iter().position(|it| it.name == current).unwrap_or(0);
 
-        for assignment in term.into_iter().rev() {
-            if assignment.name == current {
-                break;
-            }
+        let mut newest = None;
+        let mut assigned = BTreeSet::new();
+        for assignment in &term[start..] {
+            let mut new_exercises = Vec::from_iter(&assignment.exercises);
+            new_exercises.retain(|id| assigned.insert(*id));
 
             let is_available =
                 |id| self.packages.contains_key(id) && self.rules.releases(assignment, id, time);
             let has_exercises = assignment.exercises.iter().all(is_available);
-            if has_exercises && !self.lacks_tests_of(&assignment.name) {
-                return Some(&assignment.name);
+            let can_be_graded = has_exercises && !self.lacks_tests_of(&assignment.name);
+            if assignment.name != current && can_be_graded && is_begun(&new_exercises) {
+                newest = Some(assignment.name.as_str());
             }
         }
-        None
+        newest
     }
 
     /// Removes the exercises that are not released at `time`. Returns a note that names the removed

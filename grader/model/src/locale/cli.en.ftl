@@ -30,6 +30,26 @@ usage-surplus-subject = unexpected argument `{ $subject }`; give at most one exe
 usage-replay-of-lint = `{ $check }` runs no code, so there is nothing to replay; `explain` shows its findings
 usage-ambiguous-check = several checks have that name; give { $choices }
 usage-or = or
+usage-unknown-check = the scorecard has no check `{ $name }`; { $advice }
+usage-similar-check = did you mean `{ $check }`?
+usage-omit-check = leave out the name to see the failures
+usage-no-file = the file `{ $path }` does not exist
+usage-forbidden-file = you may not read the file `{ $path }`
+usage-folder-as-file = `{ $path }` is a folder, not a file
+
+## The reasons for which the value of an option is refused
+
+value-threshold = give a percentage such as `60%` or `12/20`, or `pass-mark`
+value-duration = give a positive duration, such as `540`, `90s` or `9m`
+value-time = give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`
+value-report = expected a format and a file, as in `junit=report.xml`
+value-format = unknown format `{ $name }`; expected one of { $known }
+value-points = expected a positive number with at most two decimals
+value-url = expected an https:// or http:// address without spaces
+value-checksum = expected the 64 hexadecimal digits of the .sha256 file
+baseline-unreadable = { $reason }; give a scorecard that `--output` wrote
+baseline-malformed = not a scorecard ({ $reason }); give one that `--output` wrote
+baseline-no-mark = that grading gave no mark; write a new baseline with `--output`
 
 ## Faults of the host
 
@@ -47,7 +67,7 @@ host-noexec-cache = the cache `{ $path }` is mounted `noexec`, so the checks can
 host-noexec-scratch = the temporary directory `{ $path }` is mounted `noexec`, so compiled programs cannot run there; set TMPDIR to another directory
 host-read-only-cache = the cache `{ $path }` is read-only and holds no kit; choose another directory with --cache-dir
 
-## The command `doctor`. A label has at most 11 characters.
+## The command `doctor`. A label has at most 11 characters, or as many as the linker's.
 
 doctor-label-toolchain = toolchain
 doctor-label-linker = linker

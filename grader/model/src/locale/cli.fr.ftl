@@ -30,6 +30,26 @@ usage-surplus-subject = l'argument `{ $subject }` est de trop ; donnez au plus u
 usage-replay-of-lint = `{ $check }` n'exécute pas de code, il n'y a donc rien à rejouer ; `explain` affiche ses résultats
 usage-ambiguous-check = plusieurs vérifications portent ce nom ; donnez { $choices }
 usage-or = ou
+usage-unknown-check = le relevé ne contient pas de vérification `{ $name }` ; { $advice }
+usage-similar-check = vouliez-vous écrire `{ $check }` ?
+usage-omit-check = omettez ce nom pour voir les échecs
+usage-no-file = le fichier `{ $path }` n'existe pas
+usage-forbidden-file = vous n'avez pas le droit de lire le fichier `{ $path }`
+usage-folder-as-file = `{ $path }` est un dossier, et non un fichier
+
+## The reasons for which the value of an option is refused
+
+value-threshold = donnez un seuil comme `60%` ou `12/20`, ou bien `pass-mark`
+value-duration = donnez une durée non nulle, comme `540`, `90s` ou `9m`
+value-time = donnez une date, une heure et un décalage par rapport à UTC, comme `2027-01-31T23:59:00+01:00`
+value-report = donnez un format et un fichier, comme `junit=report.xml`
+value-format = le format `{ $name }` n'existe pas ; choisissez parmi { $known }
+value-points = donnez un nombre strictement positif, avec au plus deux décimales
+value-url = donnez une adresse en https:// ou en http://, sans espace
+value-checksum = donnez les 64 chiffres hexadécimaux du fichier .sha256
+baseline-unreadable = { $reason } ; donnez un relevé écrit par `--output`
+baseline-malformed = ce n'est pas un relevé ({ $reason }) ; donnez-en un écrit par `--output`
+baseline-no-mark = cette notation n'a pas donné de note ; écrivez un nouveau relevé de référence avec `--output`
 
 ## Faults of the host
 
@@ -47,10 +67,10 @@ host-noexec-cache = le cache `{ $path }` est monté en `noexec`, ce qui empêche
 host-noexec-scratch = le dossier temporaire `{ $path }` est monté en `noexec`, ce qui empêche d'y lancer les programmes compilés ; indiquez un autre dossier dans TMPDIR
 host-read-only-cache = le cache `{ $path }` est en lecture seule et ne contient pas de kit ; choisissez un autre dossier avec --cache-dir
 
-## The command `doctor`. A label has at most 11 characters.
+## The command `doctor`. A label has at most 11 characters, or as many as the linker's.
 
 doctor-label-toolchain = compilateur
-doctor-label-linker = linker
+doctor-label-linker = éditeur de liens
 doctor-label-scratch = temporaire
 doctor-label-cores = cœurs
 doctor-label-course = cours

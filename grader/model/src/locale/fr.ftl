@@ -97,8 +97,8 @@ trust = Points déclarés par le processus du rendu (tests publics, allocations)
 
 gates-failed =
     { $count ->
-        [one] échec à la condition { $gates }
-       *[other] échec aux conditions { $gates }
+        [one] condition non remplie : { $gates }
+       *[other] conditions non remplies : { $gates }
     }
 gates-undecided =
     { $count ->
@@ -284,7 +284,7 @@ budget-allocations =
        *[other] { $count } allocations de mémoire par appel
     }
 budget-at-size = { $limit } (mesure à la taille { $size })
-budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesure de la taille { $first } à { $last })
+budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesuré pour des tailles de { $first } à { $last })
 budget-limit-too-low = la limite de { $limit } est trop basse, car la solution de référence atteint { $value } ; l'enseignant doit relever `{ $check }` dans le barème de { $exercise }
 budget-limit-too-close = la solution de référence atteint { $value }, ce qui n'est pas nettement sous la limite de { $limit } ; relancez la notation sur une machine au repos, ou demandez à l'enseignant de relever `{ $check }` dans le barème de { $exercise }
 budget-count-limit = au plus { $count } { $unit }
@@ -478,7 +478,7 @@ runtime-phrases =
 ## Terminal summary and explain
 
 details-and-hints = Détails et indices : { $command }
-also = Aussi : { $text }
+also = Par ailleurs : { $text }
 other-errors =
     { $count ->
         [one] { $count } autre erreur
@@ -907,8 +907,8 @@ late-rule-points = Un travail en retard perd { $points } sur { $scale } par jour
 late-rule-floor = { $loss }, et garde au moins { $floor } % de sa note
 late-rule-exercise = dans chaque exercice
 late-rule-mark = sur la note globale
-late-rule-then-zero = { $loss }, mais vaut 0 à partir du jour { $day }
-late-rule-zero = Un travail en retard vaut 0 à partir du jour { $day }
+late-rule-then-zero = { $loss }, mais vaut 0 à partir du { $day }e jour de retard
+late-rule-zero = Un travail vaut 0 à partir du { $day }e jour de retard
 needs-another-handout = nécessite une autre archive du cours
 none = aucune
 allowed-crates = Crates autorisées : { $crates }.
@@ -956,7 +956,15 @@ init-kept =
        *[other] { $count } fichiers existants conservés
     }
 init-updated = `{ $path }` mis à jour
-init-assignment = la CI corrige désormais le devoir `{ $name }` ; ajoutez `{ $path }` à votre prochain commit
+init-assignment = la CI note désormais le devoir `{ $name }` ; ajoutez `{ $path }` à votre prochain commit
+ci-later-assignment = le dépôt contient des exercices de `{ $name }` ; ce devoir est donc noté à la place de `{ $stored }`
+init-ci-needs-url = `--ci` demande `--handout-url URL`, l'adresse où l'équipe enseignante publie l'archive du cours
+init-failed = impossible d'écrire le dépôt : { $reason }
+init-unseen-workflows = les workflows ne seront pas lancés, car GitHub et GitLab ne regardent qu'à la racine du dépôt, `{ $root }` ; faites du nouveau dossier un dépôt à part, ou déplacez les workflows à cette racine et adaptez leurs chemins
+init-renamed = { $exercise } se trouve déjà dans `{ $folder }` ; son code de départ n'a donc pas été écrit
+init-add-to-list = ajoutez { $entry } à la liste `{ $list }` de `Cargo.toml`
+init-add-lines = impossible de modifier `{ $path }` ; ajoutez-y les lignes `{ $lines }`
+init-lacks = `{ $path }` est conservé, mais il y manque `{ $text }` ; modifiez-le, ou déplacez-le et relancez la même commande
 init-extended = les nouveaux tests du cours ont été ajoutés à `{ $path }`
 init-doctests = Exemples notés, que `cargo test` exécute. La notation utilise sa propre copie.
 init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
@@ -995,6 +1003,7 @@ template-phrases =
     .grade-script = Note ce dépôt avec l'archive obtenue par install.sh et écrit les rapports dans
     .arguments = Les arguments sont transmis à
     .baseline = Le relevé précédent sert peut-être de référence.
+    .later = Un devoir plus récent prend le relais dès que vous copiez l'un de ses nouveaux exercices dans ce dépôt.
     .install-script = Télécharge, vérifie et extrait l'archive du cours, puis installe le compilateur requis.
     .beside = Sans adresse, copie l'archive du cours qui se trouve à côté de ce dépôt.
     .shared-folder = Un dossier partagé avec Windows ou macOS est lent, et peut perdre les droits des fichiers.

@@ -5,12 +5,12 @@
 ## attributes. The attributes of `values-OPTION` describe the values of an option.
 
 about-moulinette = La moulinette d'un cours de systèmes distribués, qui note aussi d'autres cours de Rust
-    .more = Codes de sortie : 0 succès, 1 seuil comme --fail-under non atteint ou problème trouvé par `verify`, 2 arguments invalides, 3 cours ou barème invalide, 70 notation échouée ou interrompue, sans note.
+    .more = Codes de sortie : 0 succès, 1 condition comme --fail-under non remplie ou problème trouvé par `verify`, 2 arguments invalides, 3 cours ou barème invalide, 70 notation échouée ou interrompue, sans note.
     .course = Le dossier du cours [par défaut : le cours du programme, s'il en a un]
-    .rubrics = Lire les barèmes dans un autre dossier, qu'une classe retient jusqu'à `--rubrics none`
+    .rubrics = Lire les barèmes dans un autre dossier ; une classe garde ce choix jusqu'à `--rubrics none`
     .assignment = Travailler sur les exercices d'un devoir (voir `moulinette list`)
     .cache-dir = Le dossier du kit et des résultats en cache [par défaut : le cache de l'utilisateur]
-    .allow-host-loopback = Faute d'espaces de noms, lancer les exercices en réseau sur celui de la machine (seulement dans un conteneur jetable)
+    .allow-host-loopback = Faute d'espaces de noms, laisser les exercices en réseau utiliser le réseau de la machine (seulement dans un conteneur jetable)
     .lang = La langue des énoncés, du code de départ, des rapports et de l'aide [par défaut : celle du système ou de l'archive du cours]
     .quiet = N'afficher ni la progression ni les avertissements
     .verbose = Afficher sur la sortie d'erreur chaque commande lancée
@@ -192,7 +192,7 @@ clap-unknown-argument = l'argument `{ $argument }` est inconnu ou de trop
 clap-missing-argument = il manque { $argument }
 clap-missing-value = il manque la valeur de `{ $argument }`
 clap-invalid-value = la valeur `{ $value }` ne convient pas à `{ $argument }`
-clap-no-integer = donnez un nombre entier positif
+clap-no-integer = donnez un nombre entier, sans signe
 clap-repeated-argument = `{ $argument }` ne peut pas être répété
 clap-conflict = `{ $argument }` est incompatible avec `{ $other }`
 clap-suggestion = Vouliez-vous écrire `{ $suggestion }` ?

@@ -2,10 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Outcome, Site, assert_contains, command, finish, names, repository, scratch};
+use crate::support::{
+    Outcome, PROGRAM, Site, assert_contains, cache, command, finish, names, repository, scratch,
+};
 
 fn init(root: &Path, arguments: &[&str]) -> Outcome {
     let mut command = command();
@@ -168,13 +171,19 @@ name = "revision"
 exercises = ["first", "second"]
 "#;
 
-#[test]
-fn the_gate_moves_on_to_the_newest_released_assignment() {
+/// Returns a site with a `course` of the exercises `first` and `second`, and the assignments `term`.
+fn site_with_term(term: &str) -> Site {
     let site = Site::new();
     site.run("new course course -e first").expect(0);
     site.run("new exercise second --course course").expect(0);
-    let rules = site.read("course/rubrics/course.toml") + TERM;
+    let rules = site.read("course/rubrics/course.toml") + term;
     site.write("course/rubrics/course.toml", rules);
+    site
+}
+
+#[test]
+fn the_gate_moves_on_to_the_newest_released_assignment() {
+    let site = site_with_term(TERM);
 
     // Each step has the arguments, the assignment that CI then grades, and whether `init` says so.
     for (arguments, graded, is_announced) in [
@@ -184,7 +193,7 @@ fn the_gate_moves_on_to_the_newest_released_assignment() {
         ("work", "week-2", true),
         ("work", "week-2", false),
         ("work first", "week-2", false),
-        ("work --assignment week-1", "week-1", false),
+        ("work --assignment week-1", "week-1", true),
         ("work second", "week-2", true),
     ] {
         let outcome = site.run(&format!("init {arguments} --course course"));
@@ -195,6 +204,85 @@ fn the_gate_moves_on_to_the_newest_released_assignment() {
         let announcement = format!("CI now grades the assignment `{graded}`");
         assert_eq!(printed.contains(&announcement), is_announced, "{printed}");
     }
+}
+
+#[test]
+fn the_gate_follows_a_student_who_copies_the_new_exercises() {
+    let site = site_with_term(TERM);
+    let init = |arguments: &str| {
+        let outcome = site.run(&format!("init {arguments} --course course"));
+        outcome.expect(0).stdout
+    };
+    init("work --assignment week-1");
+    init("next");
+
+    let bin = site.path("work/.moulinette/local/moulinette-handout/bin");
+    fs::create_dir_all(&bin).unwrap();
+    symlink(PROGRAM, bin.join("moulinette")).unwrap();
+    let graded_by_ci = || {
+        let mut script = Command::new("bash");
+        script.arg(site.path("work/.moulinette/grade.sh"));
+        script.args(["--course", "../course"]);
+        script.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
+        finish(script).expect(1);
+
+        let card = site.json("work/target/moulinette/scorecard.json");
+        assert_eq!(card["exercises"].as_array().unwrap().len(), 1);
+        card["exercises"][0]["id"].clone()
+    };
+    assert_eq!(graded_by_ci(), "first");
+
+    fs::rename(site.path("next/second"), site.path("work/second")).unwrap();
+    assert_eq!(graded_by_ci(), "second");
+
+    // Anyone else who names an assignment gets that one.
+    let grade = "grade work --course course --assignment week-1 --output card.json";
+    site.run(grade).expect(0);
+    assert_eq!(site.json("card.json")["exercises"][0]["id"], "first");
+
+    // `init` agrees with CI, and can go back once it has taken the exercise over.
+    assert_contains(&init("work first"), "grades the assignment `week-2`");
+    init("work");
+    let printed = init("work --assignment week-1");
+    assert_contains(&printed, "grades the assignment `week-1`");
+    assert_eq!(graded_by_ci(), "first");
+}
+
+#[test]
+fn the_readme_loses_a_due_date_only_if_the_course_has_dropped_it() {
+    let assignment = |name: &str, id: &str, due: &str| {
+        format!("\n[[assignment]]\nname = '{name}'\nexercises = ['{id}']\ndue = {due}T12:00:00Z\n")
+    };
+    let site = site_with_term("\n[late]\n");
+    let rules = site.read("course/rubrics/course.toml");
+    let list_dates = |term: &str, exercises: &str| {
+        site.write("course/rubrics/course.toml", format!("{rules}{term}"));
+        site.run(&format!("init work --course course{exercises}"))
+            .expect(0);
+        let readme = site.read("work/README.md");
+        let dates = readme.lines().filter(|line| line.contains("is due on"));
+        Vec::from_iter(dates.map(str::to_owned))
+    };
+
+    let week_1 = assignment("week-1", "first", "2024-01-28");
+    let both_weeks = week_1.clone() + &assignment("week-2", "second", "2024-02-04");
+    let dates = list_dates(&both_weeks, "");
+    assert_eq!(dates.len(), 2);
+    assert_eq!(list_dates(&both_weeks, " second"), dates);
+    assert_eq!(list_dates(&week_1, " first"), dates);
+
+    let postponed = list_dates(&assignment("week-1", "first", "2024-01-30"), " first");
+    assert_ne!(postponed[0], dates[0]);
+    assert_eq!(postponed[1..], dates[1..]);
+
+    assert_eq!(list_dates(&week_1, ""), dates[..1]);
+}
+
+#[test]
+fn unreleased_exercises_are_named_in_french() {
+    let site = site_with_term(&TERM.replace("2024-01-29", "2998-01-29"));
+    let outcome = site.run("init work --course course --lang fr").expect(0);
+    assert_contains(&outcome.stderr, "pas encore publiés : second");
 }
 
 /// Runs a shell script in `site`, in which git converts line ends as it does on Windows.

@@ -38,7 +38,7 @@ fn the_help_and_doctor_have_the_language_of_reports() {
         ("fr_FR", "watch -h --lang en", "Usage: moulinette watch"),
         ("fr_FR", "cohort --help", "Usage: moulinette cohort"),
         ("fr_FR", "--version", "instructor build"),
-        ("fr_FR", "doctor", "autotest    un programme a été compilé"),
+        ("fr_FR", "doctor", "autotest         un programme a été"),
     ] {
         let mut program = command();
         program.args(arguments.split(' ')).env("LC_ALL", locale);
@@ -57,6 +57,18 @@ fn a_slip_in_the_arguments_is_explained_in_french() {
     for (arguments, expected) in [
         ("gade", "erreur : la commande `gade` n'existe pas"),
         ("explain --scorecard lib.rs", "n'est pas un relevé valide"),
+        ("explain a b c d", "l'argument `c` est de trop"),
+        ("report absent.json", "`absent.json` n'existe pas"),
+        ("report empty", "`empty` est un dossier"),
+        ("grade --baseline absent", "pas ; donnez un relevé"),
+        ("grade --fail-under abc", "donnez un seuil"),
+        ("grade --deadline x", "donnez une durée"),
+        ("grade --submitted-at x", "donnez une date"),
+        ("grade --report foo", "donnez un format et un fichier"),
+        ("grade --report foo=x", "le format `foo` n'existe pas"),
+        ("grade --max-score x", "au plus deux décimales"),
+        ("init new --handout-url file:///x", "donnez une adresse"),
+        ("init new ex00 --ci github", "`--ci` demande"),
         ("show", "nommez l'un des exercices"),
         ("show 99", "n'a pas d'exercice 99 ; il contient ex00"),
         ("show --assignment x", "le devoir `x` n'existe pas"),
@@ -104,6 +116,15 @@ fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
         true
     );
     assert_eq!(french, english);
+
+    for command in ["explain card.json", "replay card.json --check"] {
+        let arguments = format!("{command} zzz --lang fr");
+        let error = crate::support::run(work.path(), &arguments)
+            .expect(2)
+            .stderr;
+        assert!(error.contains("vérification `zzz` ; omettez"), "{error}");
+    }
+
     let english = run("explain card.json test_merge --lang en").stdout;
     let french = run("explain card.json test_merge --lang fr").stdout;
     for (original, translation) in [

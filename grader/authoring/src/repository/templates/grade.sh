@@ -11,7 +11,11 @@ mkdir -p "$reports"
 rm -f "$reports"/{summary.md,report.html,junit.xml}
 # The previous scorecard may be the baseline.
 [[ "${GRADE_OPTIONS[*]} $*" == *--baseline* ]] || rm -f "$reports/scorecard.json"
-[[ -z $ASSIGNMENT ]] || GRADE_OPTIONS+=(--assignment "$ASSIGNMENT")
+if [[ -n $ASSIGNMENT ]]; then
+  GRADE_OPTIONS+=(--assignment "$ASSIGNMENT")
+  # A later assignment takes over once you copy one of its new exercises into this repository.
+  export MOULINETTE_ASSIGNMENT_IS_STORED=1
+fi
 exec "${HANDOUT_DIR:-.moulinette/local}/moulinette-handout/bin/moulinette" grade . \
   --output "$reports/scorecard.json" \
   --report "markdown=$reports/summary.md" \
