@@ -14,10 +14,19 @@ use moulinette_course::catalog::Package;
 use moulinette_course::rust::{items, modules};
 use moulinette_course::suite::Test;
 use moulinette_course::suite::listing::{Listed, TargetKind};
+use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CompileError, RunResults};
+use moulinette_model::timeouts::{CheckTimeouts, DEFAULT_KEY, TimeoutTable};
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
+
+// The least limits of a student's test, which leave room for a stress test.
+/// The CPU time, and also the time spent waiting, in milliseconds.
+const MIN_TIME_MS: u64 = 60_000;
+const MIN_THREADS: u64 = 128;
+const MIN_MEMORY_MIB: u64 = 1024;
+const MIN_OUTPUT_KIB: u64 = 4096;
 
 /// A cargo target of a student's crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -221,6 +230,8 @@ pub fn compile(
 /// overlaid with the files of `admitted`. A report quotes the line of a panic in such a file.
 fn without_course_tests(context: &Context, admitted: &Admitted) -> Context {
     let mut package = Package::clone(&context.package);
+    relax_limits(&mut package.exercise);
+
     let suite = &mut package.suite;
     suite.remove_secrets();
     suite.secret.clear();
@@ -237,6 +248,22 @@ fn without_course_tests(context: &Context, admitted: &Admitted) -> Context {
         package: Arc::new(package),
         ..context.clone()
     }
+}
+
+/// Raises the limits of `exercise`, which were measured on the course's tests and say nothing about
+/// a student's. Long limits delay no work: a save cancels the run, and a deadlock is detected at once.
+fn relax_limits(exercise: &mut Exercise) {
+    let limits = &mut exercise.limits;
+    limits.cpu_ms = limits.cpu_ms.max(MIN_TIME_MS);
+    limits.threads = limits.threads.max(MIN_THREADS);
+    limits.memory_mib = limits.memory_mib.max(MIN_MEMORY_MIB);
+    limits.output_kib = limits.output_kib.max(MIN_OUTPUT_KIB);
+
+    let timeouts = CheckTimeouts {
+        wait_ms: Some(limits.cpu_ms),
+        ..CheckTimeouts::default()
+    };
+    exercise.timeouts = TimeoutTable([(DEFAULT_KEY.to_owned(), timeouts)].into());
 }
 
 /// Returns the compiler's `errors` in `target`, or else one error with the `text`.
@@ -269,7 +296,7 @@ mod tests {
     use super::*;
     use crate::reference;
     use moulinette_course::catalog::Catalog;
-    use moulinette_course::testing::built_in_course;
+    use moulinette_course::testing::{built_in_catalog, built_in_course};
 
     /// Returns the root files of the targets with own tests, after `text` was appended to the file
     /// `path` of the starter of ex12. The starter has the course's tests, as after `init`.
@@ -288,6 +315,19 @@ mod tests {
         let admitted = reference::admit(&package.exercise, sources).unwrap();
         let targets = find(&package, &admitted);
         targets.into_iter().map(|target| target.entry).collect()
+    }
+
+    #[test]
+    fn an_own_test_may_compute_and_wait_for_a_minute_in_every_exercise() {
+        for (id, mut package) in built_in_catalog().packages {
+            let exercise = &mut package.exercise;
+            relax_limits(exercise);
+
+            let entry = exercise.timeouts.of(&"spec/mine".parse().unwrap());
+            let timeouts = entry.within(&exercise.limits.limits());
+            assert!(timeouts.cpu_ms >= 60_000, "{id}");
+            assert!(timeouts.idle_ms >= timeouts.cpu_ms + 60_000, "{id}");
+        }
     }
 
     #[test]

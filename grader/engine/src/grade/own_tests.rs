@@ -12,8 +12,8 @@ use moulinette_model::own_tests::OwnTestResults;
 use moulinette_submission::policy::Admitted;
 
 impl BuildPhase<'_> {
-    /// Runs the student's own tests in the `targets` of `admitted`, each in the sandbox and with the
-    /// limits of a public test.
+    /// Runs the student's own tests in the `targets` of `admitted`, each in the sandbox and with
+    /// generous limits.
     ///
     /// # Errors
     ///
