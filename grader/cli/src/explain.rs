@@ -56,7 +56,17 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     let mut options = for_stdout(Options::default());
     options.card_file = file.map(|path| path.display().to_string());
     options.has_course = super::session::has_course_of(&card, common);
-    let text = explain(&card, exercise.as_ref(), check, &options).map_err(CliError::usage)?;
+    let mut text = explain(&card, exercise.as_ref(), check, &options).map_err(CliError::usage)?;
+
+    // Add the failures that `watch` has reported for no points.
+    if file.is_none() && check.is_none() {
+        let graded = card.exercises.iter();
+        let explained = graded.filter(|it| exercise.as_ref().is_none_or(|id| *id == it.id));
+        for failure in explained.filter_map(|it| last_card::ungraded::recall(it, common)) {
+            let details = failure.explain(&options).map_err(CliError::usage)?;
+            text = format!("{}\n\n{details}", text.trim_end());
+        }
+    }
     output::print(&text)?;
     Ok(Exit::Done)
 }

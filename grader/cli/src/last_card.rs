@@ -1,7 +1,8 @@
 //! Stores the last scorecard, which `explain` and `report` read by default.
 //!
 //! The scorecard is stored in the cache. If the cache is full or read-only, the scorecard goes to
-//! the temporary directory. `explain` and `replay` also find the [`recent`] scorecards.
+//! the temporary directory. `explain` and `replay` also find the [`recent`] scorecards, and the
+//! [`ungraded`] failures of `watch`.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{self, Path, PathBuf};
@@ -16,6 +17,7 @@ use moulinette_report::{Format, Options, render};
 use moulinette_score::scorecard::Scorecard;
 
 mod recent;
+pub(super) mod ungraded;
 
 use recent::{Origin, Recent};
 
@@ -66,6 +68,19 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
         ),
     };
     output::warn(&warning, common);
+}
+
+/// Stores the practice scorecard `card` among the recent ones, for commands that name one of its
+/// checks. The last scorecard stays that of the graded work.
+pub(super) fn save_practice(card: &Scorecard, common: &Common) {
+    let origin = Origin {
+        directory: env::current_dir().unwrap_or_default(),
+        context: absolute_context(),
+    };
+    let json = render(card, Format::Json, &Options::default());
+    if let Ok(places) = places(common) {
+        let _ = places.recent.add(&origin, card, &json);
+    }
 }
 
 /// Returns the options of this grading, such as `--course`. Their paths are made absolute, since

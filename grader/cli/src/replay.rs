@@ -18,12 +18,13 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_feedback::replay::Replay;
 use moulinette_model::check::CheckInfo;
-use moulinette_model::command_line;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
+use moulinette_model::{advise, command_line};
 use moulinette_report::replay::{Before, rejected, render};
+use moulinette_report::watch::UngradedFailure;
 use moulinette_report::{Options, find_checks, find_shown_check};
 use moulinette_score::scorecard::{Audience, CheckScore, ExerciseScore, Scorecard};
 use moulinette_submission::load::LoadOutcome;
@@ -76,10 +77,14 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     // The course's samples are stored as patches, which would look like empty submissions.
     super::sample::reject_sample_stored_as_patch(dir)?;
 
-    let card = match recalled.filter(|_| card_path.is_none()) {
+    let mut card = match recalled.filter(|_| card_path.is_none()) {
         Some(card) => card,
         None => read_scorecard(card_path, common)?,
     };
+    let follows_report = card_path.is_none() && args.check.is_none();
+    if follows_report && let Some(practice) = recall_practice(&card, args, common)? {
+        card = practice;
+    }
     let (exercise, stored_check) = find_check(&card, args)?;
     if stored_check.id.kind() == CheckKind::Lint {
         return Err(CliError::Usage(tr!(
@@ -188,6 +193,31 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
             Ok(Exit::Below)
         }
     }
+}
+
+/// Returns the scorecard of the extensions whose failure `watch` has shown, if the graded work in
+/// `card` has no failure to replay. Fails if `watch` has shown a failure of the student's own tests.
+fn recall_practice(
+    card: &Scorecard,
+    args: &ReplayArgs,
+    common: &Common,
+) -> Result<Option<Scorecard>, CliError> {
+    let exercises = select_exercises(card, args)?;
+    if exercises.iter().any(|it| find_shown_check(it).is_some()) {
+        return Ok(None);
+    }
+
+    for exercise in exercises {
+        match last_card::ungraded::recall(exercise, common) {
+            Some(UngradedFailure::Extension(practice)) => return Ok(Some(*practice)),
+            Some(UngradedFailure::OwnTest(_)) => {
+                let command = advise!("explain {}", exercise.id);
+                return Err(CliError::Usage(tr!("replay-own-test", command = command)));
+            }
+            None => {}
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the course for a scorecard, and the options that select that course. `class_dir` is the
@@ -379,6 +409,19 @@ fn create_grader(
     Ok(machine.into_grader(course, common, None, options, false))
 }
 
+/// Returns the exercise of `card` that `--exercise` names, or else all its exercises.
+fn select_exercises<'c>(
+    card: &'c Scorecard,
+    args: &ReplayArgs,
+) -> Result<Vec<&'c ExerciseScore>, CliError> {
+    let mut exercises: Vec<&ExerciseScore> = card.exercises.iter().collect();
+    if let Some(name) = &args.exercise {
+        let id = Names::require_in_card(card, name)?;
+        exercises.retain(|exercise| exercise.id == id);
+    }
+    Ok(exercises)
+}
+
 /// Finds the check that `--check` and `--exercise` name in `card`, and returns it with its
 /// exercise.
 ///
@@ -388,12 +431,7 @@ fn find_check<'c>(
     card: &'c Scorecard,
     args: &ReplayArgs,
 ) -> Result<(&'c ExerciseScore, &'c CheckScore), CliError> {
-    let mut exercises: Vec<&ExerciseScore> = card.exercises.iter().collect();
-    if let Some(name) = &args.exercise {
-        let id = Names::require_in_card(card, name)?;
-        exercises.retain(|exercise| exercise.id == id);
-    }
-
+    let exercises = select_exercises(card, args)?;
     let Some(name) = &args.check else {
         let shown = exercises
             .into_iter()

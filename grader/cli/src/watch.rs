@@ -11,7 +11,8 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::{
-    CliError, Common, Exit, SandboxArg, isolation, output, progress, report, selection, session,
+    CliError, Common, Exit, SandboxArg, isolation, last_card, output, progress, report, selection,
+    session,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -24,7 +25,7 @@ use moulinette_model::progress::{Event, Observer};
 use moulinette_model::{advise, command_line};
 use moulinette_report::watch::Log;
 use moulinette_report::watch::Update;
-use moulinette_report::{Options, practice, sanitize};
+use moulinette_report::{Options, sanitize};
 use moulinette_score as score;
 use moulinette_score::scorecard::Audience;
 
@@ -198,7 +199,8 @@ fn canonical_folder(dir: &Path) -> Result<PathBuf, CliError> {
     }
 }
 
-/// Prints `update` above the spinner. The scorecard of a finished run is stored for `explain`.
+/// Prints `update` above the spinner. Scorecards, and failures that cost no points, are stored for
+/// `explain`.
 fn show_update(
     update: Update<'_>,
     log: &mut Log,
@@ -206,11 +208,22 @@ fn show_update(
     common: &Common,
 ) -> io::Result<()> {
     match update {
-        Update::Finished(_, card) => {
-            super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+        Update::Finished(id, card) => {
+            if let Some(exercise) = card.exercise(id) {
+                last_card::ungraded::forget(exercise, common);
+            }
+            last_card::save(&card.clone().for_audience(Audience::Student), common)
         }
-        Update::Extensions(card) if card.exercises.iter().any(practice::has_wrong_result) => {
-            super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+        Update::Extensions { card, .. } => {
+            last_card::save_practice(&card.clone().for_audience(Audience::Student), common)
+        }
+        Update::Waiting(overview) => {
+            if let Some(failure) = log.ungraded_failure()
+                && let Some(card) = log.shown_card()
+                && let Some(exercise) = card.exercise(overview.current)
+            {
+                last_card::ungraded::save(exercise, overview.digest, failure, common);
+            }
         }
         Update::Failed(error) => status.complain(error),
         _ => {}

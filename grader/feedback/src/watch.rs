@@ -342,7 +342,12 @@ impl<'a> Watch<'a> {
         let results = BTreeMap::from([(id.clone(), results)]);
         let mut scorecard = self.grader.preview(self.practice, submission, &results);
         practice::mark(&mut scorecard);
-        (self.show)(Update::Extensions(&scorecard));
+
+        let sources = progress.current.sources(id);
+        (self.show)(Update::Extensions {
+            card: &scorecard,
+            are_begun: sources.is_some_and(|it| package.has_begun_extensions(&it.files)),
+        });
         Ok(())
     }
 
@@ -374,6 +379,7 @@ impl<'a> Watch<'a> {
             finished,
             ..
         } = progress;
+        let digest = current.sources(shown).map(|it| it.digest().to_hex());
         let current = &current.submission;
         let total = match self.catalog.rules.selected_assignment {
             Some(_) => self.catalog.packages.len(),
@@ -388,6 +394,7 @@ impl<'a> Watch<'a> {
         (self.show)(Update::Waiting(Overview {
             current: shown,
             file: &Path::new(folder).join(entry),
+            digest: digest.as_deref().unwrap_or_default(),
             finished: &finished.ids,
             total,
         }));

@@ -65,7 +65,7 @@ pub mod watch;
 #[cfg(test)]
 mod tests;
 
-pub use explain::{explain, find_checks};
+pub use explain::{ExplainError, explain, find_checks};
 pub use next_step::find_shown_check;
 pub use page::clip;
 pub use view::{count, id_and_title};

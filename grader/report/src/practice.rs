@@ -17,7 +17,7 @@ pub fn mark(card: &mut Scorecard) {
 }
 
 /// Returns whether `card` has been [marked](mark).
-pub(crate) fn is_marked(card: &Scorecard) -> bool {
+pub fn is_marked(card: &Scorecard) -> bool {
     card.notes.iter().any(|it| it.id.as_deref() == Some(NOTE))
 }
 

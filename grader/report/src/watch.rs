@@ -16,7 +16,7 @@ use super::{
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
-use moulinette_model::own_tests::OwnTestResults;
+use moulinette_model::own_tests::{OwnFailure, OwnTestResults};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{Audience, ExerciseScore, Scorecard, State};
@@ -25,6 +25,7 @@ mod prompt;
 mod ungraded;
 mod update;
 
+pub use ungraded::UngradedFailure;
 pub use update::{Change, Overview, Update};
 
 /// The most checks that are listed for each kind of change, such as "fixed", in each of the two
@@ -68,6 +69,8 @@ pub struct Log {
     own_tests: Option<OwnTestResults>,
     /// The scorecard of the extensions, once their checks have run.
     extensions: Option<Scorecard>,
+    /// Whether the student has begun the extensions.
+    are_extensions_begun: bool,
     /// The number of the stage that the current grading has finished, if any.
     finished_stage: Option<usize>,
     /// The description of the work that follows the grading, while that work is in progress.
@@ -102,9 +105,20 @@ impl Log {
         page.finish()
     }
 
-    /// Returns the scorecard that has the failure on the screen, or else the graded work's.
+    /// Returns the scorecard that the keys are about: that of the extensions if the screen shows or
+    /// offers one of their failures, or else the graded work's.
     pub fn shown_card(&self) -> Option<&Scorecard> {
-        self.shown_extensions().or(self.card.as_ref())
+        self.wrong_extensions().or(self.card.as_ref())
+    }
+
+    /// Returns the failure that the screen reports for no points, if any.
+    pub fn ungraded_failure(&self) -> Option<UngradedFailure> {
+        let own_tests = self.own_tests.as_ref();
+        if let Some(failure) = own_tests.and_then(OwnTestResults::first_failure) {
+            return Some(UngradedFailure::OwnTest(failure));
+        }
+        let card = self.shown_extensions()?;
+        Some(UngradedFailure::Extension(Box::new(card.clone())))
     }
 
     /// Returns whether every graded check has passed. Only then does the screen have room for a
@@ -115,14 +129,20 @@ impl Log {
         exercise.is_some_and(|it| it.state == State::Graded && it.open().next().is_none())
     }
 
-    /// Returns the results of the student's own tests, if the screen shows one of their failures.
-    fn shown_own_tests(&self) -> Option<&OwnTestResults> {
+    /// Returns the failure of the student's own tests that the screen shows, if any.
+    fn shown_own_failure(&self) -> Option<OwnFailure> {
         let results = self.own_tests.as_ref()?;
-        (self.has_passed_all() && !results.all_pass()).then_some(results)
+        results.first_failure().filter(|_| self.has_passed_all())
     }
 
     /// Returns the scorecard of the extensions, if the screen shows one of its failures.
     fn shown_extensions(&self) -> Option<&Scorecard> {
+        self.wrong_extensions()
+            .filter(|_| self.are_extensions_begun)
+    }
+
+    /// Returns the scorecard of the extensions, if it has the only wrong results.
+    fn wrong_extensions(&self) -> Option<&Scorecard> {
         let card = self.extensions.as_ref()?;
         let has_failure = card.exercises.iter().any(practice::has_wrong_result);
         (self.has_passed_all() && has_failure).then_some(card)
@@ -130,9 +150,8 @@ impl Log {
 
     /// Renders the failure on the screen in full, if it belongs to the student's own tests.
     pub fn render_own_failure(&self, options: &Options) -> Option<String> {
-        let mut page = Page::new(options);
-        ungraded::write_own_failure(&mut page, self.shown_own_tests()?, None);
-        Some(page.finish())
+        let failure = self.shown_own_failure()?;
+        Some(ungraded::render_own_failure(&failure, options))
     }
 
     /// Returns the command that replays the failure on the screen, if there is such a failure.
@@ -243,7 +262,7 @@ impl Log {
             Update::OwnTestsStarted => self.activity = Some(tr!("watch-own-tests-running")),
             Update::OwnTests(results) => {
                 self.own_tests = Some(results.clone());
-                let is_shown = self.shown_own_tests().is_some();
+                let is_shown = self.shown_own_failure().is_some();
                 if is_shown {
                     self.hint = vec![tr!("watch-hint-own-test")];
                 }
@@ -253,7 +272,8 @@ impl Log {
                 self.write_ungraded(&mut page, &summary, options);
             }
             Update::ExtensionsStarted => self.activity = Some(tr!("watch-extensions-running")),
-            Update::Extensions(card) => {
+            Update::Extensions { card, are_begun } => {
+                self.are_extensions_begun = are_begun;
                 self.extensions = Some(card.clone().for_audience(Audience::Student));
 
                 let card = card.for_display(locale::current());
@@ -263,7 +283,7 @@ impl Log {
                 }
 
                 let mut summary = page.draft();
-                ungraded::write_extensions_summary(&mut summary, &card, options);
+                self.write_extensions_summary(&mut summary, options);
                 self.write_ungraded(&mut page, &summary, options);
             }
             Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
@@ -291,7 +311,7 @@ impl Log {
         let starts_paragraph = match update {
             Update::Started(..) | Update::BeforeBudgets(..) => true,
             Update::Finished(..) => self.has_keys || !self.has_shown_failure,
-            Update::OwnTests(_) | Update::Extensions(_) => self.has_keys,
+            Update::OwnTests(_) | Update::Extensions { .. } => self.has_keys,
             _ => false,
         };
         if is_empty {
@@ -398,8 +418,8 @@ impl Log {
         // One row stays blank, and the prompt takes another to say that the exercise is finished.
         let max_rows = terminal::REPORT_ROWS.saturating_sub(page.height() + footer.height() + 2);
 
-        if let Some(results) = self.shown_own_tests() {
-            ungraded::write_own_failure(page, results, Some(max_rows));
+        if let Some(failure) = self.shown_own_failure() {
+            ungraded::write_own_failure(page, &failure, Some(max_rows));
         } else if let Some(card) = self.shown_extensions() {
             ungraded::write_extensions_failure(page, card, max_rows);
         } else {
@@ -427,7 +447,8 @@ impl Log {
                 sentences.push(tr!(message, count = count));
             }
         }
-        if view::has_details(exercise) && self.shown_extensions().is_none() {
+        let has_details = view::has_details(exercise) || self.shown_own_failure().is_some();
+        if has_details && self.shown_extensions().is_none() {
             let command = view::explain_command(exercise, options);
             sentences.push(tr!("details-and-hints", command = command));
         }
@@ -451,13 +472,18 @@ impl Log {
         write_mark(&mut footer, card, exercise);
 
         if let Some(results) = &self.own_tests {
-            let is_shown = self.shown_own_tests().is_some();
+            let is_shown = self.shown_own_failure().is_some();
             ungraded::write_own_summary(&mut footer, results, is_shown);
         }
-        if let Some(card) = &self.extensions {
-            ungraded::write_extensions_summary(&mut footer, card, options);
-        }
+        self.write_extensions_summary(&mut footer, options);
         footer
+    }
+
+    fn write_extensions_summary(&self, page: &mut Page, options: &Options) {
+        if let Some(card) = &self.extensions {
+            let are_begun = self.are_extensions_begun;
+            ungraded::write_extensions_summary(page, card, are_begun, self.has_keys, options);
+        }
     }
 
     /// Returns the number of the last finished stage, if this grading has finished any stage.

@@ -249,6 +249,77 @@ fn an_exercise_is_finished_only_while_the_students_own_tests_pass() {
 }
 
 #[test]
+fn explain_shows_a_failing_own_test_until_the_crate_changes() {
+    let site = three_labs();
+    let explain = || site.run("explain lab1").expect(0).stdout;
+    let grade = || site.run("grade work lab1 --course course").expect(0);
+    let source = "pub fn two() -> u8 { 2 }";
+    let tests = "#[test] fn mine() { assert_eq!(lab1::two(), 77); }
+        #[test] fn crowd() {
+            let barrier = std::sync::Barrier::new(64);
+            std::thread::scope(|scope| for _ in 0..64 { scope.spawn(|| barrier.wait()); });
+        }";
+    site.write("work/lab1/src/lib.rs", source);
+    site.write("work/lab1/tests/more.rs", tests);
+
+    let watcher = Watcher::piped(site.command("watch work lab1 --course course"));
+    watcher.expect(&["Your test fails: mine", "1 of 2 pass", "Waiting"]);
+    drop(watcher);
+
+    let title = "Your test fails: mine (tests/more.rs)";
+    assert!(explain().contains(title), "{}", explain());
+    grade();
+    assert!(explain().contains(title), "{}", explain());
+    let refusal = site.run("replay lab1 --course course").expect(2).stderr;
+    assert!(refusal.contains("your own tests"), "{refusal}");
+
+    site.write("work/lab1/tests/more.rs", "");
+    assert!(!explain().contains(title));
+
+    site.write("work/lab1/tests/more.rs", tests);
+    site.write(
+        "work/lab1/src/lib.rs",
+        format!("{source}\npub fn new() {{}}"),
+    );
+    grade();
+    assert!(!explain().contains(title));
+}
+
+#[test]
+fn the_failure_of_an_extension_is_shown_once_begun_and_outlasts_a_grading() {
+    let site = Site::new();
+    let explain = |subjects: &str| site.run(&format!("explain {subjects}")).expect(0).stdout;
+    copy(
+        &Sample::named("ex12", "text-only").directory(),
+        &site.path("work/ex12"),
+    );
+
+    // This work gives up at a `Nack`, which is wrong only by an extension. Its `accept` is a helper.
+    let watcher = Watcher::piped(site.command("watch work"));
+    let seen = watcher.expect(&["try the extensions", "All finished", "Waiting"]);
+    assert!(!seen.contains("not right yet"), "{seen}");
+    assert!(!explain("ex12").contains("Extensions, for no points"));
+
+    let offered = seen.split_whitespace().find(|it| it.starts_with("hidden/"));
+    let offered = explain(&format!("ex12 {}", offered.unwrap()));
+    assert!(offered.contains("R9"), "{offered}");
+
+    let file = "work/ex12/src/roles.rs";
+    let begun = site
+        .read(file)
+        .replace("pub(crate) fn accept(", "pub fn accept(");
+    save(&site.path(file), &begun);
+    watcher.expect(&["not right yet", "All finished", "Waiting"]);
+
+    site.run("grade work -e ex12").expect(0);
+    let explained = explain("ex12");
+    assert!(explained.contains("/ 100"), "{explained}");
+    assert!(explained.contains("Extensions, for no"), "{explained}");
+    let replayed = site.run("replay ex12").expect(1).stdout;
+    assert!(replayed.contains("still fails"), "{replayed}");
+}
+
+#[test]
 fn extensions_are_checked_for_no_points_once_the_exercise_is_finished() {
     let site = Site::new();
     let file = site.path("work/ex26/src/lib.rs");

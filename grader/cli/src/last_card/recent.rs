@@ -12,7 +12,7 @@ use nix::unistd::geteuid;
 use crate::exercise_names::Names;
 use moulinette_host::cache;
 use moulinette_model::command_line::Context;
-use moulinette_report::find_checks;
+use moulinette_report::{find_checks, practice};
 use moulinette_score::scorecard::{Scorecard, State};
 
 /// The most gradings that are kept. A grading of the same work replaces the earlier one.
@@ -66,7 +66,8 @@ impl Recent {
     }
 
     /// Returns the newest grading that has all `subjects`, which name exercises or checks, or else
-    /// one of them. Gradings that concern `directory` come before all others.
+    /// one of them. Gradings that concern `directory` come before all others. A practice scorecard
+    /// is found only by the name of a check.
     pub(super) fn find(&self, subjects: &[&str], directory: &Path) -> Option<(Origin, Scorecard)> {
         let mut gradings = Vec::from_iter(self.list().iter().filter_map(|(_, file)| read(file)));
         gradings.sort_by_key(|(origin, _)| !origin.concerns(directory));
@@ -76,6 +77,10 @@ impl Recent {
             let Ok(card) = serde_json::from_str(&json) else {
                 continue;
             };
+            if practice::is_marked(&card) && !subjects.iter().any(|it| has_check(&card, it)) {
+                continue;
+            }
+
             let found = subjects.iter().filter(|it| has_subject(&card, it)).count();
             if found == subjects.len() {
                 return Some((origin, card));
@@ -111,6 +116,10 @@ fn read(file: &Path) -> Option<(Origin, String)> {
     let (header, json) = text.split_once('\n')?;
     let (directory, context) = serde_json::from_str(header).ok()?;
     Some((Origin { directory, context }, json.to_owned()))
+}
+
+fn has_check(card: &Scorecard, name: &str) -> bool {
+    find_checks(&Vec::from_iter(&card.exercises), name).is_ok()
 }
 
 /// Returns whether `subject` names a submitted exercise of `card`, or a check of such an exercise.

@@ -27,6 +27,8 @@ struct Definition {
     placeholders: Vec<Location>,
     /// Whether the body is nothing but a placeholder.
     is_stub: bool,
+    /// Whether the function is `pub`, or belongs to a trait.
+    is_public: bool,
 }
 
 /// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. The
@@ -46,6 +48,14 @@ pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
         }
     }
     &unwritten - &written
+}
+
+/// Returns the public functions of `files` whose body is more than a placeholder, as `Type::method`
+/// or `function`.
+pub fn find_written(files: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let definitions = read_definitions(files).into_iter();
+    let written = definitions.filter(|it| it.is_public && !it.is_stub);
+    written.map(|it| it.names[0].clone()).collect()
 }
 
 /// Returns the placeholders in the functions of `files`, in the order of the source.
@@ -71,7 +81,11 @@ fn list_definitions(files: &BTreeMap<String, String>) -> Vec<Definition> {
     if !files.values().any(names_macro) {
         return Vec::new();
     }
+    read_definitions(files)
+}
 
+/// Returns the definitions in `files`, or none if the crate redefines a placeholder's macro.
+fn read_definitions(files: &BTreeMap<String, String>) -> Vec<Definition> {
     with_lexer(|| {
         let mut definitions = Vec::new();
         for (file, text) in files {
@@ -103,6 +117,7 @@ fn add_definitions(
     owners: &[&str],
     definitions: &mut Vec<Definition>,
 ) {
+    let has_trait = owners.len() > 1;
     for item in items.iter().filter(|item| !item.is_test) {
         let mut inner_owners = vec![item.owner_name().unwrap_or_default()];
         inner_owners.extend(item.trait_name.as_deref());
@@ -118,6 +133,7 @@ fn add_definitions(
                 names: owners.iter().map(|owner| join(owner, &item.name)).collect(),
                 placeholders: locations.collect(),
                 is_stub,
+                is_public: item.visibility == "pub" || has_trait,
             });
         }
     }

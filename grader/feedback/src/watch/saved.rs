@@ -43,15 +43,19 @@ impl Saved {
             && self.test_files.get(id) == other.test_files.get(id)
     }
 
+    /// Returns the sources of the exercise `id`, unless they are missing or malformed.
+    pub(super) fn sources(&self, id: &ExerciseId) -> Option<&Sources> {
+        match self.submission.exercises.get(id)? {
+            LoadOutcome::Received(sources) => Some(sources),
+            LoadOutcome::Malformed(_) => None,
+        }
+    }
+
     /// Returns the whole crate of an exercise, and its targets with tests of the student's own.
     /// Returns `None` if there is no such target.
     pub(super) fn find_own_tests(&self, package: &Package) -> Option<(Admitted, Vec<OwnTarget>)> {
         let id = &package.exercise.id;
-        let LoadOutcome::Received(sources) = self.submission.exercises.get(id)? else {
-            return None;
-        };
-
-        let mut whole = sources.clone();
+        let mut whole = self.sources(id)?.clone();
         let tests = self.test_files.get(id)?.clone();
         whole.files.extend(tests.files);
         whole.assets.extend(tests.assets);

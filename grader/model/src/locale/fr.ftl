@@ -336,12 +336,12 @@ runtime-phrases =
     .deadlock = interblocage : tous les threads sont bloqués (cherchez un verrou pris deux fois, un réveil perdu ou une très longue attente)
     .cpu = temps de calcul dépassé (cherchez une boucle infinie ou du code très lent)
     .idle = délai dépassé pendant une attente (cherchez un interblocage ou une condition qui ne devient jamais vraie)
-    .running = calcule encore à la limite de { $count } ms de temps de calcul (cherchez une boucle infinie ou du code très lent)
-    .sleeping = attend au-delà de la limite de { $count } ms, avec un thread dans `thread::sleep` (cherchez une pause longue ou répétée, ou un `join` ou un verrou qui attend pendant ce temps)
-    .waiting = attend encore à la limite de { $count } ms (cherchez un long délai, un événement qui n'arrive jamais ou un verrou pris deux fois)
+    .running = le code calcule encore à la limite de { $count } ms de temps de calcul (cherchez une boucle infinie ou du code très lent)
+    .sleeping = le code attend au-delà de la limite de { $count } ms, avec un thread dans `thread::sleep` (cherchez une pause longue ou répétée, ou un `join` ou un verrou qui attend pendant ce temps)
+    .waiting = le code attend encore à la limite de { $count } ms (cherchez un long délai, un événement qui n'arrive jamais ou un verrou pris deux fois)
     .printing = le code affiche du texte, et atteint la limite de { $count } ms de temps de calcul (afficher est lent : retirez les affichages, puis réessayez)
-    .keeps-printing = affiche du texte sans arrêt jusqu'à la limite de { $count } ms de temps de calcul (afficher ne prend pas de temps dans cette vérification : cherchez une boucle infinie)
-    .keeps-sleeping = enchaîne les pauses sur l'horloge simulée de tokio jusqu'à la limite de { $count } ms de temps de calcul (cherchez une boucle infinie autour de `sleep` ou de `yield_now`, ou un événement qui n'arrive jamais)
+    .keeps-printing = le code affiche du texte sans arrêt jusqu'à la limite de { $count } ms de temps de calcul (afficher ne prend pas de temps dans cette vérification : cherchez une boucle infinie)
+    .keeps-sleeping = le code enchaîne les pauses sur l'horloge simulée de tokio jusqu'à la limite de { $count } ms de temps de calcul (cherchez une boucle infinie autour de `sleep` ou de `yield_now`, ou un événement qui n'arrive jamais)
     .final-drop = les valeurs créées plus haut
     .total-time = les cas de cette vérification ont dépassé leur durée totale
     .own-timeout = a dépassé son propre `#[timeout]`
@@ -753,6 +753,7 @@ gradescope-regrade = La notation est incomplète : relancez-la avant de publier
 replay-offer = Pour rejouer ce cas sur votre code actuel :
 replay-advice = Pour rejouer ce cas, avec vos affichages : { $command }
 replay-nothing = le dernier rapport ne montre aucun résultat faux : il n'y a rien à rejouer
+replay-own-test = l'échec vient de vos propres tests : `{ $command }` le montre, et `cargo test` les relance
 replay-name-a-check = { replay-nothing } ; nommez une autre vérification avec `--check`
 replay-offer-test = Pour rejouer ce cas sur votre code actuel (`--write-test` en fait un test Rust) :
 replay-whole-check = Aucun contre-exemple n'est enregistré : toute la vérification a été relancée.
@@ -808,10 +809,10 @@ watch-skipped = non exécutée, car `watch` s'arrête après plusieurs dépassem
 watch-public = Tests publics réussis : { $passed } sur { $total }.
 watch-replayed = Contre-exemples précédents qui réussissent : { $passed } sur { $total }.
 watch-own-tests-running = Exécution de vos propres tests
-watch-own-tests = Vos propres tests, non notés : { $passed } sur { $total } { $passed ->
-    [one] réussit
-   *[other] réussissent
-}.
+watch-own-tests = Vos propres tests, non notés : { $passed ->
+    [one] { $passed } test réussi
+   *[other] { $passed } tests réussis
+} sur { $total }.
 watch-own-tests-first = Premier échec : { $name }
 watch-own-tests-broken = Vos propres tests, non notés : { $file } ne compile pas.
 watch-own-test-fails = Votre test échoue : { $name }
@@ -821,7 +822,10 @@ watch-extensions = Extensions, non notées : { $passed ->
     [one] { $passed } vérification réussie
    *[other] { $passed } vérifications réussies
 } sur { $total }.
-watch-extensions-unwritten = Les autres attendent du code qui reste à écrire : voyez l'énoncé.
+watch-extensions-unwritten = Une partie de leur code reste à écrire : voyez l'énoncé.
+watch-extensions-invitation = Pour aller plus loin, essayez les extensions de l'énoncé, non notées.
+watch-extensions-key = Appuyez sur r pour voir un cas qu'elles traitent.
+watch-extensions-command = Pour voir un cas qu'elles traitent : { $command }
 watch-all-fixed = Échecs corrigés : { $count }.
 watch-all-broke = Régressions : { $count }.
 watch-cancelled = Annulé, car un fichier a changé.

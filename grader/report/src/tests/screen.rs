@@ -58,6 +58,7 @@ fn watch(card: &Scorecard) -> String {
     let overview = Overview {
         current: id,
         file: Path::new("ex01/src/lib.rs"),
+        digest: "",
         finished: &BTreeSet::new(),
         total: 30,
     };
@@ -122,13 +123,62 @@ fn the_keys_follow_a_wrong_extension_but_not_an_unwritten_one() {
         extensions.exercises[0].checks[HIDDEN].verdict = verdict;
         practice::mark(&mut extensions);
 
-        let (log, screen) = watch_with(&one_exercise(), Update::Extensions(&extensions));
+        let update = Update::Extensions {
+            card: &extensions,
+            are_begun: true,
+        };
+        let (log, screen) = watch_with(&one_exercise(), update);
+        assert_eq!(log.ungraded_failure().is_some(), is_shown);
         assert!(screen.contains("Extensions, for no points"), "{screen}");
         assert_eq!(log.shown_card().is_some_and(practice::is_marked), is_shown);
 
         let explained = crate::explain(&extensions, None, None, &Options::default()).unwrap();
         assert!(!explained.contains("/ 100"), "{explained}");
     }
+}
+
+#[test]
+fn extensions_that_are_not_begun_get_an_invitation_and_no_failure() {
+    for (verdict, has_key) in [(Verdict::Failed, true), (Verdict::NotCompiled, false)] {
+        let mut extensions = one_exercise();
+        extensions.exercises[0].checks[HIDDEN].verdict = verdict;
+        practice::mark(&mut extensions);
+
+        let update = Update::Extensions {
+            card: &extensions,
+            are_begun: false,
+        };
+        let (log, screen) = watch_with(&one_exercise(), update);
+        assert!(screen.contains("try the extensions"), "{screen}");
+        assert!(!screen.contains("not right yet"), "{screen}");
+        assert!(!screen.contains("Extensions, for no points"), "{screen}");
+        assert!(log.ungraded_failure().is_none());
+
+        assert_eq!(screen.contains("Press r"), has_key, "{screen}");
+        assert_eq!(log.shown_card().is_some_and(practice::is_marked), has_key);
+    }
+}
+
+#[test]
+fn a_test_that_hangs_is_reported_in_whole_french_sentences() {
+    let record = json!({
+        "id": "spec/mine",
+        "verdict": "timed_out",
+        "detail": "the test did not finish: waits beyond the limit of 9 ms, with a thread in \
+            `thread::sleep` (look for a long or repeated sleep, or for a `join` or a lock that waits \
+            meanwhile)",
+        "wall_ms": 0,
+        "cpu_ms": 0,
+    });
+    let results = OwnTestResults {
+        records: vec![from_value(record).unwrap()],
+        errors: Vec::new(),
+    };
+
+    let update = Update::OwnTests(&results);
+    let (_, screen) = locale::with(Language::French, || watch_with(&one_exercise(), update));
+    assert!(screen.contains("le code attend au-delà"), "{screen}");
+    assert!(screen.contains("0 test réussi sur 1"), "{screen}");
 }
 
 /// Asserts that both screens fit, and that each screen has `parts` in this order.

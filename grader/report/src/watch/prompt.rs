@@ -20,6 +20,7 @@ pub(super) fn write_overview(page: &mut Page, overview: Overview<'_>) {
         file,
         finished,
         total,
+        ..
     } = overview;
     let count = tr!("watch-overview", done = finished.len(), total = total) + "  ";
     let full = BAR_CELLS * finished.len() / total.max(1);

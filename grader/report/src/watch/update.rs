@@ -36,8 +36,13 @@ pub enum Update<'a> {
     OwnTests(&'a OwnTestResults),
     /// The checks of the extensions are being built and run.
     ExtensionsStarted,
-    /// The extensions of the current exercise have this [practice](crate::practice) scorecard.
-    Extensions(&'a Scorecard),
+    /// The checks of the current exercise's extensions have run.
+    Extensions {
+        /// The [practice](crate::practice) scorecard.
+        card: &'a Scorecard,
+        /// Whether the student has begun the extensions. Until then, their failures are no news.
+        are_begun: bool,
+    },
     /// The grading was stopped because the sources have changed again.
     Cancelled,
     /// The grading was stopped by a fault of the host or the grader, which the text describes.
@@ -53,6 +58,8 @@ pub struct Overview<'a> {
     pub current: &'a ExerciseId,
     /// The root file of that exercise, relative to the submission.
     pub file: &'a Path,
+    /// The digest of that exercise's sources in hexadecimal; empty if there are none.
+    pub digest: &'a str,
     /// The exercises that are known to be finished.
     pub finished: &'a BTreeSet<ExerciseId>,
     /// The number of exercises.
