@@ -106,15 +106,19 @@ fn assert_same_files(fixture: &Fixture, expected: &BTreeMap<PathBuf, String>) {
 }
 
 /// Deletes, edits or cuts one derived file.
-fn damage_derived_file(sequence: &mut Sequence) {
+fn damage_derived_file(sequence: &mut Sequence, follows_kill: bool) {
     let id = sequence.dice.pick(&STUDENTS);
-    let files = [
+    let mut files = vec![
         format!("reports/{id}.html"),
         format!("scorecards/{id}.json"),
         format!("{MEMOS}/students/{id}.memo"),
         "index.html".to_owned(),
-        LEDGER.to_owned(),
     ];
+    // Only the ledger tells the outdated copy of a rubric from an edit, which must stop the run.
+    if !follows_kill {
+        files.push(LEDGER.to_owned());
+    }
+
     let file = format!("class/{}", files[sequence.dice.below(files.len())]);
     let kind = sequence.dice.below(3);
     sequence.log.push(format!("damage {file}, kind {kind}"));
@@ -138,14 +142,15 @@ fn partial_updates_equal_full_updates() {
         let mut sequence = Sequence::new(seed);
         for _ in 0..=super::STEPS {
             let command = sequence.command();
-            if sequence.dice.below(4) == 0 {
+            let is_killed = sequence.dice.below(4) == 0;
+            if is_killed {
                 let kill_after = sequence.dice.below(60);
                 if !sequence.run(&command, Some(kill_after), &mut tally) {
                     continue;
                 }
             }
             if sequence.dice.below(2) == 0 {
-                damage_derived_file(&mut sequence);
+                damage_derived_file(&mut sequence, is_killed);
             }
 
             let next = sequence.model.apply(&command);
