@@ -117,7 +117,8 @@ fn texts_of_the_grader() -> Vec<(String, Texts)> {
         let read = || fs::read_to_string(entry.path()).expect("it is text");
 
         let mut texts = Texts::default();
-        if name.ends_with(".ftl") {
+        // The help knows no context of a run. Its English is in doc comments, which are skipped too.
+        if name.ends_with(".ftl") && !name.ends_with("help.fr.ftl") {
             texts.literals = read().lines().map(str::to_owned).collect();
         } else if name.ends_with(".rs") && !is_test {
             texts.visit_file(&syn::parse_file(&read()).expect("it compiles"));
