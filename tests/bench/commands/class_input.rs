@@ -135,7 +135,6 @@ pub fn change_scale(session: &Session<'_>) -> Result<()> {
         scale = 20
         pass_mark = '50%'
         critical_cap = '80%'
-        penalties.compile_error = '10%'
         letter = []";
 
     let rules = fs::read_to_string(session.path("rubrics/course.toml"))?;
