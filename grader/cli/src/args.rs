@@ -146,12 +146,12 @@ impl Command {
         )
     }
 
-    /// Returns whether the command works on classes and then ends. Such a command loses nothing if
-    /// it is killed.
-    pub(crate) fn is_class_job(&self) -> bool {
+    /// Returns whether a kill could leave the terminal in a special mode, or unfinished files that no
+    /// later run removes.
+    pub(crate) fn must_stop_by_itself(&self) -> bool {
         matches!(
             self,
-            Self::Cohort(_) | Self::Rescore(_) | Self::History(_) | Self::Similarity(_)
+            Self::Watch(_) | Self::Init(_) | Self::New { .. } | Self::Handout(_)
         )
     }
 

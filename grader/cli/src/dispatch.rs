@@ -40,7 +40,7 @@ pub fn main(program: Program) -> ExitCode {
     // user to run.
     command_line::update_context(|context| *context = context_of(&matches, &common));
     set_up_diagnostics(&common);
-    if command.is_class_job() {
+    if !command.must_stop_by_itself() {
         signals::limit_stop_time(exit_interrupted);
     }
     if let Err(error) = signals::listen() {
@@ -186,7 +186,7 @@ fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
     output::print(&String::from_utf8_lossy(&script)).map(|()| Exit::Done)
 }
 
-/// Ends a class command that has not stopped by itself after a signal.
+/// Ends a command that has not stopped by itself after a signal.
 fn exit_interrupted() -> ! {
     let signal = signals::received().unwrap_or_default();
     output::complain(&format!(
