@@ -14,8 +14,9 @@ use crate::cohort::{cargo_test, replace_sources, reset_cargo_settings};
 use crate::program::Program;
 use crate::{Result, print_table};
 
-/// The samples that are graded in turn, as the work of different students.
-const STUDENTS: [&str; 4] = ["from-the-text", "perfect", "half-finished", "perfect"];
+/// The samples that are graded in turn, as the work of different students. Cargo must be able to
+/// compile each with the starter's manifest.
+const STUDENTS: [&str; 4] = ["hollow", "perfect", "hollow", "perfect"];
 
 /// The number of saves in each exercise, of which the median counts.
 const SAVES: usize = 5;
@@ -41,6 +42,8 @@ pub fn compare(programs: &[Program], course: &Course) -> Result<()> {
 fn compare_full_grading(session: &Session<'_>) -> Result<()> {
     let grade = format!("grade work --no-cache {}", select(&EXERCISES));
     take_work(session, "perfect")?;
+    // A handout optimises the judges, as a class does.
+    session.run(&format!("handout full {}", select(&EXERCISES)))?;
     session.run(&grade)?;
 
     let ours = session.run(&grade)?;
@@ -54,7 +57,10 @@ fn compare_public_tests(session: &Session<'_>) -> Result<()> {
         "handout public --public-only {}",
         select(&EXERCISES)
     ))?;
-    let handout = Program::new(&session.path("public/moulinette"), &session.program.cache)?;
+    let handout = Program::new(
+        &session.path("public/bin/moulinette"),
+        &session.program.cache,
+    )?;
     let grade = || {
         let mut command = handout.command(&["grade", "work", "--no-cache"]);
         clock::run(command.current_dir(session.path("")))

@@ -71,8 +71,9 @@ pub fn prepare(session: &Session<'_>, count: usize) -> Result<String> {
 
 /// Times the comparison of all pairs of uploads of one exercise.
 pub fn time_similarity(session: &mut Session<'_>) -> Result<()> {
-    class_input::fill_cache(session)?;
-    class_input::write_uploads(session, session.scale(STUDENTS))?;
+    for number in 0..session.scale(STUDENTS) {
+        class_input::write_unique_upload(session, number)?;
+    }
     session.run(&format!("cohort uploads -o class -e ex00 {SEED}"))?;
     session.time("similarity, one exercise", "similarity class")
 }

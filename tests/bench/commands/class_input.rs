@@ -6,6 +6,8 @@
 use std::fs::{self, File};
 use std::io::Write;
 
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
@@ -51,6 +53,27 @@ pub fn write_upload(session: &Session<'_>, folder: &str, number: usize) -> Resul
 /// Writes the uploads of `count` students into the folder `uploads`.
 pub fn write_uploads(session: &Session<'_>, count: usize) -> Result<()> {
     (0..count).try_for_each(|number| write_upload(session, "uploads", number))
+}
+
+/// Writes an ex00 of 1,000 lines, unlike that of any other student, into the folder `uploads`. The
+/// policy refuses its manifest, so that nothing is compiled.
+pub fn write_unique_upload(session: &Session<'_>, number: usize) -> Result<()> {
+    const MANIFEST: &str = "[package]\nname = 'ex00'\n[lib]\nproc-macro = true\n";
+    const TERMS: [&str; 6] = ["x", "!x", "x.pow(2)", "(x >> 1)", "x.min(7)", "f(x, 1)"];
+    const OPERATORS: [&str; 6] = ["+", "-", "*", "^", "&", "|"];
+
+    let mut random = StdRng::seed_from_u64(number as u64);
+    let mut code = "pub fn mix(mut x: u64) -> u64 {\n".to_owned();
+    for _ in 0..1000 {
+        let operator = OPERATORS[random.gen_range(0..OPERATORS.len())];
+        let term = TERMS[random.gen_range(0..TERMS.len())];
+        code += &format!("    x {operator}= {term};\n");
+    }
+    code += "    x\n}\n";
+
+    let folder = format!("uploads/{}/ex00", student_id(number));
+    session.write(&format!("{folder}/Cargo.toml"), MANIFEST)?;
+    session.write(&format!("{folder}/src/lib.rs"), &code)
 }
 
 /// Writes `roster.csv`, `roster.xlsx`, `moodle.csv` and `canvas.csv` for `count` students.

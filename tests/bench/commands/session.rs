@@ -105,7 +105,7 @@ impl<'a> Session<'a> {
 
     /// Adds the row `name`, whose first word is the command.
     pub fn record(&mut self, name: &str, usage: Usage) {
-        eprintln!("{:>8.2} s  {name}", usage.wall);
+        eprintln!("{:>8.2} s {:>8.2} CPU s  {name}", usage.wall, usage.cpu);
         self.rows.push((name.to_owned(), usage));
     }
 

@@ -34,6 +34,9 @@ pub fn time_stops(session: &mut Session<'_>) -> Result<()> {
         clock::run(copy.current_dir(session.path(""))).map(drop)
     })?;
 
+    // The other commands would refuse to pass over the edited rubrics.
+    remove(session, "rubrics")?;
+
     let selection = select(&EXERCISES);
     let regrade = format!("cohort samples -o of-samples --regrade perfect {SEED} {selection}");
     stop_and_repeat(session, &regrade, "of-samples/grades.csv", || Ok(()))?;
