@@ -274,6 +274,12 @@ impl Builder<'_> {
     fn run_once(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
         let mut outcome = self.sandbox.run(job)?;
         self.limit_total_output(&mut outcome);
+
+        // A probe always fails, and hashing the kit takes as long as the probe itself.
+        if output.ends_with(probe::OUTPUT) {
+            return Ok(outcome);
+        }
+
         if is_built(&outcome, output) {
             // The metadata of a program is an empty file.
             let may_be_empty = output.extension() == Some("rmeta".as_ref())

@@ -33,7 +33,7 @@ pub(super) fn read(
     Ok(kit.map_paths(|path| root.join(path)))
 }
 
-/// Returns an exercise's kit from `handout`, after verifying the digests of its files. If sandboxed
+/// Returns an exercise's kit from `handout`, which must have passed [`Handout::verify`]. If sandboxed
 /// jobs cannot use the files in place, they are copied to the folder `mirror`.
 pub(super) fn prepare(
     handout: &Handout,
@@ -41,9 +41,6 @@ pub(super) fn prepare(
     mirror: &Path,
 ) -> Result<ExerciseKit, KitError> {
     let kit = read(handout, exercise, &handout.root)?;
-    if let Some(file) = kit.damaged().pop() {
-        return Err(Damaged(file).into());
-    }
 
     // Under root, jobs run as other users, who cannot enter root's home directory.
     let is_unreachable = sandbox::is_root() && cache::closed_to_others(&kit.dependencies).is_some();

@@ -7,6 +7,9 @@ use crate::diagnostics::{self, Message};
 /// that width.
 const WIDTH_FLAG: &str = "--diagnostic-width=";
 
+/// The name of the file that the compiler would write, if a probe did not always end in an error.
+pub(super) const OUTPUT: &str = "moulinette_probe.rmeta";
+
 impl Builder<'_> {
     /// Type-checks a generated probe crate, whose code is `source`, and returns the compiler's
     /// messages. The probe imports the submission's library from `crates`, and the messages show
@@ -29,7 +32,7 @@ impl Builder<'_> {
                 .push(format!("--edition={}", library.edition).into());
         }
 
-        let output = self.out().join("probe.rmeta");
+        let output = self.out().join(OUTPUT);
         job.args.extend([
             format!("{WIDTH_FLAG}100000").into(),
             "--crate-type=lib".into(),
