@@ -54,8 +54,8 @@ pub struct Update {
     /// The saved or restored state that the update starts from, if another version of moulinette has
     /// computed its marks.
     inherited_state: Option<ClassState>,
-    /// Whether this version gives other marks than `inherited_state` has. That needs `--confirm`.
-    moves_inherited_marks: bool,
+    /// Takes over `inherited_state` if this version gives other marks. That needs `--confirm`.
+    moved_state: Option<ClassState>,
     /// Remarks on this update, for the attention list.
     notes: Vec<Attention>,
     /// The settings that have changed since the marks were last recorded.
@@ -96,7 +96,7 @@ impl Update {
             planned_exports: Vec::new(),
             export_review: None,
             inherited_state: saved.as_ref().and_then(upgrade::inherit),
-            moves_inherited_marks: false,
+            moved_state: None,
             saved_state: saved,
             restored: None,
             notes: Vec::new(),

@@ -257,7 +257,7 @@ fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() 
     // Version 5.1 overwrote the materials of earlier states.
     fs::remove_dir_all(site.path().join("class/history/materials")).unwrap();
     let error = run_refused(&site, "history class --restore 2");
-    assert_contains(&error, "the course as it was then");
+    assert_contains(&error, "course as it was then");
     replace(&site, checks, "vec(0..1, 0..12)", "vec(0..5, 0..12)");
     run(&site, "history class --restore 2");
     assert_eq!(read_record(&site, "class")[1], recorded[1]);
@@ -406,8 +406,13 @@ fn marks_of_another_version_move_only_after_a_preview() {
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
     run(&site, "rescore class --apply");
 
-    let error = run_refused(&site, "history class --restore 1");
-    assert_contains(&error, "only a preview");
+    // The class already has the new marks, so only the comparison with the state shows the move.
+    let mut restore = command();
+    restore.args(["history", "class", "--restore", "1"]);
+    restore.current_dir(&site);
+    let preview = finish(restore).expect(2);
+    assert_contains(&preview.stdout, "example-unwritten  70.00 -> 42.00");
+    assert_contains(&preview.stderr, "only a preview");
     run(&site, "history class --restore 1 --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
 }
@@ -485,6 +490,12 @@ fn a_built_in_rubric_that_comes_with_an_upgrade_is_previewed() {
     assert_contains(&preview.stdout, "S -> A");
     assert_contains(&preview.stderr, "another version of moulinette");
     assert_eq!(site.json("class/class.json"), state);
+
+    // The instructor has no file whose edit could be undone.
+    site.run("rescore class --apply --confirm").expect(0);
+    let restored = site.run("history class --restore 1").expect(0);
+    assert_contains(&restored.stdout, "A -> S");
+    assert!(!restored.stdout.contains("not restored"));
 }
 
 #[test]

@@ -29,8 +29,8 @@ pub enum UpdateError {
     )]
     OtherChecks { dir: PathBuf, exercise: ExerciseId },
     #[error(
-        "state {number} was graded with other checks for {exercise}, which the class has not kept; to \
-         restore that state, give a copy of the course as it was then with `--course`"
+        "state {number} was graded with other checks for {exercise}, which the class has not kept; \
+         choose a later state, or give a copy of your own course as it was then with `--course`"
     )]
     StateWithOtherChecks { number: u32, exercise: ExerciseId },
     #[error(

@@ -23,7 +23,7 @@ use moulinette_model::command_line;
 use moulinette_report::escape;
 use moulinette_report::figures::Figures;
 
-type Outcomes = BTreeMap<StudentId, Outcome>;
+pub(super) type Outcomes = BTreeMap<StudentId, Outcome>;
 
 impl Update {
     /// Scores the class without writing anything. Returns a description of everything that
@@ -46,6 +46,9 @@ impl Update {
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
         text += &format!("\n{figures}");
+        if let Some(moved) = self.describe_moved_restoration(&marks) {
+            text += &format!("\n{moved}");
+        }
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
         }

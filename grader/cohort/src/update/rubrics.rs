@@ -4,7 +4,7 @@ use super::Update;
 use crate::class::{ClassError, state_diff};
 use crate::disk::layout::APPLIED_RUBRICS;
 use crate::{CohortError, Concern};
-use moulinette_course::Course;
+use moulinette_course::{Course, Origin};
 use moulinette_model::locale::msg;
 
 impl Update {
@@ -44,11 +44,15 @@ impl Update {
         Ok(())
     }
 
-    /// Adds a note for each rubric of `course` whose settings differ from the restored state.
+    /// Adds a note for each rubric file of `course` whose settings differ from the restored state.
     fn note_unrestored_rubrics(&mut self, course: &Course) {
         let changes = state_diff::in_course(&self.class.state, course);
         let mut names = Vec::from_iter(changes.into_iter().map(|change| change.source));
         names.dedup();
+
+        // A built-in rubric is no file, and the instructor has no edit of it to undo.
+        let is_built_in = *course.origin() == Origin::Embedded;
+        names.retain(|name| !is_built_in || course.has_replaced_rubric(name));
 
         for name in names {
             let copy = self.class.dir.join(APPLIED_RUBRICS).join(&name);

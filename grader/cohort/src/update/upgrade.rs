@@ -1,7 +1,8 @@
 //! Brings a class of another version of moulinette to this version, by the rule of
 //! [`crate::class::version`].
 
-use super::Update;
+use super::finish::Outcomes;
+use super::{Update, announce};
 use crate::class::version;
 use crate::{Class, ClassState};
 use moulinette_course::catalog::Catalog;
@@ -32,21 +33,34 @@ impl Update {
         // The instructor's own edits need no confirmation, so the state is scored without them. But
         // their effect cannot be told from that of new verdicts or of new built-in rubrics.
         let keeps_results = state.settings.has_checks_of(&self.class.state.settings);
-        self.moves_inherited_marks = if keeps_results && !brings_rubric(course, &state) {
-            let dir = self.class.dir.clone();
-            Class { dir, state }.has_moved_marks(catalog)
+        let dir = self.class.dir.clone();
+        let inherited = Class { dir, state };
+        let moves_marks = if keeps_results && !brings_rubric(course, &inherited.state) {
+            inherited.has_moved_marks(catalog)
         } else {
             !self.class.keeps_marks_with(catalog)
         };
 
-        if self.moves_inherited_marks {
+        if moves_marks {
+            self.moved_state = Some(inherited.state);
             self.preview_unless_confirmed();
         }
+    }
+
+    /// Describes how the new `marks` differ from those that the restored state has recorded, if this
+    /// version moves any. All other descriptions compare with the current state.
+    pub(super) fn describe_moved_restoration(&self, marks: &Outcomes) -> Option<String> {
+        let number = self.restored?;
+        let state = self.moved_state.as_ref()?;
+        let details = announce::describe(state, marks, &[]).details;
+        Some(format!(
+            "Compared with the marks that state {number} has recorded:\n{details}"
+        ))
     }
 
     /// Returns whether [`Self::prepare`] has found that this version moves a mark which another
     /// version has computed.
     pub fn moves_inherited_marks(&self) -> bool {
-        self.moves_inherited_marks
+        self.moved_state.is_some()
     }
 }
