@@ -83,7 +83,7 @@ pub struct Session {
 pub struct Digests {
     /// Digest of the submitted files that were loaded.
     pub submission: String,
-    /// Digest of the exercises, references, rubrics and runtimes.
+    /// Digest of the exercises, references, rubrics and runtimes at the time when the checks ran.
     pub course: String,
 }
 
