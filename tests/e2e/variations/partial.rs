@@ -319,6 +319,7 @@ fn a_missing_item_costs_exactly_these_checks() {
             "distribution.rs: DistributionStats.coefficient_of_variation",
             &[
                 "spec/test_distribution_stats",
+                "hidden/statistics_handle_unusual_samples_and_rings",
                 "hidden/coefficient_of_variation_matches_the_key_counts",
             ],
         ),

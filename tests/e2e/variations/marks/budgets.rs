@@ -200,7 +200,7 @@ fn new_limit_is_previewed_applied_and_taken_back() {
     assert_contains(&run("show lists"), "at most 8 steps");
     assert_contains(&run("rubric show"), "at most 8 steps");
     let preview = run("rescore class");
-    assert_contains(&preview, "Grading 1 upload again");
+    assert_contains(&preview, "Grading 1 upload, because");
     assert_contains(&preview, "50.00 -> 100.00");
     assert_eq!(example.text("class/grades.csv"), grades);
 
@@ -246,7 +246,7 @@ fn budget_that_hanging_work_skips_is_measured_once_its_need_is_lifted() {
 
     let rubric = format!("{rubric}[budget_needs]\n'budget/steps' = ['spec/counts']\n");
     example.write("course/rubrics", &[("lists.toml", &rubric)]);
-    assert_contains(&run("rescore class"), "Grading 1 upload again");
+    assert_contains(&run("rescore class"), "Grading 1 upload, because");
 
     let applied = run("rescore class --apply");
     assert!(!applied.contains("Grading"), "{applied}");
