@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -52,6 +53,13 @@ pub type Files<'a> = &'a [(&'a str, &'a str)];
 pub const MANIFEST: &str = "[package]\nname = 'lists'\nversion = '0.1.0'\nedition = '2024'\n";
 /// A rubric of `lists` with one criterion for all checks.
 pub const RUBRIC: &str = "exercise = 'lists'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 100\nchecks = ['*']\n";
+
+/// Keeps apart the tests that start very many threads, and those that run very many controls. Without
+/// namespaces, all gradings of a user share a limit on threads, and a starved control gives no mark.
+pub fn reserve_threads() -> MutexGuard<'static, ()> {
+    static THREADS: Mutex<()> = Mutex::new(());
+    THREADS.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// A folder with a course of one exercise, `lists`, in `course/`.
 pub struct Example(TempDir);

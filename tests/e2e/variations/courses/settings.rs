@@ -116,6 +116,7 @@ fn a_thousand_threads_meet_and_too_many_are_a_verdict() {
     // The failure below runs the control program, which then needs threads and a process.
     let settings = "allows = ['std::process']\nlimits = { threads = 1024, cpu_ms = 600000 }";
     let course = course(settings, &files);
+    let _threads = super::reserve_threads();
     course.submit(&files[..1]).assert_verdicts("meet=passed");
     if has("user") || has("namespaces") {
         let twice = library.replace("usize) {", "usize) { let count = count * 2;");

@@ -1,6 +1,6 @@
 //! A limit that a test's child process reaches is the verdict of that test.
 
-use crate::courses::course;
+use crate::courses::{course, reserve_threads};
 
 /// Each test expects the program to fail, so it would pass if a limit only killed the program.
 const TESTS: &str = r#"
@@ -56,6 +56,7 @@ fn a_limit_that_a_child_reaches_is_the_verdict_of_its_test() {
         &[("src/main.rs", reference), ("tests/cli.rs", TESTS)],
     );
 
+    let _threads = reserve_threads();
     let graded = example.submit(&[("src/main.rs", GREEDY)]);
 
     graded.assert_verdicts(

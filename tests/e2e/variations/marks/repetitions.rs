@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::courses::{Example, course};
+use crate::courses::{Example, course, reserve_threads};
 
 const REFERENCE: &str = "pub fn call() {}";
 
@@ -37,6 +37,8 @@ fn a_failure_of_unknown_cause_never_becomes_a_pass() {
                 _ => {}
             }
         }"#;
+
+    let _threads = reserve_threads();
 
     // Each test is inconclusive with a chance of a quarter.
     let graded = with_tests(60).submit(&[("src/lib.rs", unsteady)]);
@@ -77,6 +79,7 @@ fn a_wrong_answer_after_a_refused_thread_is_repeated() {
             assert!((0..2000).all(|_| start().is_ok()));
         }";
 
+    let _threads = reserve_threads();
     let graded = with_tests(1).submit(&[("src/lib.rs", silent)]);
 
     let timing = &graded.0["timing"]["exercises"]["lists"]["checks"];
