@@ -380,7 +380,7 @@ pub fn offsets_handle_large_values_and_unusual_names(property: &mut PropertyRunn
 
 /// R10: `max_unacked_messages` holds at any value, over all topics that exist.
 pub fn flow_control_handles_any_limit(property: &mut PropertyRunner<Script>) -> Verdict {
-    let is_limited = obeys(&[Rule::Limit, Rule::Storage]);
+    let is_limited = obeys(&[Rule::Limit, Rule::Storage, Rule::Acceptance]);
     let reach_limit = |limit: usize| {
         published(
             limit + 2,

@@ -22,7 +22,7 @@ fn publications() -> impl Strategy<Value = Vec<Step>> {
 pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(FEW_CASES)
-        .forall(publications(), obeys(&[Rule::Numbering]))
+        .forall(publications(), obeys(&[Rule::Numbering, Rule::Storage]))
 }
 
 /// R2: `publish` and `publish_batch` return each message's ID and location, in order, or

@@ -55,7 +55,10 @@ pub fn large_member_tables_converge(property: &mut PropertyRunner<Script>) -> Ve
         vec![cluster(NODE_COUNT, mode, fanout), tell(0, many_dead), settle()]
     };
 
-    let mut verdict = Verdict::Passed;
+    // At a corner, a constructor that panics is dropped, and a cluster without nodes agrees.
+    let small_cluster = vec![cluster(3, Mode::Push, FANOUT), settle()];
+    let mut verdict = property.every(shrink::never([small_cluster]), check_agreement);
+
     for mode in MODES {
         verdict = verdict.and_then(|| property.sizes(FEW, |dead_count| script(mode, dead_count), check_agreement));
     }
