@@ -187,7 +187,8 @@ class Pages(unittest.TestCase):
 
     def test_copies_rank_first_and_no_mark_changes(self):
         def results():
-            return {path: path.read_bytes() for path in self.out.rglob("*.*") if "similarity" not in path.parts}
+            files = [path for path in self.out.rglob("*.*") if path.is_file()]
+            return {path: path.read_bytes() for path in files if "similarity" not in path.parts}
 
         before = results()
         moulinette("similarity", self.out, "-e", "ex26")
