@@ -394,7 +394,7 @@ impl Drop for Sequence {
 #[test]
 fn random_sequences_lose_and_misplace_no_grade() {
     let mut tally = Tally::new();
-    for seed in moulinette_course::testing::seeds(60) {
+    for seed in moulinette_model::testing::seeds(60) {
         Sequence::new(seed).play(&mut tally);
         *tally.entry("sequences").or_default() += 1;
     }

@@ -1,7 +1,6 @@
 //! Support for the tests of this crate and of those above it.
 
 use std::env;
-use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
@@ -31,22 +30,4 @@ pub fn built_in_catalog() -> Catalog {
         Catalog::read_with_extensions(&built_in_course(), &[]).expect("the course is valid")
     });
     CATALOG.clone()
-}
-
-/// Returns the number of random cases to run: `full` if `MOULINETTE_TESTS_FULL` is 1, as in
-/// `.ci/run`, and otherwise a twentieth.
-pub fn case_count(full: u32) -> u32 {
-    let is_full = env::var_os("MOULINETTE_TESTS_FULL").is_some_and(|value| value == "1");
-    if is_full { full } else { full.div_ceil(20) }
-}
-
-/// Returns the first [`case_count`] seeds, or the range in `MOULINETTE_TESTS_SEEDS`.
-pub fn seeds(full: u32) -> Range<u64> {
-    let Ok(range) = env::var("MOULINETTE_TESTS_SEEDS") else {
-        return 0..case_count(full).into();
-    };
-
-    let usage = "MOULINETTE_TESTS_SEEDS must be a range such as 0..1000";
-    let (start, end) = range.split_once("..").expect(usage);
-    start.parse().expect(usage)..end.parse().expect(usage)
 }

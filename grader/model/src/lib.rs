@@ -51,6 +51,7 @@ pub mod shim;
 pub mod skipped_budgets;
 pub mod stage;
 pub mod starter;
+pub mod testing;
 pub mod text;
 pub mod timeouts;
 pub mod verdict;

@@ -1,6 +1,6 @@
 //! Property tests of scoring.
 
-use moulinette_course::testing::case_count;
+use moulinette_model::testing::case_count;
 use proptest::prelude::*;
 
 use super::score;

@@ -16,7 +16,7 @@ use proptest::prelude::*;
 /// Configures a test that has `full` cases in a full run. Failing inputs are printed, not saved.
 fn cases(full: u32) -> ProptestConfig {
     ProptestConfig {
-        cases: moulinette_course::testing::case_count(full),
+        cases: moulinette_model::testing::case_count(full),
         failure_persistence: None,
         ..ProptestConfig::default()
     }

@@ -315,7 +315,7 @@ impl Drop for Sequence {
 
 #[test]
 fn changed_classes_agree_with_new_ones() {
-    let seeds = moulinette_course::testing::seeds(200);
+    let seeds = moulinette_model::testing::seeds(200);
 
     let mut tally = Tally::new();
     for seed in seeds.clone() {

@@ -138,7 +138,7 @@ fn damage_derived_file(sequence: &mut Sequence, follows_kill: bool) {
 #[test]
 fn partial_updates_equal_full_updates() {
     let mut tally = Tally::new();
-    for seed in moulinette_course::testing::seeds(60) {
+    for seed in moulinette_model::testing::seeds(60) {
         let mut sequence = Sequence::new(seed);
         for _ in 0..=super::STEPS {
             let command = sequence.command();

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use moulinette_model::testing::{seeds, select_cases};
+
 use super::Dice;
 
 mod decisions;
@@ -423,8 +425,8 @@ impl World {
 
 #[test]
 fn after_any_slip_each_student_has_the_right_mark_or_none() {
-    for seed in moulinette_course::testing::seeds(10) {
-        for (index, slip) in (0..).zip(Slip::ALL) {
+    for seed in seeds(10) {
+        for (index, slip) in select_cases((0..).zip(Slip::ALL)) {
             let mut dice = Dice::new(100 * seed + index);
             let mut world = World::draw(&mut dice);
             let [clean_runs, slipped_runs] = world.tell(slip, &mut dice);

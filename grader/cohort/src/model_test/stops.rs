@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use moulinette_model::testing::select_cases;
+
 use super::fixture::{COURSE, Fixture, prepare, read_catalog};
 use super::model::{Command, Handed, Policy, Work};
 use crate::disk::layout::APPLIED_RUBRICS;
@@ -64,7 +66,7 @@ fn commands() -> [Command; 3] {
 /// command ends. Calls `set_up` before each run, and `check` after it.
 fn for_each_stop(set_up: impl Fn(&Fixture), check: impl Fn(&Fixture, &Command)) {
     for command in commands() {
-        for operations in 0.. {
+        for operations in select_cases(0..) {
             eprintln!("{} is killed after {operations} operations", command.name);
             let fixture = class();
             set_up(&fixture);

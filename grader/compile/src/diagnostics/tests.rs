@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::*;
-use moulinette_course::testing::case_count;
+use moulinette_model::testing::case_count;
 use moulinette_model::verdict::FindingKind;
 use proptest::prelude::*;
 

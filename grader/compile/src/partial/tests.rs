@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::diagnostics::{Level, Span};
-use moulinette_course::testing::case_count;
+use moulinette_model::testing::case_count;
 use proptest::prelude::*;
 
 mod compiled;

@@ -362,7 +362,7 @@ fn check_grades(fixture: &Fixture, world: &mut World) {
 
 #[test]
 fn random_histories_do_no_damage_and_end_with_all_reports() {
-    let seeds = moulinette_course::testing::seeds(50);
+    let seeds = moulinette_model::testing::seeds(50);
 
     let mut events = BTreeMap::new();
     for seed in seeds.clone() {

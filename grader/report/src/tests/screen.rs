@@ -15,6 +15,7 @@ use moulinette_model::own_tests::OwnTestResults;
 use moulinette_model::reason::{Location, Reason};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, UnwrittenFunction};
 use moulinette_model::stage::WorkStage;
+use moulinette_model::testing::select_cases;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{MissingCompletion, Scorecard};
 
@@ -243,7 +244,7 @@ fn every_shape_of_failure_fits_and_keeps_its_parts_in_order() {
     let texts = units
         .iter()
         .flat_map(|unit| [1, 17, 150].map(|count| unit.repeat(count)));
-    for text in texts {
+    for text in select_cases(texts) {
         for reason in reasons(&text) {
             for earlier_steps in [0, 2, 20] {
                 add_failure(&mut card, &reason, earlier_steps, &text);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{ago, due, site, submit, write_rules};
 use crate::support::Site;
-use moulinette_course::testing::seeds;
+use moulinette_model::testing::seeds;
 
 const STUDENTS: [&str; 4] = ["ada", "bob", "cy", "di"];
 /// The hours since each week was due: the first is over, late work on the second still counts, and the

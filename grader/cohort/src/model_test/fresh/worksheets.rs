@@ -66,7 +66,7 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
 
 #[test]
 fn only_the_last_grade_of_a_teacher_becomes_the_mark() {
-    for seed in moulinette_course::testing::seeds(20) {
+    for seed in moulinette_model::testing::seeds(20) {
         let mut dice = Dice::new(seed);
         let mut lms = Lms::new(Source::Anonymous);
         lms.hand_in(0, &mut dice);

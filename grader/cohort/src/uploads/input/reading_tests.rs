@@ -12,7 +12,7 @@ use proptest::sample::select;
 use super::tests::{attempts, code, exercise, open, work, zip};
 use super::*;
 use crate::uploads::work::{digest_sources, is_same};
-use moulinette_course::testing::case_count;
+use moulinette_model::testing::case_count;
 
 type Files = Vec<(String, Vec<u8>)>;
 

@@ -1,6 +1,6 @@
 //! Checks who gets which upload in random classes.
 
-use moulinette_course::testing::case_count;
+use moulinette_model::testing::case_count;
 use proptest::prelude::*;
 
 use super::fit::{self, Claim, Fit};

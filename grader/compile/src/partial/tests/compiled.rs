@@ -6,6 +6,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use moulinette_model::testing::select_cases;
+
 use super::editor_of;
 use super::fixture::{DELETIONS, DRIVER, PROTOCOL, RUNNER, SPEC, SUBMISSION};
 use crate::diagnostics::{self, Message};
@@ -145,7 +147,7 @@ fn a_missing_item_costs_only_what_uses_it() {
         "the whole submission needs no edit"
     );
 
-    for (deleted, driver, spec) in DELETIONS {
+    for (deleted, driver, spec) in select_cases(DELETIONS) {
         let pieces: Vec<_> = deleted.split(',').collect();
         let built = build(dir.path(), &without(&pieces));
         assert_eq!(

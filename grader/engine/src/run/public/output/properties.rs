@@ -5,8 +5,8 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
 use super::*;
-use moulinette_course::testing::case_count;
 use moulinette_model::comparison::Tolerance;
+use moulinette_model::testing::case_count;
 
 /// The pieces of random outputs. Few pieces make outputs that are nearly equal.
 const PIECES: &[&[u8]] = &[
