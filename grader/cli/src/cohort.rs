@@ -182,9 +182,10 @@ fn grade_class(
     if update.is_preview() {
         grading_result?;
         update::preview(&mut update, &catalog, &exports)?;
-        return Err(match &edited_roster {
-            Some(path) => update::ask_to_confirm_roster(path),
-            None => ask_to_confirm_checks(&update.class, &earlier_settings),
+        return Err(match (&edited_roster, update.differently_read_upload()) {
+            (Some(path), _) => update::ask_to_confirm_roster(path),
+            (None, Some(name)) => ask_to_confirm_reading(name),
+            (None, None) => ask_to_confirm_checks(&update.class, &earlier_settings),
         });
     }
 
@@ -232,6 +233,15 @@ fn ask_to_confirm_checks(class: &Class, earlier: &Settings) -> CliError {
          these marks",
         setting.as_deref().unwrap_or("the version of moulinette"),
         class.dir.display()
+    ))
+}
+
+/// Returns the error that ends the preview of a download whose upload `name` has other contents than
+/// an earlier version has stored.
+fn ask_to_confirm_reading(name: &str) -> CliError {
+    CliError::Usage(format!(
+        "the upload `{name}` has other files than an earlier version of moulinette found in it, so \
+         this run was only a preview; add `--confirm` to use these marks"
     ))
 }
 
@@ -315,7 +325,9 @@ fn set_up_class(
     let mut download = None;
     if let Some(input) = input {
         let copied = update.class.copy_in(&input, catalog);
-        download = Some(copied.map_err(CohortError::Host)?);
+        let copied = copied.map_err(CohortError::Host)?;
+        update.preview_if_read_differently(&copied);
+        download = Some(copied);
     }
     let has_new_input = download.is_some() || new_roster.is_some();
     update.class.state.add_and_match(download, new_roster);

@@ -81,7 +81,7 @@ impl Scoring {
                 is_upgraded,
             };
             match materials.score_with(class, &present) {
-                Ok(stored) => return Self::announce(stored, class, present.catalog),
+                Ok(stored) => return Self::announce(stored, update, present.catalog),
                 Err(error) if catalog.is_ok() => return Err(error.into()),
                 Err(_) => {}
             }
@@ -128,12 +128,18 @@ impl Scoring {
         })
     }
 
-    /// Says that `class` is scored from its materials, although its course has the `present` checks.
+    /// Says that the class of `update` is scored from its materials, although its course has the
+    /// `present` checks.
     fn announce(
         stored: StoredScoring,
-        class: &Class,
+        update: &mut Update,
         present: Option<&Catalog>,
     ) -> Result<Self, CliError> {
+        if stored.has_upgraded_rubric {
+            update.expect_upgraded_rubric();
+        }
+
+        let class = &update.class;
         let changed = present.map(|catalog| list_changed_exercises(class, catalog).join(", "));
         let place = changed.map(|ids| format!(" for {ids}")).unwrap_or_default();
         output::print(&format!(
@@ -144,8 +150,8 @@ impl Scoring {
 
         if !stored.passed_over.is_empty() {
             output::print(&format!(
-                "The class also keeps its recorded {}. To change points, edit a copy of that file in \
-                 `applied-rubrics/`, and give the copy's folder to `--rubrics`.",
+                "The class also keeps its recorded {}. To change points, copy a rubric from \
+                 `applied-rubrics/` to a new folder, edit it there, and give that folder to `--rubrics`.",
                 stored.passed_over.join(", ")
             ))?;
         }

@@ -190,8 +190,8 @@ pub(super) fn ask_to_confirm_roster(path: &Path) -> CliError {
 /// Returns the error that ends the preview of marks which this version computes differently.
 pub(super) fn ask_to_confirm_version() -> CliError {
     CliError::usage(
-        "another version of moulinette gave other marks, so this run was only a preview; add \
-         `--confirm` to use these marks",
+        "another version of moulinette has graded the class, and this version or its rubrics score \
+         it differently, so this run was only a preview; add `--confirm` to use these marks",
     )
 }
 

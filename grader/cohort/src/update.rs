@@ -56,6 +56,10 @@ pub struct Update {
     inherited_state: Option<ClassState>,
     /// Takes over `inherited_state` if this version gives other marks. That needs `--confirm`.
     moved_state: Option<ClassState>,
+    /// Whether a rubric may have points that an upgrade has brought, beside the instructor's edits.
+    has_upgraded_rubric: bool,
+    /// The name of an upload that has other contents than an earlier version has stored for it.
+    differently_read_upload: Option<String>,
     /// Remarks on this update, for the attention list.
     notes: Vec<Attention>,
     /// The settings that have changed since the marks were last recorded.
@@ -97,6 +101,8 @@ impl Update {
             export_review: None,
             inherited_state: saved.as_ref().and_then(upgrade::inherit),
             moved_state: None,
+            has_upgraded_rubric: false,
+            differently_read_upload: None,
             saved_state: saved,
             restored: None,
             notes: Vec::new(),

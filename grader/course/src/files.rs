@@ -238,6 +238,14 @@ impl Course {
         self.replaced.contains_key(&format!("rubrics/{name}"))
     }
 
+    /// Returns whether the file `name` of `rubrics/` was replaced by one with other settings.
+    /// Comments and layout do not count.
+    pub fn has_edited_rubric(&self, name: &str) -> bool {
+        let text = self.text(&format!("rubrics/{name}")).unwrap_or_default();
+        let original = self.original_rubric(name);
+        text.parse::<toml::Table>().ok() != original.parse().ok()
+    }
+
     /// Returns the text that the file `name` of `rubrics/` had before any replacement. The text is
     /// empty if the course has no such file.
     pub fn original_rubric(&self, name: &str) -> Cow<'_, str> {

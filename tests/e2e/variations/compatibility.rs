@@ -200,20 +200,47 @@ fn recorded_checks_lints_and_comments_reach_the_report() {
     }
 }
 
+/// Writes the uploads of the recorded `class` to the folder `uploads` of `site`.
+fn write_download(site: &TempDir, class: &Class) {
+    for upload in class.uploads() {
+        for (id, files) in class.sources(upload).expect("the sources are stored") {
+            let folder = site
+                .path()
+                .join(format!("uploads/{}/{id}/src", upload.name));
+            fs::create_dir_all(&folder).expect("the site is writable");
+            fs::write(folder.join("lib.rs"), &files["src/lib.rs"]).expect("the site is writable");
+        }
+    }
+}
+
+#[test]
+fn other_files_in_an_upload_of_another_version_are_previewed_once() {
+    let site = unpack("5.1.0.tar.gz");
+    write_download(&site, &Class::open(&site.path().join("class")).unwrap());
+    run(&site, "cohort --output class --course course --confirm");
+    let recorded = read_record(&site, "class");
+
+    let source = "uploads/example-broken/example/src/lib.rs";
+    replace(&site, source, "()", "1");
+    let error = run_refused(&site, "cohort uploads --output class");
+    assert_contains(&error, "`example-broken` has other files");
+    assert!(read_record(&site, "class") == recorded);
+
+    // The unchanged uploads need no confirmation.
+    replace(&site, source, "1", "()");
+    run(&site, "cohort uploads --output class");
+
+    // This version has now read the upload, so other files are the student's change.
+    replace(&site, source, "()", "1");
+    run(&site, "cohort uploads --output class");
+}
+
 #[test]
 #[ignore = "grades each recorded class again"]
 fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
     for (version, site) in versions() {
         let class = Class::open(&site.path().join("class")).unwrap();
-        for upload in class.uploads() {
-            for (id, files) in class.sources(upload).unwrap() {
-                let folder = site
-                    .path()
-                    .join(format!("uploads/{}/{id}/src", upload.name));
-                fs::create_dir_all(&folder).unwrap();
-                fs::write(folder.join("lib.rs"), &files["src/lib.rs"]).unwrap();
-            }
-        }
+        write_download(&site, &class);
 
         run(
             &site,

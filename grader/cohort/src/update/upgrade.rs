@@ -4,7 +4,7 @@
 use super::finish::Outcomes;
 use super::{Update, announce};
 use crate::class::version;
-use crate::{Class, ClassState};
+use crate::{Class, ClassState, Download, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_course::{Course, Origin};
 
@@ -14,14 +14,51 @@ pub(super) fn inherit(state: &ClassState) -> Option<ClassState> {
 }
 
 /// Returns whether `course` is built into this program, and has another rubric than `state` has
-/// recorded. The files of `--rubrics` are the instructor's own.
+/// recorded. An edited file of `--rubrics` is the instructor's own.
 fn brings_rubric(course: &Course, state: &ClassState) -> bool {
     let is_new =
-        |(name, text)| !course.has_replaced_rubric(name) && course.original_rubric(name) != text;
+        |(name, text)| !course.has_edited_rubric(name) && course.original_rubric(name) != text;
     *course.origin() == Origin::Embedded && state.rubrics.files().any(is_new)
 }
 
+/// Returns whether `upload` has other contents than an earlier version has `stored` for it.
+fn is_read_differently(upload: &Upload, stored: &[Upload]) -> bool {
+    let Some(old) = stored.iter().rfind(|old| old.has_same_origin(upload)) else {
+        return false;
+    };
+    let is_unchanged = old.key == upload.key && old.has_same_files(upload);
+    old.is_read_by_earlier_version() && !is_unchanged
+}
+
 impl Update {
+    /// Turns the update into a preview, unless it is confirmed, if `download` has an upload with other
+    /// contents than an earlier version has stored. This version finds work in more kinds of files,
+    /// so the student may have changed nothing.
+    pub fn preview_if_read_differently(&mut self, download: &Download) {
+        let stored = &self.class.state.uploads;
+        if !stored.iter().any(Upload::is_read_by_earlier_version) {
+            return;
+        }
+
+        let mut uploads = download.uploads.iter();
+        if let Some(upload) = uploads.find(|upload| is_read_differently(upload, stored)) {
+            self.differently_read_upload = Some(upload.name.clone());
+            self.preview_unless_confirmed();
+        }
+    }
+
+    /// Returns the name of the first upload that [`Self::preview_if_read_differently`] has found.
+    pub fn differently_read_upload(&self) -> Option<&str> {
+        self.differently_read_upload.as_deref()
+    }
+
+    /// Makes [`Self::prepare`] treat each moved mark as an effect of an upgrade. That is for a rubric
+    /// which may have this version's points, while the class has the checks of another version.
+    pub fn expect_upgraded_rubric(&mut self) {
+        self.inherited_state.clone_from(&self.saved_state);
+        self.has_upgraded_rubric = true;
+    }
+
     /// Records that this version computes the marks. If that moves a mark of another version, the
     /// update becomes a preview, unless it is confirmed.
     pub(super) fn upgrade(&mut self, course: &Course, catalog: &Catalog) {
@@ -35,7 +72,8 @@ impl Update {
         let keeps_results = state.settings.has_checks_of(&self.class.state.settings);
         let dir = self.class.dir.clone();
         let inherited = Class { dir, state };
-        let moves_marks = if keeps_results && !brings_rubric(course, &inherited.state) {
+        let has_new_rubric = self.has_upgraded_rubric || brings_rubric(course, &inherited.state);
+        let moves_marks = if keeps_results && !has_new_rubric {
             inherited.has_moved_marks(catalog)
         } else {
             !self.class.keeps_marks_with(catalog)

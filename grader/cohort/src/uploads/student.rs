@@ -377,13 +377,18 @@ impl Upload {
         exercises.find(|id| !self.work.is_empty() && !self.work.contains_key(*id))
     }
 
+    /// Returns whether the stored contents were read by a version that took fewer kinds of files.
+    pub(crate) fn is_read_by_earlier_version(&self) -> bool {
+        self.error.is_none() && self.other_work.is_empty()
+    }
+
     /// Returns whether `other` is the same upload, seen in another download.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         self.has_same_origin(other) && self.has_same_files(other)
     }
 
     /// Returns whether the platform gives both uploads the same name, time and number.
-    fn has_same_origin(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_origin(&self, other: &Self) -> bool {
         let has_same_name = self.name == other.name || self.found.is_revealed_as(&other.found);
         let has_same_time = self.found.submitted_at == other.found.submitted_at;
         // Only Canvas's numbers are the same in every download.

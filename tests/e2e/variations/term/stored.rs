@@ -109,12 +109,25 @@ fn a_rubric_that_came_with_an_upgrade_does_not_apply() {
     );
     assert_eq!(marks(&site), ["100.00", "55.00"]);
 
+    // A fresh export is still the rubric of the upgrade.
+    site.run("rubric export mine --course course").expect(0);
+    let exported = site.run("rescore class --rubrics mine --apply").expect(0);
+    assert_contains(&exported.stdout, "recorded one.toml");
+    assert_eq!(marks(&site), ["100.00", "55.00"]);
+
+    // An edited rubric may have the points of the upgrade too.
     site.write(
         "mine/one.toml",
         site.read("class/applied-rubrics/one.toml")
             .replacen("50", "150", 1),
     );
-    site.run("rescore class --rubrics mine --apply").expect(0);
+    let preview = site.run("rescore class --apply").expect(2);
+    assert_contains(&preview.stdout, "55.00 -> 30.00");
+    assert_contains(&preview.stderr, "only a preview");
+    assert_eq!(marks(&site), ["100.00", "55.00"]);
+
+    site.run("rescore class --apply --confirm").expect(0);
+    site.run("rescore class --apply").expect(0);
     assert_eq!(marks(&site), ["100.00", "30.00"]);
 }
 

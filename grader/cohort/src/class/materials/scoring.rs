@@ -27,6 +27,9 @@ pub struct StoredScoring {
     pub materials: Materials,
     /// The names of the rubrics in whose place the class's record is used, although they differ.
     pub passed_over: Vec<String>,
+    /// Whether an edited rubric applies to an exercise whose checks have changed with an upgrade. The
+    /// rubric may then be a copy of the new version's, with other weights.
+    pub has_upgraded_rubric: bool,
 }
 
 impl Materials {
@@ -38,8 +41,8 @@ impl Materials {
     /// Prepares to score `class` with its own checks, and with the `present` rubrics as far as they
     /// are for these checks.
     ///
-    /// A rubric from `--rubrics` always applies. A rubric that an upgrade has brought never does, so
-    /// that one adjustment moves one mark.
+    /// An edited rubric from `--rubrics` always applies. A rubric that an upgrade has brought never
+    /// does, nor a plain copy of it, so that one adjustment moves one mark.
     ///
     /// # Errors
     ///
@@ -62,15 +65,19 @@ impl Materials {
 
         let mut rubrics = Vec::new();
         let mut passed_over = Vec::new();
+        let mut has_upgraded_rubric = false;
         for recorded in class.list_recorded_rubrics() {
             let name = recorded.name.clone();
             let path = format!("rubrics/{name}");
             match course.text(&path).filter(|text| *text != recorded.text) {
-                Some(text) if self.accept_rubric(&name, present) => rubrics.push(RubricFile {
-                    name,
-                    text: text.into_owned(),
-                    source: PathBuf::from(course.label(&path)),
-                }),
+                Some(text) if self.accept_rubric(&name, present) => {
+                    has_upgraded_rubric |= self.has_upgraded_checks(&name, present);
+                    rubrics.push(RubricFile {
+                        name,
+                        text: text.into_owned(),
+                        source: PathBuf::from(course.label(&path)),
+                    });
+                }
                 Some(_) => {
                     passed_over.push(name);
                     rubrics.push(recorded);
@@ -87,7 +94,20 @@ impl Materials {
             catalog,
             materials: self,
             passed_over,
+            has_upgraded_rubric,
         })
+    }
+
+    /// Returns whether the rubric `name` is that of an exercise which has other checks since an
+    /// upgrade.
+    fn has_upgraded_checks(&self, name: &str, present: &PresentCourse<'_>) -> bool {
+        let mut exercises = self.keys.iter();
+        let Some((id, key)) = exercises.find(|(id, _)| name == format!("{id}.toml")) else {
+            return false;
+        };
+
+        let package = present.catalog.and_then(|it| it.packages.get(id));
+        present.is_upgraded && package.is_none_or(|package| package.key != *key)
     }
 
     /// Returns whether the `present` rubric `name`, which differs from the recorded one, applies. The
@@ -95,7 +115,7 @@ impl Materials {
     fn accept_rubric(&mut self, name: &str, present: &PresentCourse<'_>) -> bool {
         let course = present.course;
         let is_given = course.has_replaced_rubric(name);
-        let may_be_from_upgrade = present.is_upgraded && !is_given;
+        let may_be_from_upgrade = present.is_upgraded && !course.has_edited_rubric(name);
 
         let mut exercises = self.keys.iter();
         let Some((id, key)) = exercises.find(|(id, _)| name == format!("{id}.toml")) else {
