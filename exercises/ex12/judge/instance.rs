@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::corners::{adoption_corners, instance_corners, majority_corners};
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
-use crate::judge::model::instance::{NO_ACCEPTORS, Rule, obeys};
+use crate::judge::model::instance::{Rule, obeys, without_acceptors};
 use crate::judge::progress;
 
 /// The ID of an instance that has rivals. Rivals have lower IDs, so their numbers of round 0 are
@@ -58,7 +58,7 @@ fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
             // The acceptor is at fault, which the checks of R3 report.
             Response::receive_accept(Vote::Accepted(_)) => return Ok(()),
             Response::rival(RivalVote(Some(Vote::Accepted(_)))) => acceptances += 1,
-            Response::rival(RivalVote(None)) => return Err(Violation::undecided(at, NO_ACCEPTORS)),
+            Response::rival(RivalVote(None)) => return without_acceptors(at),
             _ => {}
         }
         ensure!(
