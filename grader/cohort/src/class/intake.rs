@@ -229,10 +229,13 @@ impl ClassState {
     /// class.
     fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
         // Forget an earlier upload that could not be read, if this download has one of the same
-        // name.
-        let names: BTreeSet<&String> = uploads.iter().map(|upload| &upload.name).collect();
+        // name, or from the same participant in Moodle, whose name may now be spelled differently.
+        let is_brought_again = |old: &Upload| {
+            let mut uploads = uploads.iter();
+            uploads.any(|new| new.name == old.name || new.found.has_participant_of(&old.found))
+        };
         self.uploads
-            .retain(|old| old.error.is_none() || !names.contains(&old.name));
+            .retain(|old| old.error.is_none() || !is_brought_again(old));
         for old in &mut self.uploads {
             old.is_in_latest_download = false;
         }
@@ -353,5 +356,46 @@ impl Upload {
         self.other_work = newest.other_work;
         self.found = newest.found;
         self.is_in_latest_download = true;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Author;
+
+    fn download_from_moodle(name: &str, error: Option<&str>) -> Download {
+        let author = Author {
+            name: name.to_owned(),
+            lms_id: "12".to_owned(),
+            ..Author::default()
+        };
+        let found = Found {
+            platform: Platform::Moodle,
+            name: format!("{name}_12_assignsubmission_file"),
+            authors: vec![author],
+            ..Found::default()
+        };
+        let upload = Upload {
+            error: error.map(|text| text.to_owned().into()),
+            ..describe_upload(found)
+        };
+        Download {
+            uploads: vec![upload],
+            ..Download::default()
+        }
+    }
+
+    #[test]
+    fn an_unreadable_upload_is_replaced_although_its_author_is_spelled_differently() {
+        let mut state = ClassState::default();
+        let unreadable = download_from_moodle("Ren\u{fffd} Example", Some("cannot read it"));
+        state.add_and_match(Some(unreadable), None);
+        state.add_and_match(Some(download_from_moodle("René Example", None)), None);
+
+        let ids = Vec::from_iter(state.students.iter().map(|it| it.id.as_str()));
+        assert_eq!(ids, ["12"]);
+        assert_eq!(state.uploads.len(), 1);
+        assert_eq!(state.uploads[0].error, None);
     }
 }

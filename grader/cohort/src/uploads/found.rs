@@ -66,14 +66,20 @@ pub struct Found {
 }
 
 impl Found {
-    /// Returns whether both uploads are by the same Moodle participant, and only one of them hides
-    /// the name. This happens when a teacher reveals the identities after blind marking.
-    pub(crate) fn is_revealed_as(&self, other: &Self) -> bool {
+    /// Returns whether both uploads are by the same Moodle participant.
+    pub(crate) fn has_participant_of(&self, other: &Self) -> bool {
         let ([own], [theirs]) = (&self.authors[..], &other.authors[..]) else {
             return false;
         };
         let is_from_moodle = self.platform == Platform::Moodle && other.platform == self.platform;
-        is_from_moodle && own.lms_id == theirs.lms_id && own.is_anonymous() != theirs.is_anonymous()
+        is_from_moodle && own.lms_id == theirs.lms_id
+    }
+
+    /// Returns whether both uploads are by the same Moodle participant, and only one of them hides
+    /// the name. This happens when a teacher reveals the identities after blind marking.
+    pub(crate) fn is_revealed_as(&self, other: &Self) -> bool {
+        self.has_participant_of(other)
+            && self.authors[0].is_anonymous() != other.authors[0].is_anonymous()
     }
 
     /// Returns whether `other` is by exactly the same people.
