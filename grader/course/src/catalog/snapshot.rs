@@ -142,6 +142,21 @@ impl Snapshot {
         fits
     }
 
+    /// Returns whether `present` has a check that the snapshot neither has, nor knows from
+    /// [`Self::follow_rubric`].
+    pub fn lacks_checks_of(&self, present: &Package) -> bool {
+        let Some(stored) = self.packages.get(&present.exercise.id) else {
+            return true;
+        };
+
+        let known = [&stored.checks, &stored.dropped_checks, &stored.later_checks];
+        let is_known = |check: &CheckInfo| {
+            let mut known = known.into_iter().flatten();
+            known.any(|it| it.id == check.id)
+        };
+        !present.checks.iter().all(is_known)
+    }
+
     /// Takes the starters that the snapshot lacks from `catalog`.
     pub fn complete_starters(&mut self, catalog: &Catalog) {
         for (id, stored) in &mut self.packages {

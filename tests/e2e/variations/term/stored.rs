@@ -129,6 +129,22 @@ fn a_rubric_that_came_with_an_upgrade_does_not_apply() {
     site.run("rescore class --apply --confirm").expect(0);
     site.run("rescore class --apply").expect(0);
     assert_eq!(marks(&site), ["100.00", "30.00"]);
+
+    // An edit of the fresh export can be taken back.
+    let export = site.read("course/rubrics/one.toml");
+    let rules = site.read("mine/course.toml");
+    site.write("mine/one.toml", export.replacen("150", "450", 1));
+    site.write("mine/course.toml", rules.replace("mark = 50", "mark = 98"));
+    site.run("rescore class --apply --confirm").expect(0);
+    assert_eq!(marks(&site), ["100.00", "95.00"]);
+    assert_contains(&site.read("class/applied-rubrics/course.toml"), "mark = 98");
+
+    site.write("mine/one.toml", &export);
+    site.write("mine/course.toml", &rules);
+    site.run("rescore class --apply").expect(2);
+    site.run("rescore class --apply --confirm").expect(0);
+    assert_eq!(marks(&site), ["100.00", "80.00"]);
+    assert_eq!(site.read("class/applied-rubrics/course.toml"), rules);
 }
 
 #[test]

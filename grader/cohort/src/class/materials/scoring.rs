@@ -17,6 +17,14 @@ pub struct PresentCourse<'a> {
     pub is_upgraded: bool,
 }
 
+impl PresentCourse<'_> {
+    /// Returns whether `--rubrics` has the rubric `name` just as an upgrade has brought it.
+    fn has_plain_copy(&self, name: &str) -> bool {
+        let is_given = self.course.has_replaced_rubric(name);
+        self.is_upgraded && is_given && !self.course.has_edited_rubric(name)
+    }
+}
+
 /// The checks that a class was graded with, and the rubrics that now score them.
 pub struct StoredScoring {
     /// A course that has only these rubrics.
@@ -27,8 +35,8 @@ pub struct StoredScoring {
     pub materials: Materials,
     /// The names of the rubrics in whose place the class's record is used, although they differ.
     pub passed_over: Vec<String>,
-    /// Whether an edited rubric applies to an exercise whose checks have changed with an upgrade. The
-    /// rubric may then be a copy of the new version's, with other weights.
+    /// Whether a rubric applies that may have the points of a new version: a plain copy of that
+    /// version's rubric, or an edited rubric for checks that the upgrade has changed.
     pub has_upgraded_rubric: bool,
 }
 
@@ -41,8 +49,8 @@ impl Materials {
     /// Prepares to score `class` with its own checks, and with the `present` rubrics as far as they
     /// are for these checks.
     ///
-    /// An edited rubric from `--rubrics` always applies. A rubric that an upgrade has brought never
-    /// does, nor a plain copy of it, so that one adjustment moves one mark.
+    /// A rubric that an upgrade has brought never applies, so that one adjustment moves one mark. A
+    /// rubric from `--rubrics` does, unless it is a plain copy that would first bring new checks.
     ///
     /// # Errors
     ///
@@ -71,6 +79,7 @@ impl Materials {
             let path = format!("rubrics/{name}");
             match course.text(&path).filter(|text| *text != recorded.text) {
                 Some(text) if self.accept_rubric(&name, present) => {
+                    has_upgraded_rubric |= present.has_plain_copy(&name);
                     has_upgraded_rubric |= self.has_upgraded_checks(&name, present);
                     rubrics.push(RubricFile {
                         name,
@@ -115,7 +124,8 @@ impl Materials {
     fn accept_rubric(&mut self, name: &str, present: &PresentCourse<'_>) -> bool {
         let course = present.course;
         let is_given = course.has_replaced_rubric(name);
-        let may_be_from_upgrade = present.is_upgraded && !course.has_edited_rubric(name);
+        let may_be_from_upgrade = present.is_upgraded && !is_given;
+        let is_plain_copy = present.has_plain_copy(name);
 
         let mut exercises = self.keys.iter();
         let Some((id, key)) = exercises.find(|(id, _)| name == format!("{id}.toml")) else {
@@ -125,9 +135,13 @@ impl Materials {
             .catalog
             .and_then(|it| Some((it, it.packages.get(id)?)))
         else {
-            return !may_be_from_upgrade;
+            return !may_be_from_upgrade && !is_plain_copy;
         };
 
+        // Once the class follows a rubric for the new checks, a plain copy takes back an edit.
+        if is_plain_copy && self.catalog.lacks_checks_of(package) {
+            return false;
+        }
         if may_be_from_upgrade && (package.key != *key || *course.origin() == Origin::Embedded) {
             return false;
         }
