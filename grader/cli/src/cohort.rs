@@ -236,12 +236,12 @@ fn ask_to_confirm_checks(class: &Class, earlier: &Settings) -> CliError {
     ))
 }
 
-/// Returns the error that ends the preview of a download whose upload `name` has other contents than
-/// an earlier version has stored.
+/// Returns the error that ends the preview of a download whose upload `name` an earlier version may
+/// have missed, or has read differently.
 fn ask_to_confirm_reading(name: &str) -> CliError {
     CliError::Usage(format!(
-        "the upload `{name}` has other files than an earlier version of moulinette found in it, so \
-         this run was only a preview; add `--confirm` to use these marks"
+        "the upload `{name}` is new or has other files than an earlier version of moulinette found, \
+         so this run was only a preview; add `--confirm` to use these marks"
     ))
 }
 

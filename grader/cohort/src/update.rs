@@ -58,7 +58,7 @@ pub struct Update {
     moved_state: Option<ClassState>,
     /// Whether a rubric may have points that an upgrade has brought, beside the instructor's edits.
     has_upgraded_rubric: bool,
-    /// The name of an upload that has other contents than an earlier version has stored for it.
+    /// The name of an upload that an earlier version may have missed, or has read differently.
     differently_read_upload: Option<String>,
     /// Remarks on this update, for the attention list.
     notes: Vec<Attention>,

@@ -223,11 +223,19 @@ fn other_files_in_an_upload_of_another_version_are_previewed_once() {
     let source = "uploads/example-broken/example/src/lib.rs";
     replace(&site, source, "()", "1");
     let error = run_refused(&site, "cohort uploads --output class");
-    assert_contains(&error, "`example-broken` has other files");
+    assert_contains(&error, "`example-broken` is new or has other files");
     assert!(read_record(&site, "class") == recorded);
+    replace(&site, source, "1", "()");
+
+    // The other version passed over a lone Rust file.
+    let lone_file = site.path().join("uploads/example-lone.rs");
+    fs::copy(site.path().join(source), &lone_file).unwrap();
+    let error = run_refused(&site, "cohort uploads --output class");
+    assert_contains(&error, "`example-lone.rs` is new");
+    assert!(read_record(&site, "class") == recorded);
+    fs::remove_file(lone_file).unwrap();
 
     // The unchanged uploads need no confirmation.
-    replace(&site, source, "1", "()");
     run(&site, "cohort uploads --output class");
 
     // This version has now read the upload, so other files are the student's change.

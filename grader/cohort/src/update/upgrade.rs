@@ -21,27 +21,34 @@ fn brings_rubric(course: &Course, state: &ClassState) -> bool {
     *course.origin() == Origin::Embedded && state.rubrics.files().any(is_new)
 }
 
-/// Returns whether `upload` has other contents than an earlier version has `stored` for it.
-fn is_read_differently(upload: &Upload, stored: &[Upload]) -> bool {
-    let Some(old) = stored.iter().rfind(|old| old.has_same_origin(upload)) else {
-        return false;
-    };
-    let is_unchanged = old.key == upload.key && old.has_same_files(upload);
-    old.is_read_by_earlier_version() && !is_unchanged
+/// Returns whether an earlier version was the last to read `upload` into the `stored` uploads.
+fn was_read_by_earlier_version(upload: &Upload, stored: &[Upload]) -> bool {
+    let latest = stored.iter().rfind(|old| old.has_same_origin(upload));
+    latest.is_some_and(Upload::is_read_by_earlier_version)
+}
+
+/// Returns whether `upload` is among the `stored` uploads, with the same contents.
+fn is_stored(upload: &Upload, stored: &[Upload]) -> bool {
+    let is_unchanged = |old: &Upload| old.key == upload.key && old.is_same(upload);
+    stored.iter().any(is_unchanged)
 }
 
 impl Update {
-    /// Turns the update into a preview, unless it is confirmed, if `download` has an upload with other
-    /// contents than an earlier version has stored. This version finds work in more kinds of files,
-    /// so the student may have changed nothing.
+    /// Turns the update into a preview, unless it is confirmed, if an earlier version has read uploads
+    /// of `download`, and this version finds other contents or further uploads. This version finds
+    /// work in more kinds of files, so the students may have changed nothing.
     pub fn preview_if_read_differently(&mut self, download: &Download) {
         let stored = &self.class.state.uploads;
         if !stored.iter().any(Upload::is_read_by_earlier_version) {
             return;
         }
+        let mut uploads = download.uploads.iter();
+        if !uploads.any(|upload| was_read_by_earlier_version(upload, stored)) {
+            return;
+        }
 
         let mut uploads = download.uploads.iter();
-        if let Some(upload) = uploads.find(|upload| is_read_differently(upload, stored)) {
+        if let Some(upload) = uploads.find(|upload| !is_stored(upload, stored)) {
             self.differently_read_upload = Some(upload.name.clone());
             self.preview_unless_confirmed();
         }
