@@ -18,6 +18,9 @@ pub const LOW_LIMIT: &str = "budget-limit-too-low";
 /// Like [`LOW_LIMIT`], for a reference that was measured below the limit, but inconclusively.
 pub const CLOSE_LIMIT: &str = "budget-limit-too-close";
 
+/// The `rule` of a finding which says that an exercise lacks its entry file, such as `src/lib.rs`.
+pub const NO_ENTRY_FILE: &str = "no-entry-file";
+
 /// The `rule` of a finding which says that a file of a partial upload has no place in the crate.
 pub const UNPLACED_FILE: &str = "file-unplaced";
 

@@ -8,7 +8,7 @@
 //! - [`Update::follow_moodle`](crate::Update::follow_moodle) records uploads and [`Participant`]s.
 //! - [`Reports`] renders what students get.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io;
 use std::path::Path;
@@ -187,6 +187,32 @@ impl ClassState {
         self.first_final_report.is_some() && attempt.submitted_at > latest_safe_time
     }
 
+    /// Returns the uploads that need not be fetched again.
+    ///
+    /// An upload is fetched again if it was stored before one of `exercises` was added. So is the
+    /// upload of a held student if an earlier version has read it, since this version may find more
+    /// work. A student with a mark is left out, because nobody previews what `sync` finds.
+    pub fn list_complete_uploads(&self, exercises: &[ExerciseId]) -> Vec<&Upload> {
+        let mut held = BTreeSet::new();
+        for student in &self.students {
+            let outcome = self.marks.get(&student.id);
+            let is_held = outcome.is_some_and(|it| it.status == crate::Status::Held);
+            if is_held {
+                held.extend(student.attempts.iter().map(|attempt| attempt.upload));
+            }
+        }
+
+        let mut complete = Vec::new();
+        for (index, upload) in self.uploads.iter().enumerate() {
+            let may_hide_work = held.contains(&index) && upload.is_read_by_earlier_version();
+            let lacks_exercise = upload.unread(exercises.iter()).is_some();
+            if !may_hide_work && !lacks_exercise {
+                complete.push(upload);
+            }
+        }
+        complete
+    }
+
     /// Returns the ID of each student of a synced class, by Moodle's ID of the user.
     pub fn ids_by_user(&self) -> BTreeMap<u64, &StudentId> {
         let mut ids = BTreeMap::new();
@@ -209,12 +235,6 @@ impl Upload {
     pub(crate) fn is_unordered_version(&self) -> bool {
         let mut notes = self.found.notes.iter();
         !self.found.version.is_empty() && notes.any(|note| note.concern == Concern::Conflict)
-    }
-
-    /// Returns whether the upload was stored before one of `exercises` was added to the class, so
-    /// that it must be fetched again.
-    pub fn lacks_any_of(&self, exercises: &[ExerciseId]) -> bool {
-        self.unread(exercises.iter()).is_some()
     }
 }
 

@@ -232,7 +232,7 @@ impl ClassState {
             upload.found.name.clone_from(&upload.name);
             upload.found.authors[0].name.clone_from(&upload.name);
 
-            // An upload is fetched again after an exercise was added, and stays the same attempt.
+            // An upload that is fetched again, as after an exercise was added, stays the same attempt.
             let is_same = |old: &&mut Upload| {
                 old.stamp() == Some(&stamp) && old.found.version == upload.found.version
             };

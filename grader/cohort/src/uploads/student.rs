@@ -379,7 +379,7 @@ impl Upload {
 
     /// Returns whether the stored contents were read by a version that took fewer kinds of files.
     pub(crate) fn is_read_by_earlier_version(&self) -> bool {
-        self.error.is_none() && self.other_work.is_empty()
+        !self.key.is_empty() && self.other_work.is_empty()
     }
 
     /// Returns whether `other` is the same upload, seen in another download.

@@ -34,6 +34,7 @@ remark-held = no mark until you settle the remark “{ $name }”, or accept the
 remark-accept-decision = a decision that was set aside then has no effect
 remark-nothing-to-accept = `--accept` had no effect, because it found no remark of the kind `{ $kind }` that can be accepted; a student whose work cannot be graded needs a `mark` in adjustments.toml
 remark-unread = { $problem }. The work may be in there: grade a new or a repaired upload
+remark-read-earlier = an earlier version of moulinette could not read the work on { $id }; give `cohort` the latest download again, or run `sync` if the class is synced
 remark-past-limit = { $id }: `{ $path }` was not read: { $reason }
 remark-submodule = `{ $path }` is a git repository of its own, so the clone lacks its files; run `git submodule update --init`, or ask the student for the files
 remark-branch = { $id } has newer work on the branch { $branch }; pull or check out that branch, and grade the clone again

@@ -34,6 +34,7 @@ remark-held = pas de note tant que la remarque « { $name } » n'est pas réglé
 remark-accept-decision = une décision écartée reste alors sans effet
 remark-nothing-to-accept = `--accept` n'a eu aucun effet, faute de remarque de type `{ $kind }` qui puisse être acceptée ; un étudiant dont le travail ne peut pas être noté a besoin d'une `mark` dans adjustments.toml
 remark-unread = { $problem }. Le travail s'y trouve peut-être : notez un nouveau dépôt, ou un dépôt réparé
+remark-read-earlier = une version antérieure de moulinette n'a pas pu lire le travail sur { $id } ; donnez à nouveau le dernier téléchargement à `cohort`, ou lancez `sync` si la classe est synchronisée
 remark-past-limit = { $id } : `{ $path }` n'a pas été lu : { $reason }
 remark-submodule = `{ $path }` est un dépôt git à part, dont le clone n'a pas les fichiers ; lancez `git submodule update --init`, ou demandez les fichiers à l'étudiant
 remark-branch = { $id } a du travail plus récent sur la branche { $branch } ; fusionnez cette branche ou passez sur elle, et notez à nouveau le clone

@@ -23,8 +23,7 @@ impl Exchange<'_> {
         owners: &BTreeSet<String>,
     ) -> Result<(), SyncError> {
         let exercises = round.class.exercises();
-        let uploads = round.class.state.uploads.iter();
-        let stored = stamps_by_owner(uploads.filter(|it| !it.lacks_any_of(&exercises)));
+        let stored = stamps_by_owner(round.class.state.list_complete_uploads(&exercises));
 
         for owner in owners {
             let Some(latest) = self.snapshot.submissions.get(owner) else {

@@ -1,6 +1,10 @@
 //! Doubts that hold a mark, and the 0 of an absentee.
 
-use super::fixture::{DUE, Fixture, upload};
+use std::fs;
+
+use serde_json::Value;
+
+use super::fixture::{DUE, Fixture, upload, write};
 use super::holds::{enter, with_upload};
 use crate::testing::Site;
 use moulinette_cohort::export::Withheld;
@@ -27,6 +31,43 @@ fn empty_upload_after_real_work_is_held_and_its_author_is_told() {
     fixture.resubmit(11, 2, 0b1111);
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(20.0)]);
+}
+
+#[test]
+fn work_that_an_earlier_version_could_not_read_is_held_and_then_fetched_once() {
+    let mut site = Site::new(3);
+    upload(&mut site, 11, 1, 0b1111);
+    site.upload(12, &[("ex/src/a.rs", "// a"), ("ex/src/b.rs", "// b")]);
+    upload(&mut site, 13, 2, 0b0011);
+    let fixture = Fixture::new(site);
+    fixture.sync();
+    assert_eq!(fixture.column("mark"), ["20.00", "0.00", "10.00"]);
+
+    // An earlier version found no entry file in the first upload either.
+    let path = fixture.path("class/class.json");
+    let mut state: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+    let uploads = state["uploads"].as_array_mut().unwrap();
+    for field in ["key", "other_files", "work", "other_texts"] {
+        uploads[0][field] = uploads[1][field].clone();
+    }
+    for upload in uploads {
+        upload.as_object_mut().unwrap().remove("other_work");
+    }
+    state["students"][0]["upload"] = state["uploads"][0].clone();
+    write(&path, &state.to_string());
+
+    fixture.rescore();
+    assert_eq!(fixture.column("status"), ["held", "held", "graded"]);
+
+    fixture.log.borrow_mut().clear();
+    fixture.sync();
+    assert_eq!(fixture.column("mark"), ["20.00", "0.00", "10.00"]);
+    assert_eq!(fixture.column("attempt"), ["1", "1", "1"]);
+    assert!(!fixture.has_logged("user-13: fetched"));
+
+    fixture.log.borrow_mut().clear();
+    fixture.sync();
+    assert!(!fixture.has_logged("fetched"));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::verdict::Finding;
+use moulinette_model::verdict::{Finding, NO_ENTRY_FILE};
 
 /// The result of reading one exercise.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -524,7 +524,7 @@ impl<'a> Reader<'a> {
             Message::from(rust_files.join(", "))
         };
         let message = msg!("files-no-entry", entry = entry, found = found);
-        note("no-entry-file", entry, message)
+        note(NO_ENTRY_FILE, entry, message)
     }
 }
 

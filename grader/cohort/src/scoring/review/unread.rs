@@ -16,7 +16,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::text::list_first;
-use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, NO_ENTRY_FILE, UNPLACED_FILE};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
 
@@ -117,6 +117,7 @@ fn review_upload(
 
         let outcome = submission.exercises.get(&exercise.id);
         remarks.extend(outcome.and_then(|outcome| review_limits(exercise, outcome, is_gap)));
+        remarks.extend(outcome.and_then(|outcome| review_entry(upload, &exercise.id, outcome)));
         if let Some(LoadOutcome::Received(sources)) = outcome
             && sources.is_starter(&catalog.packages[&exercise.id].exercise)
         {
@@ -210,6 +211,21 @@ fn review_limits(
         reason = reason.clone()
     );
     Some(describe_ungraded(problem, true))
+}
+
+/// Returns a remark if an earlier version found no entry file for the exercise `id` in `upload`. This
+/// version also takes a lone Rust file of another name.
+fn review_entry(upload: &Upload, id: &ExerciseId, outcome: &LoadOutcome) -> Option<Attention> {
+    let LoadOutcome::Malformed(findings) = outcome else {
+        return None;
+    };
+    let lacks_entry = findings.iter().any(|it| it.rule == NO_ENTRY_FILE);
+    if !lacks_entry || !upload.is_read_by_earlier_version() {
+        return None;
+    }
+
+    let text = msg!("remark-read-earlier", id = id.as_str());
+    Some(Attention::new(Concern::Unread, text))
 }
 
 /// Returns a remark if `upload` is from a repository with newer work on the exercise `id` on another branch.
