@@ -29,6 +29,7 @@ pub(crate) mod acceptance;
 mod applied_course;
 pub mod choice;
 pub(crate) mod collected;
+mod download_age;
 pub mod edited_roster;
 mod enrolment;
 mod error;

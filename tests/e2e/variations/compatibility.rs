@@ -18,6 +18,8 @@ use crate::support::{
     Site, assert_contains, command, copy, finish, moulinette, names, repository, scratch,
 };
 
+mod old_downloads;
+
 /// Unpacks each recorded version, and returns its name and folder. One of them is this version, up
 /// to its patch number.
 fn versions() -> Vec<(String, TempDir)> {

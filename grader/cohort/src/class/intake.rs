@@ -228,6 +228,9 @@ impl ClassState {
     /// the indices of the known uploads that gain the files of an exercise which was added to the
     /// class.
     fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
+        self.count_inherited_downloads();
+        let possibly_newer_downloads = self.list_possibly_newer_downloads(&uploads);
+
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name, or from the same participant in Moodle, whose name may now be spelled differently.
         let is_brought_again = |old: &Upload| {
@@ -252,6 +255,7 @@ impl ClassState {
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
                     download_number: arrival.download,
+                    possibly_newer_downloads: possibly_newer_downloads.clone(),
                     is_in_latest_download: true,
                     roster_times: BTreeMap::new(),
                     team: self.find_team(&upload),

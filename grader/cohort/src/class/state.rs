@@ -74,6 +74,10 @@ pub struct ClassState {
     pub(crate) removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
+    /// The number of the downloads that a version before 5.2 has read. It is `None` until this
+    /// version adds a download to such a class.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) inherited_downloads: Option<u32>,
     /// How far the repositories of each student were collected.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) collected: BTreeMap<StudentId, Collected>,

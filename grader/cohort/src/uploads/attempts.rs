@@ -90,10 +90,14 @@ pub(crate) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Or
     let first_upload = &uploads[first.upload];
     let second_upload = &uploads[second.upload];
     let by_number = order_by_sequence(first_upload, second_upload);
-    let by_arrival = first_upload
-        .download_number
-        .cmp(&second_upload.download_number);
-    by_time.then(by_number).then(by_arrival)
+    let by_download = order_by_download(first_upload, second_upload).unwrap_or(Ordering::Equal);
+    by_time.then(by_number).then(by_download)
+}
+
+/// Orders two uploads by their downloads. Returns `None` if it is not known which is newer.
+pub(crate) fn order_by_download(first: &Upload, second: &Upload) -> Option<Ordering> {
+    let is_known = !first.may_precede(second) && !second.may_precede(first);
+    is_known.then(|| first.download_number.cmp(&second.download_number))
 }
 
 /// Orders two uploads by their sequence numbers. Two numbers can be compared if both come from
@@ -190,9 +194,14 @@ fn should_store_time(
         return false;
     }
 
-    // For an upload without a time, even an outdated roster gives the best estimate.
+    // For an upload without a time, even an outdated roster gives the best estimate. But the time
+    // of work that may be newer could make the upload look late.
     let Some(known_time) = stored_time(student, attempt, uploads) else {
-        return true;
+        let may_be_too_late = student.attempts.iter().any(|other| {
+            upload.may_precede(&uploads[other.upload])
+                && stored_time(student, other, uploads) == Some(time)
+        });
+        return !may_be_too_late;
     };
 
     // Moodle's worksheet can serve as the roster, and may be newer than the download. A later time
@@ -347,15 +356,11 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
         .attempts
         .extract_if(.., |attempt| uploads[attempt.upload].error.is_some())
         .collect();
-    let last_readable_download = student
-        .attempts
-        .iter()
-        .map(|attempt| uploads[attempt.upload].download_number)
-        .max();
 
     for attempt in unreadable {
         let upload = &uploads[attempt.upload];
-        let Some(last_readable_download) = last_readable_download else {
+        let readable = student.attempts.iter().map(|it| &uploads[it.upload]);
+        let Some(newest) = readable.map(|other| order_by_download(other, upload)).max() else {
             // The student has no other work, so this error becomes the reason for having no mark.
             student.upload = Some(upload.clone());
             continue;
@@ -363,10 +368,10 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
 
         // An unreadable upload from an earlier download is obsolete. One from the same download is
         // only an ignored extra. One from a later download may be the work that should count.
-        let concern = match upload.download_number.cmp(&last_readable_download) {
-            Ordering::Less => continue,
-            Ordering::Equal => Concern::Ignored,
-            Ordering::Greater => Concern::Failed,
+        let concern = match newest {
+            Some(Ordering::Greater) => continue,
+            Some(Ordering::Equal) => Concern::Ignored,
+            Some(Ordering::Less) | None => Concern::Failed,
         };
         let reason = upload.error.clone().unwrap_or_default();
         let text = msg!(

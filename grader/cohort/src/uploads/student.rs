@@ -288,6 +288,9 @@ pub struct Upload {
     /// brought a new upload are counted.
     #[serde(rename = "download")]
     pub(crate) download_number: u32,
+    /// The numbers of the downloads that came before this upload's, but may be newer.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) possibly_newer_downloads: BTreeSet<u32>,
     /// Whether the latest download has this upload.
     #[serde(rename = "is_current")]
     pub is_in_latest_download: bool,
@@ -380,6 +383,12 @@ impl Upload {
     /// Returns whether the stored contents were read by a version that took fewer kinds of files.
     pub(crate) fn is_read_by_earlier_version(&self) -> bool {
         !self.key.is_empty() && self.other_work.is_empty()
+    }
+
+    /// Returns whether this upload may be older than `other`, although it arrived later.
+    pub(crate) fn may_precede(&self, other: &Self) -> bool {
+        self.possibly_newer_downloads
+            .contains(&other.download_number)
     }
 
     /// Returns whether `other` is the same upload, seen in another download.

@@ -1,10 +1,12 @@
 //! Tells the instructor about doubtful uploads, and about uploads that Moodle contradicts.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use super::decision::Doubt;
 use super::ownership::UploadSet;
 use super::{Authorship, NO_UPLOAD};
+use crate::uploads::attempts;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
 use crate::{Attention, Concern, Platform, Student, Upload};
@@ -196,10 +198,11 @@ pub(super) fn report_mixed_lines(students: &mut [Student]) {
 /// removes duplicates. A doubt about an upload ends with the next download that has new work.
 pub(super) fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
     let own_uploads = Vec::from_iter(student.attempts.iter().map(|it| &uploads[it.upload]));
-    let last_download = own_uploads.iter().map(|it| it.download_number).max();
 
-    for upload in own_uploads {
-        let is_last = Some(upload.download_number) == last_download;
+    for upload in &own_uploads {
+        let is_newer =
+            |other| attempts::order_by_download(other, upload).is_some_and(Ordering::is_gt);
+        let is_last = !own_uploads.iter().copied().any(is_newer);
         let notes = upload.found.notes.iter();
         let relevant = notes.filter(|note| is_last || !note.concern.is_doubt());
         student.attention.extend(relevant.cloned());

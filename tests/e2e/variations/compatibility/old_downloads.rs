@@ -1,0 +1,54 @@
+//! Work that this version finds in an old download does not replace a resubmission.
+
+use super::*;
+
+/// Returns the row of `example-late` in `grades.csv`.
+fn read_row(site: &TempDir) -> Value {
+    let rows = read_rows(&site.path().join("class/grades.csv"));
+    let mut rows = rows.as_array().expect("the rows are an array").iter();
+    let row = rows.find(|row| row["id"] == "example-late");
+    row.expect("the student has a row").clone()
+}
+
+/// Returns a class of 5.1 in which the upload of `example-late` came with a second download. The
+/// folder `uploads` is the first download, whose lone Rust file that version passed over.
+fn prepare_first_download() -> TempDir {
+    let site = unpack("5.1.0.tar.gz");
+    write_download(
+        &site,
+        &Class::open(&site.path().join("class")).expect("the class opens"),
+    );
+    let uploads = site.path().join("uploads");
+    fs::remove_dir_all(uploads.join("example-late")).expect("the site is writable");
+    let source = uploads.join("example-wrong/example/src/lib.rs");
+    fs::copy(source, uploads.join("example-late.rs")).expect("the site is writable");
+
+    let path = site.path().join("class/class.json");
+    let bytes = fs::read(&path).expect("the state is readable");
+    let mut state: Value = serde_json::from_slice(&bytes).expect("the state is JSON");
+    for upload in state["uploads"].as_array_mut().expect("a list") {
+        if upload["name"] == "example-late" {
+            upload["download"] = 2.into();
+        }
+    }
+    fs::write(path, state.to_string()).expect("the site is writable");
+    site
+}
+
+#[test]
+#[ignore = "grades a recorded class again"]
+fn work_that_may_be_older_is_a_conflict_until_a_roster_dates_it() {
+    let site = prepare_first_download();
+    let mut command = command();
+    command.current_dir(&site);
+    command.args("cohort uploads --course course --output class --confirm".split(' '));
+    finish(command).expect(70);
+    assert_eq!(read_row(&site)["status"], "conflict");
+    assert_eq!(read_row(&site)["mark"], "");
+
+    let roster = "id,submitted_at\nexample-late,2026-11-30T12:00:00Z\n";
+    fs::write(site.path().join("first.csv"), roster).unwrap();
+    run(&site, "cohort --output class --roster first.csv --confirm");
+    assert_eq!(read_row(&site)["attempt"], "1");
+    assert_eq!(read_row(&site)["mark"], "88.20");
+}
