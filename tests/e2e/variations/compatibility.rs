@@ -15,7 +15,7 @@ use tempfile::TempDir;
 
 use crate::schema;
 use crate::support::{
-    Site, assert_contains, command, copy, finish, moulinette, names, repository, scratch,
+    Outcome, Site, assert_contains, command, copy, finish, moulinette, names, repository, scratch,
 };
 
 mod old_downloads;
@@ -56,12 +56,16 @@ fn unpack(name: &str) -> TempDir {
     folder
 }
 
-/// Runs the program in `site`, requires that it succeeds, and returns what it printed. Spaces
-/// separate the arguments.
-fn run(site: &TempDir, arguments: &str) -> String {
+/// Runs the program in `site`. Spaces separate the arguments.
+fn try_run(site: &TempDir, arguments: &str) -> Outcome {
     let mut command = command();
     command.args(arguments.split(' ')).current_dir(site);
-    finish(command).expect(0).stdout
+    finish(command)
+}
+
+/// Like [`try_run`], but requires that the program succeeds, and returns what it printed.
+fn run(site: &TempDir, arguments: &str) -> String {
+    try_run(site, arguments).expect(0).stdout
 }
 
 /// Reads a CSV file as an array with an object for each row.

@@ -35,10 +35,12 @@ impl Update {
         self.refuse_withdrawals(&scorer, &scores)?;
 
         let Scores { marks, rows } = scores;
+        let mut gaps = Vec::new();
         let mut doubts = Vec::new();
         let mut figures = Figures::default();
         for (row, student) in rows.into_iter().zip(&self.class.state.students) {
             let row = row.attach(student);
+            gaps.extend(describe_gap(&row));
             doubts.extend(describe_doubts(&row));
             figures.add(row.standing());
         }
@@ -65,29 +67,11 @@ impl Update {
             text += &format!("\n{}", self.describe_unconverted());
         }
 
-        let gaps = self.describe_gaps(&marks);
         if !gaps.is_empty() || !doubts.is_empty() {
             let lines = [gaps.as_slice(), doubts.as_slice()].concat();
             text += &format!("\nNeeds attention:\n{}", lines.join("\n"));
         }
         Ok((text, gaps.len()))
-    }
-
-    /// Returns an indented line, such as `pending: ada`, for each student whose work has no mark.
-    fn describe_gaps(&self, marks: &Outcomes) -> Vec<String> {
-        let mut lines = Vec::new();
-        for student in &self.class.state.students {
-            let Outcome {
-                status, concerns, ..
-            } = &marks[&student.id];
-            if status.is_gap(concerns.iter().copied()) {
-                // If the student's work is graded, another upload could not be read.
-                let is_graded = status.has_mark() || *status == Status::Held;
-                let shown = if is_graded { Status::Failed } else { *status };
-                lines.push(format!("  {shown}: {}", student.id));
-            }
-        }
-        lines
     }
 
     /// Scores the class, records the new state, and writes the outputs.
@@ -245,6 +229,21 @@ impl Update {
         }
         .into())
     }
+}
+
+/// Returns an indented line with the reason, if the work in `row` could not be given a mark.
+fn describe_gap(row: &Row<'_>) -> Option<String> {
+    if !row.has_gap() {
+        return None;
+    }
+    let id = &row.student.id;
+
+    // If the student's work is graded, another upload could not be read.
+    if row.status.has_mark() || row.status == Status::Held {
+        return Some(format!("  {}: {id}", Status::Failed));
+    }
+    let reason = escape::line(&row.reason.text);
+    Some(format!("  {}: {id}: {reason}", row.status))
 }
 
 /// Returns an indented line for each remark of `row` that holds the mark or waits for a decision.

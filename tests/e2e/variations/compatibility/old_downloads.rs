@@ -39,10 +39,14 @@ fn prepare_first_download() -> TempDir {
 #[ignore = "grades a recorded class again"]
 fn work_that_may_be_older_is_a_conflict_until_a_roster_dates_it() {
     let site = prepare_first_download();
-    let mut command = command();
-    command.current_dir(&site);
-    command.args("cohort uploads --course course --output class --confirm".split(' '));
-    finish(command).expect(70);
+    let cohort = "cohort uploads --course course --output class";
+    let preview = try_run(&site, cohort).expect(2).stdout;
+    assert_contains(
+        &preview,
+        "conflict: example-late: the latest upload is not known",
+    );
+
+    try_run(&site, &format!("{cohort} --confirm")).expect(70);
     assert_eq!(read_row(&site)["status"], "conflict");
     assert_eq!(read_row(&site)["mark"], "");
 
