@@ -29,6 +29,8 @@ pub struct Download {
     pub(crate) uploads: Vec<Upload>,
     /// The names of the files and folders that belong to no upload.
     pub(crate) ignored: Vec<String>,
+    /// The value of [`Upload::oldest_possible_download`] for the uploads that are new.
+    pub(crate) oldest_possible_number: Option<u32>,
 }
 
 /// Returns a random seed of 64 bits, which is at least [`MIN_PRIVATE_SEED`].
@@ -75,6 +77,7 @@ impl Class {
         }
 
         Ok(Download {
+            oldest_possible_number: self.find_oldest_possible_download(&uploads),
             uploads,
             ignored: input.ignored.clone(),
         })
@@ -182,8 +185,7 @@ impl ClassState {
 
         // Add the uploads that the class does not have yet.
         if let Some(download) = download {
-            self.add_uploads(download.uploads, &mut arrival);
-            self.ignored_paths = download.ignored;
+            self.add_uploads(download, &mut arrival);
         }
 
         // The members of a team can change between downloads. So give each earlier upload the
@@ -220,16 +222,18 @@ impl ClassState {
         selected.map(|line| line.student.id.clone()).collect()
     }
 
-    /// Records `uploads` as the contents of the latest download, and adds the uploads that the
-    /// class does not have yet. Afterwards, exactly these uploads are marked
-    /// `is_in_latest_download`.
+    /// Records `download` as the latest download, and adds the uploads that the class does not have
+    /// yet. Afterwards, exactly its uploads are marked `is_in_latest_download`.
     ///
     /// `arrival.download` is the number of this download. `arrival.with_added_exercise` receives
     /// the indices of the known uploads that gain the files of an exercise which was added to the
     /// class.
-    fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
-        self.count_inherited_downloads();
-        let possibly_newer_downloads = self.list_possibly_newer_downloads(&uploads);
+    fn add_uploads(&mut self, download: Download, arrival: &mut Arrival) {
+        let uploads = download.uploads;
+        self.ignored_paths = download.ignored;
+
+        // An upload that is read again no longer shows which version read it first.
+        self.inherited_downloads = self.count_inherited_downloads();
 
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name, or from the same participant in Moodle, whose name may now be spelled differently.
@@ -255,7 +259,7 @@ impl ClassState {
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
                     download_number: arrival.download,
-                    possibly_newer_downloads: possibly_newer_downloads.clone(),
+                    oldest_possible_download: download.oldest_possible_number,
                     is_in_latest_download: true,
                     roster_times: BTreeMap::new(),
                     team: self.find_team(&upload),
@@ -333,12 +337,16 @@ impl Upload {
             return false;
         }
 
-        // A fingerprint covers all code of an upload, including exercises that were not read.
-        let old_fingerprint = &found.fingerprint;
-        let new_fingerprint = &newest.found.fingerprint;
-        let are_both_known = !old_fingerprint.is_empty() && !new_fingerprint.is_empty();
-        let has_other_code = are_both_known && old_fingerprint != new_fingerprint;
-        has_other_code && self.lacks_work_of(newest)
+        self.has_other_code(newest) && self.lacks_work_of(newest)
+    }
+
+    /// Returns whether the fingerprints of the two uploads differ. A fingerprint covers all code of an
+    /// upload, including exercises that were not read.
+    pub(super) fn has_other_code(&self, other: &Self) -> bool {
+        let own_fingerprint = &self.found.fingerprint;
+        let other_fingerprint = &other.found.fingerprint;
+        let are_both_known = !own_fingerprint.is_empty() && !other_fingerprint.is_empty();
+        are_both_known && own_fingerprint != other_fingerprint
     }
 
     /// Replaces the contents and the description of this upload with `newest`, the same upload as

@@ -13,7 +13,7 @@ use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::class::history;
 use crate::model_test::partial;
 use crate::{Author, Class, CohortError, Completion, Download, FolderLink, Found, Record, Roster};
-use crate::{Settings, Update, Upload};
+use crate::{Settings, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
@@ -366,16 +366,13 @@ fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
             name: owner.to_owned(),
             ..Author::default()
         };
-        download.uploads.push(Upload {
+        let found = Found {
             name: owner.to_owned(),
-            key: class.store_submission(&submission)?,
-            found: Found {
-                name: owner.to_owned(),
-                authors: vec![author],
-                ..Found::default()
-            },
-            ..Upload::default()
-        });
+            authors: vec![author],
+            ..Found::default()
+        };
+        let upload = class.store_upload(found, &submission)?;
+        download.uploads.push(upload);
     }
     Ok(download)
 }

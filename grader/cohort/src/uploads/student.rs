@@ -288,9 +288,10 @@ pub struct Upload {
     /// brought a new upload are counted.
     #[serde(rename = "download")]
     pub(crate) download_number: u32,
-    /// The numbers of the downloads that came before this upload's, but may be newer.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub(crate) possibly_newer_downloads: BTreeSet<u32>,
+    /// If this upload's download may be one that an earlier version has read, the lowest number that
+    /// the download can have had then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) oldest_possible_download: Option<u32>,
     /// Whether the latest download has this upload.
     #[serde(rename = "is_current")]
     pub is_in_latest_download: bool,
@@ -387,8 +388,10 @@ impl Upload {
 
     /// Returns whether this upload may be older than `other`, although it arrived later.
     pub(crate) fn may_precede(&self, other: &Self) -> bool {
-        self.possibly_newer_downloads
-            .contains(&other.download_number)
+        let Some(oldest) = self.oldest_possible_download else {
+            return false;
+        };
+        oldest < other.download_number && other.download_number < self.download_number
     }
 
     /// Returns whether `other` is the same upload, seen in another download.
