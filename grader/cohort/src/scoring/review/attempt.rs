@@ -66,11 +66,11 @@ pub(super) fn review_choice(
 }
 
 /// Returns a warning if one of the student's `others` attempts came in a later download than the
-/// attempt that the instructor has `chosen`.
+/// attempt that the instructor has `chosen`. Names the last, which may be newer than the choice.
 fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<Message> {
     let later = others
         .iter()
-        .find(|other| other.upload.download_number > chosen.upload.download_number)?;
+        .rfind(|other| other.upload.download_number > chosen.upload.download_number)?;
     Some(msg!(
         "remark-later-attempt",
         chosen = chosen.number.to_string(),
@@ -171,4 +171,26 @@ pub(super) fn has_earlier_time(state: &ClassState, student: &Student, number: us
         let arrived_earlier = other.upload.download_number < counted.upload.download_number;
         arrived_earlier && other.attempt.submitted_at == counted.attempt.submitted_at
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_remark_on_a_choice_names_the_last_arrival() {
+        let attempt = Attempt::of(0);
+        let uploads = [1, 2, 3].map(|download_number| Upload {
+            download_number,
+            ..Upload::default()
+        });
+        let [chosen, others @ ..] = [1, 2, 3].map(|number| Numbered {
+            number,
+            attempt: &attempt,
+            upload: &uploads[number - 1],
+        });
+
+        let remark = describe_later_arrival(&chosen, &others).unwrap();
+        assert!(remark.text.ends_with("attempt 3 arrived later"));
+    }
 }
