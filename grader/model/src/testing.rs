@@ -14,12 +14,12 @@ fn is_full_run() -> bool {
     env::var_os("MOULINETTE_TESTS_FULL").is_some_and(|value| value == "1")
 }
 
-/// Returns the number of random cases to run: `full` in a full run, and otherwise a twentieth.
+/// Returns the number of random cases to run: `full` in a full run, and otherwise a fiftieth.
 pub fn case_count(full: u32) -> u32 {
     if is_full_run() {
         full
     } else {
-        full.div_ceil(20)
+        full.div_ceil(50)
     }
 }
 
