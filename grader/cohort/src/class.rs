@@ -41,6 +41,7 @@ pub(crate) mod intake;
 pub(crate) mod judgement;
 pub(crate) mod marker_files;
 pub(crate) mod materials;
+pub(crate) mod passed_over;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
 pub(crate) mod setting_change;

@@ -93,13 +93,15 @@ impl Update {
         Self::new(class, saved, None)
     }
 
-    fn new(class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
+    fn new(mut class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
+        class.note_passed_over();
+        let inherited_state = saved.as_ref().and_then(|_| upgrade::inherit(&class.state));
         Self {
             class,
             confirmed: false,
             planned_exports: Vec::new(),
             export_review: None,
-            inherited_state: saved.as_ref().and_then(upgrade::inherit),
+            inherited_state,
             moved_state: None,
             has_upgraded_rubric: false,
             differently_read_upload: None,

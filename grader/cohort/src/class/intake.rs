@@ -195,6 +195,7 @@ impl ClassState {
         // Match the uploads to students, give each attempt its time, and select those that count.
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
         attempts::set_submission_times(&mut students, &mut self.uploads, &arrival);
+        attempts::note_returned(&students, &mut self.uploads);
         self.replace_students(students);
         self.select_attempts();
     }
@@ -229,6 +230,7 @@ impl ClassState {
     /// the indices of the known uploads that gain the files of an exercise which was added to the
     /// class.
     fn add_uploads(&mut self, download: Download, arrival: &mut Arrival) {
+        self.forget_passed_over(&download);
         let uploads = download.uploads;
         self.ignored_paths = download.ignored;
 

@@ -11,6 +11,7 @@ use super::acceptance::Acceptance;
 use super::collected::Collected;
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
+use super::passed_over::PassedOver;
 use super::rubrics::Rubrics;
 use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
@@ -78,6 +79,9 @@ pub struct ClassState {
     /// version adds a download to such a class.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) inherited_downloads: Option<u32>,
+    /// The entries of those downloads that were passed over, and that this version would read.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) passed_over: PassedOver,
     /// How far the repositories of each student were collected.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) collected: BTreeMap<StudentId, Collected>,

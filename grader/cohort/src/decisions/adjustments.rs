@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use jiff::tz::TimeZone;
 
 use super::target_uploads::{View, name_work};
-use crate::class::judgement::{Judgements, Recorder};
+use crate::class::judgement::{Judgements, Recorder, with_attempt};
 use crate::class::work_comparison::WorkComparer;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::disk::storage;
@@ -132,6 +132,9 @@ pub(crate) fn import(
         if let Some(&number) = decisions.choices.get(student.id.as_str()) {
             let versions = Vec::from_iter(view.chosen_version(student, number));
             recorder.record_attempt(&name_choice(student), number, versions);
+
+            let options = view.attempt_versions(student);
+            recorder.record_attempt(&name_options(student), number, options);
         }
         for adjustment in adjustments_of(student, &decisions) {
             record_adjustment(student, adjustment, scale, view, &mut recorder);
@@ -195,6 +198,17 @@ pub(crate) fn valid_choice(
     let number = *decisions.choices.get(student.id.as_str())?;
     let versions = state.judged_versions(&name_choice(student), Some(number), student);
     (!versions.is_empty()).then_some(number)
+}
+
+/// Returns the versions of the attempts that `student` had when the instructor chose attempt
+/// `number`. Returns `None` if no such choice is recorded.
+pub(crate) fn list_options<'a>(
+    state: &'a ClassState,
+    student: &Student,
+    number: usize,
+) -> Option<&'a [String]> {
+    let name = with_attempt(&name_options(student), Some(number));
+    Some(&state.judgements.get(&name)?.versions)
 }
 
 /// Returns the adjustments that apply to the student's attempt with this `number`, which counts
@@ -380,6 +394,12 @@ fn describe_work(
 /// is, the record of which versions of the work the choice is for.
 fn name_choice(student: &Student) -> String {
     format!("{} choice", student.id)
+}
+
+/// Returns the key under which the class stores the attempts that the student's `[[choice]]` was
+/// made among.
+fn name_options(student: &Student) -> String {
+    format!("{} options", student.id)
 }
 
 /// Returns the name under which the class records the judgement of an adjustment, such as

@@ -85,6 +85,10 @@ pub struct State {
     enrolled: BTreeSet<&'static str>,
     /// The attempts of each student or team, in order of arrival.
     attempts: BTreeMap<&'static str, Vec<Work>>,
+    /// The students and teams whose last download had an earlier attempt.
+    returned: BTreeSet<&'static str>,
+    /// The number of attempts that each choice was made among.
+    options: BTreeMap<(&'static str, usize), usize>,
 }
 
 #[derive(Debug, Clone)]
@@ -174,6 +178,8 @@ impl Model {
                 removed: BTreeSet::new(),
                 enrolled: BTreeSet::new(),
                 attempts: BTreeMap::new(),
+                returned: BTreeSet::new(),
+                options: BTreeMap::new(),
             },
             file: Decisions::default(),
             rubrics: Policy::COURSE,
@@ -256,6 +262,13 @@ impl Model {
             self.adjusted.insert((id, adjustment), works);
         }
 
+        let mut options = BTreeMap::new();
+        for (&id, &number) in &self.file.choices {
+            let earlier = self.state.options.get(&(id, number)).copied();
+            options.insert((id, number), earlier.unwrap_or(self.attempts(id).len()));
+        }
+        self.state.options = options;
+
         for &handed in &command.handed {
             self.receive(handed);
         }
@@ -291,6 +304,13 @@ impl Model {
         if is_upload && attempts.iter().all(|known| known.id != work.id) {
             attempts.push(work);
         }
+
+        let is_last = attempts.last().is_some_and(|last| last.id == work.id);
+        if is_upload && is_last {
+            self.state.returned.remove(owner);
+        } else if is_upload {
+            self.state.returned.insert(owner);
+        }
     }
 
     fn owner<'a>(&self, student: &'a str) -> &'a str {
@@ -317,7 +337,23 @@ impl Model {
         let adjustment = self.state.decisions.adjustments.get_key_value(student);
         let is_held =
             adjustment.is_some_and(|(&id, &it)| !self.adjusted[&(id, it)].contains(&work.id));
-        (!is_held).then(|| (self.score(student, work), work.id))
+        (!is_held && !self.doubts_attempt(student)).then(|| (self.score(student, work), work.id))
+    }
+
+    /// Returns whether another attempt of `student` may be meant to count.
+    fn doubts_attempt(&self, student: &str) -> bool {
+        let decisions = &self.state.decisions;
+        if let Some((&id, &number)) = decisions.choices.get_key_value(student) {
+            return self.attempts(id).len() > self.state.options[&(id, number)];
+        }
+
+        // Without times, an old download cannot be told from a return to earlier work.
+        let is_set_by_hand = matches!(
+            decisions.adjustments.get(student),
+            Some(Adjustment::Mark(_))
+        );
+        let counts_by_arrival = !self.has_roster && !self.state.policy.best;
+        counts_by_arrival && !is_set_by_hand && self.state.returned.contains(student)
     }
 
     fn score(&self, student: &str, work: Work) -> u32 {

@@ -230,6 +230,36 @@ fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
 }
 
 #[test]
+fn an_upload_after_a_choice_holds_the_mark() {
+    let fixture = Fixture::new();
+    let choose = |number| format!("[[choice]]\nstudent = 'ada'\nattempt = {number}");
+    fixture.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
+    fixture.write("class/adjustments.toml", &choose(1));
+    fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
+    assert_eq!(fixture.summary(), ["ada  1 held decision"]);
+
+    fixture.write("class/adjustments.toml", &choose(2));
+    fixture.succeed(&Command::named("rescore"));
+    assert_eq!(fixture.summary(), ["ada 90.00 2"]);
+}
+
+#[test]
+fn a_return_to_an_undated_upload_holds_the_mark() {
+    let fixture = Fixture::new();
+    for work in [GOOD, POOR, GOOD] {
+        fixture.succeed(&cohort(&[("ada", work)], ""));
+    }
+    assert_eq!(fixture.grades(), ["ada "]);
+
+    // A download without Ada's work settles nothing.
+    fixture.succeed(&cohort(&[("bob", GOOD)], ""));
+    assert_eq!(fixture.grades(), ["ada ", "bob 100.00"]);
+
+    fixture.succeed(&cohort(&[("ada", POOR)], ""));
+    assert_eq!(fixture.summary()[0], "ada 40.00 2 time");
+}
+
+#[test]
 fn the_later_upload_of_a_team_counts_for_all_members() {
     let fixture = Fixture::new();
     let roster = "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00";

@@ -17,7 +17,7 @@ impl Update {
     /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         let earlier = history::read(dir, number)?;
-        let inherited_state = upgrade::inherit(&earlier);
+        let mut inherited_state = upgrade::inherit(&earlier);
         let lock = Class::lock(dir, on_wait)?;
 
         // If `class.json` is lost or damaged, the latest readable state of the history takes its
@@ -51,6 +51,9 @@ impl Update {
         };
         let mut update = Self::new(class, Some(current), Some(lock));
         update.restored = Some(number);
+        if let Some(state) = &mut inherited_state {
+            state.passed_over = update.class.state.passed_over.clone();
+        }
         update.inherited_state = inherited_state;
         Ok(update)
     }

@@ -59,6 +59,23 @@ pub(crate) fn set_submission_times(
     }
 }
 
+/// Sets [`Upload::has_returned`] for the students who have work in the latest download. A download
+/// without a student's work says nothing about that student.
+pub(crate) fn note_returned(students: &[Student], uploads: &mut [Upload]) {
+    for student in students {
+        let is_present = |attempt: &Attempt| uploads[attempt.upload].is_in_latest_download;
+        if !student.attempts.iter().any(is_present) {
+            continue;
+        }
+
+        let lacks_last = !student.attempts.last().is_some_and(is_present);
+        for attempt in &student.attempts {
+            let upload = &mut uploads[attempt.upload];
+            upload.has_returned = upload.is_in_latest_download && lacks_last;
+        }
+    }
+}
+
 /// Returns the number, from 1, of the latest attempt. Returns several numbers if it is not known
 /// which of those attempts is the latest.
 pub(crate) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
@@ -82,16 +99,18 @@ pub(crate) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
 /// Orders two attempts by their submission times. If the times are equal or unknown, the sequence
 /// numbers from the LMS decide, and then the order of the downloads.
 pub(crate) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
+    let by_download = order_by_download(&uploads[first.upload], &uploads[second.upload]);
+    order_by_record(first, second, uploads).then(by_download.unwrap_or(Ordering::Equal))
+}
+
+/// Orders two attempts by their submission times, and then by the sequence numbers from the LMS.
+pub(crate) fn order_by_record(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
     let by_time = match (first.submitted_at, second.submitted_at) {
         (Some(first_time), Some(second_time)) => first_time.cmp(&second_time),
         _ => Ordering::Equal,
     };
-
-    let first_upload = &uploads[first.upload];
-    let second_upload = &uploads[second.upload];
-    let by_number = order_by_sequence(first_upload, second_upload);
-    let by_download = order_by_download(first_upload, second_upload).unwrap_or(Ordering::Equal);
-    by_time.then(by_number).then(by_download)
+    let by_number = order_by_sequence(&uploads[first.upload], &uploads[second.upload]);
+    by_time.then(by_number)
 }
 
 /// Orders two uploads by their downloads. Returns `None` if it is not known which is newer.

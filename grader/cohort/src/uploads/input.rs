@@ -29,7 +29,6 @@ mod reading_tests;
 mod tests;
 mod tree;
 
-#[cfg(test)]
 pub(crate) use entry_names::parse as parse_name;
 use tree::Tree;
 

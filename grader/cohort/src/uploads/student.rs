@@ -295,6 +295,10 @@ pub struct Upload {
     /// Whether the latest download has this upload.
     #[serde(rename = "is_current")]
     pub is_in_latest_download: bool,
+    /// Whether the last download with work of the authors had this upload, and lacked their last
+    /// attempt.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_returned: bool,
     /// The submission times that rosters gave for this upload, by student.
     pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
     /// The students whose time in `roster_times` is that of a draft, and not of its submission.
@@ -388,10 +392,14 @@ impl Upload {
 
     /// Returns whether this upload may be older than `other`, although it arrived later.
     pub(crate) fn may_precede(&self, other: &Self) -> bool {
-        let Some(oldest) = self.oldest_possible_download else {
-            return false;
-        };
-        oldest < other.download_number && other.download_number < self.download_number
+        let number = other.download_number;
+        self.oldest_download() < number && number < self.download_number
+    }
+
+    /// Returns the number of the oldest download that may have had this upload.
+    pub(crate) fn oldest_download(&self) -> u32 {
+        self.oldest_possible_download
+            .unwrap_or(self.download_number)
     }
 
     /// Returns whether `other` is the same upload, seen in another download.

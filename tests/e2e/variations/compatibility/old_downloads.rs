@@ -36,6 +36,20 @@ fn prepare_first_download() -> TempDir {
 }
 
 #[test]
+fn a_file_that_was_passed_over_holds_its_author() {
+    let site = unpack("5.1.0.tar.gz");
+    let ignored = r#""ignored": ["example-late.rs", "example-right.pdf"]"#;
+    replace(&site, "class/class.json", r#""ignored": []"#, ignored);
+
+    let preview = try_run(&site, "rescore class --course course --apply").expect(2);
+    assert_contains(&preview.stdout, "passed over `example-late.rs`");
+    assert_contains(&preview.stdout, "Changed: 1 of");
+
+    run(&site, "rescore class --course course --apply --confirm");
+    assert_eq!(read_row(&site)["status"], "held");
+}
+
+#[test]
 #[ignore = "grades a recorded class again"]
 fn work_that_may_be_older_is_a_conflict_until_a_roster_dates_it() {
     let site = prepare_first_download();

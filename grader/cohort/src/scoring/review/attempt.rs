@@ -1,5 +1,6 @@
 //! Finds reasons to doubt the attempt that counts.
 
+use crate::decisions::adjustments;
 use crate::scoring::entry::Scorer;
 use crate::uploads::attempts;
 use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload};
@@ -51,26 +52,56 @@ pub(super) fn review_choice(
     let counted = Numbered::new(state, student, number);
     let others = counted.alternatives(state, student);
 
-    // The possible doubts depend on how the attempt was selected. Only the first is reported.
-    let doubt = match scorer.choice(student) {
+    // The possible remarks depend on how the attempt was selected. Only the first is reported.
+    let choice = scorer.choice(student);
+    let may_be_outdated = match choice {
+        Choice::Attempt(_) => review_unseen_attempt(state, student, &counted, &others),
+        Choice::Rule(AttemptRule::Best) => None,
+        Choice::Rule(AttemptRule::Latest) => review_returned_attempt(state, &counted, &others),
+    };
+    if may_be_outdated.is_some() {
+        return may_be_outdated;
+    }
+
+    let text = match choice {
         Choice::Attempt(_) => describe_later_arrival(&counted, &others),
         Choice::Rule(rule @ AttemptRule::Best) => describe_incomplete(state, student)
             .or_else(|| describe_team_uploads(student, rule, &counted, &others)),
         Choice::Rule(rule @ AttemptRule::Latest) => {
-            describe_returned_attempt(state, &counted, &others)
-                .or_else(|| describe_team_uploads(student, rule, &counted, &others))
+            describe_team_uploads(student, rule, &counted, &others)
         }
     };
-    let doubt = doubt.or_else(|| describe_departure(state, student, counted.upload))?;
-    Some(Attention::new(Concern::Attempts, doubt))
+    let text = text.or_else(|| describe_departure(state, student, counted.upload))?;
+    Some(Attention::new(Concern::Attempts, text))
+}
+
+/// Returns a doubt if one of the `others` attempts has arrived since the instructor has `chosen`.
+fn review_unseen_attempt(
+    state: &ClassState,
+    student: &Student,
+    chosen: &Numbered<'_>,
+    others: &[Numbered<'_>],
+) -> Option<Attention> {
+    let options = adjustments::list_options(state, student, chosen.number)?;
+    let unseen = others.iter().rfind(|other| {
+        let was_option = options.iter().any(|it| other.upload.has_version(it));
+        other.number > chosen.number && !was_option
+    })?;
+
+    let text = msg!(
+        "remark-unseen-attempt",
+        chosen = chosen.number.to_string(),
+        number = unseen.number.to_string()
+    );
+    Some(Attention::new(Concern::Decision, text))
 }
 
 /// Returns a warning if one of the student's `others` attempts came in a later download than the
-/// attempt that the instructor has `chosen`. Names the last, which may be newer than the choice.
+/// attempt that the instructor has `chosen`.
 fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<Message> {
     let later = others
         .iter()
-        .rfind(|other| other.upload.download_number > chosen.upload.download_number)?;
+        .find(|other| other.upload.download_number > chosen.upload.download_number)?;
     Some(msg!(
         "remark-later-attempt",
         chosen = chosen.number.to_string(),
@@ -111,26 +142,36 @@ fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -
     ))
 }
 
-/// Returns a warning if the latest download lacks the attempt that counts, and has an earlier
-/// attempt instead. The student may have returned to that earlier work.
-fn describe_returned_attempt(
+/// Returns a remark if a download has brought an earlier attempt again, in place of the attempt that
+/// counts. Either the download is old, or the student has returned to that work. The remark is a doubt
+/// unless the attempts have times or numbers.
+fn review_returned_attempt(
     state: &ClassState,
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
-) -> Option<Message> {
-    if counted.upload.is_in_latest_download {
+) -> Option<Attention> {
+    if counted.upload.is_in_latest_download || counted.upload.has_returned {
         return None;
     }
 
-    let earlier = others.iter().find(|other| {
-        other.upload.is_in_latest_download
-            && attempts::order(other.attempt, counted.attempt, &state.uploads).is_lt()
+    let uploads = &state.uploads;
+    let earlier = others.iter().rfind(|other| {
+        let has_returned = other.upload.has_returned || other.upload.is_in_latest_download;
+        has_returned && attempts::order(other.attempt, counted.attempt, uploads).is_lt()
     })?;
-    Some(msg!(
+    let text = msg!(
         "remark-earlier-attempt",
         earlier = earlier.number.to_string(),
         counted = counted.number.to_string()
-    ))
+    );
+
+    let is_dated = attempts::order_by_record(earlier.attempt, counted.attempt, uploads).is_lt();
+    let concern = if is_dated {
+        Concern::Attempts
+    } else {
+        Concern::Conflict
+    };
+    Some(Attention::new(concern, text))
 }
 
 /// Returns a message that says which upload counts, if the student's team handed in different work
@@ -171,26 +212,4 @@ pub(super) fn has_earlier_time(state: &ClassState, student: &Student, number: us
         let arrived_earlier = other.upload.download_number < counted.upload.download_number;
         arrived_earlier && other.attempt.submitted_at == counted.attempt.submitted_at
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_remark_on_a_choice_names_the_last_arrival() {
-        let attempt = Attempt::of(0);
-        let uploads = [1, 2, 3].map(|download_number| Upload {
-            download_number,
-            ..Upload::default()
-        });
-        let [chosen, others @ ..] = [1, 2, 3].map(|number| Numbered {
-            number,
-            attempt: &attempt,
-            upload: &uploads[number - 1],
-        });
-
-        let remark = describe_later_arrival(&chosen, &others).unwrap();
-        assert!(remark.text.ends_with("attempt 3 arrived later"));
-    }
 }

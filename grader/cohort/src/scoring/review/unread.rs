@@ -60,6 +60,19 @@ pub(super) fn review(
     let upload = class.state.upload_of(student.attempt(number));
     remarks.extend(review_upload(class, catalog, upload, card)?);
 
+    // A file that an earlier version passed over may be the latest attempt, or the best.
+    for (name, download) in class.state.list_passed_over_of(student) {
+        let may_count = match choice {
+            Choice::Rule(AttemptRule::Latest) => download >= upload.oldest_download(),
+            Choice::Rule(AttemptRule::Best) => has_lost_points,
+            Choice::Attempt(_) => false,
+        };
+        if may_count {
+            let text = msg!("remark-passed-over", name = name);
+            remarks.push(Attention::new(Concern::Unread, text));
+        }
+    }
+
     // The status `empty` already gives the notes on the upload as its reason.
     if row.status == Status::Empty {
         remarks.retain(|remark| remark.concern.is_doubt());
