@@ -1,14 +1,14 @@
 //! Remembers the entries of downloads that an earlier version passed over, and that this version
 //! takes as uploads, such as a lone Rust file. The class has no copy of such an entry.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use super::{history, state_numbers};
 use crate::uploads::input::parse_name;
 use crate::{Class, ClassState, Download, Platform, Student, Upload};
 
-/// For each entry that has not been read yet, the number of the last download that had the entry.
-pub(crate) type PassedOver = BTreeMap<String, u32>;
+/// The entries that have not been read yet, each with the number of a download that had the entry.
+pub(crate) type PassedOver = BTreeSet<(String, u32)>;
 
 impl Class {
     /// Records the entries that were passed over, if an earlier version has read all downloads.
@@ -46,19 +46,18 @@ impl ClassState {
         entries.into_iter().map(|entry| (entry, number)).collect()
     }
 
-    /// Forgets the entries that `download` brings, unless it may have only an older version of them.
+    /// Forgets the entries that `download` brings, if it is the download that had them.
     pub(super) fn forget_passed_over(&mut self, download: &Download) {
-        let oldest = download.oldest_possible_number;
-        self.passed_over.retain(|entry, number| {
+        self.passed_over.retain(|(entry, number)| {
             let is_brought = download.uploads.iter().any(|upload| upload.name == *entry);
-            !is_brought || oldest.is_some_and(|oldest| oldest < *number)
+            !is_brought || download.oldest_possible_number != Some(*number)
         });
     }
 
     /// Returns the entries that are named after `student`, each with the number of its download.
     pub(crate) fn list_passed_over_of(&self, student: &Student) -> Vec<(&str, u32)> {
         let mut entries = Vec::new();
-        for (entry, &number) in &self.passed_over {
+        for (entry, number) in &self.passed_over {
             let Some(found) = parse_name(Platform::Folders, entry, false) else {
                 continue;
             };
@@ -74,7 +73,7 @@ impl ClassState {
                 authors.any(|author| author.name.to_lowercase() == name.to_lowercase())
             };
             if names.into_iter().any(is_named) {
-                entries.push((entry.as_str(), number));
+                entries.push((entry.as_str(), *number));
             }
         }
         entries

@@ -80,7 +80,7 @@ pub struct ClassState {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) inherited_downloads: Option<u32>,
     /// The entries of those downloads that were passed over, and that this version would read.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) passed_over: PassedOver,
     /// How far the repositories of each student were collected.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

@@ -87,6 +87,8 @@ pub struct State {
     attempts: BTreeMap<&'static str, Vec<Work>>,
     /// The students and teams whose last download had an earlier attempt.
     returned: BTreeSet<&'static str>,
+    /// The work whose time the last roster gave, for each student or team.
+    listed: BTreeMap<&'static str, Work>,
     /// The number of attempts that each choice was made among.
     options: BTreeMap<(&'static str, usize), usize>,
 }
@@ -179,6 +181,7 @@ impl Model {
                 enrolled: BTreeSet::new(),
                 attempts: BTreeMap::new(),
                 returned: BTreeSet::new(),
+                listed: BTreeMap::new(),
                 options: BTreeMap::new(),
             },
             file: Decisions::default(),
@@ -300,6 +303,9 @@ impl Model {
             }
         }
 
+        if self.has_roster {
+            self.state.listed.insert(owner, work);
+        }
         let attempts = self.state.attempts.entry(owner).or_default();
         if is_upload && attempts.iter().all(|known| known.id != work.id) {
             attempts.push(work);
@@ -343,17 +349,21 @@ impl Model {
     /// Returns whether another attempt of `student` may be meant to count.
     fn doubts_attempt(&self, student: &str) -> bool {
         let decisions = &self.state.decisions;
-        if let Some((&id, &number)) = decisions.choices.get_key_value(student) {
-            return self.attempts(id).len() > self.state.options[&(id, number)];
+        let attempts = self.attempts(student);
+        let choice = decisions.choices.get_key_value(student);
+        if choice.is_some_and(|(&id, &number)| attempts.len() > self.state.options[&(id, number)]) {
+            return true;
+        }
+        if let Some(Adjustment::Mark(_)) = decisions.adjustments.get(student) {
+            return false;
         }
 
+        let listed = self.state.listed.get(self.owner(student));
+        let lacks_newest = listed.is_some_and(|listed| attempts.iter().all(|it| it.id < listed.id));
+
         // Without times, an old download cannot be told from a return to earlier work.
-        let is_set_by_hand = matches!(
-            decisions.adjustments.get(student),
-            Some(Adjustment::Mark(_))
-        );
-        let counts_by_arrival = !self.has_roster && !self.state.policy.best;
-        counts_by_arrival && !is_set_by_hand && self.state.returned.contains(student)
+        let counts_by_arrival = choice.is_none() && !self.has_roster && !self.state.policy.best;
+        lacks_newest || (counts_by_arrival && self.state.returned.contains(student))
     }
 
     fn score(&self, student: &str, work: Work) -> u32 {

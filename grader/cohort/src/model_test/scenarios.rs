@@ -127,7 +127,7 @@ fn a_roster_dates_only_the_uploads_that_it_describes() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
     fixture.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
-    assert_eq!(fixture.summary()[0], "ada 90.00 1 time");
+    assert_eq!(fixture.summary()[0], "ada  1 held unread");
 
     fixture.succeed(&cohort(&[], &on_day(4)));
     assert_eq!(fixture.summary()[0], "ada 70.00 1");
@@ -257,6 +257,20 @@ fn a_return_to_an_undated_upload_holds_the_mark() {
 
     fixture.succeed(&cohort(&[("ada", POOR)], ""));
     assert_eq!(fixture.summary()[0], "ada 40.00 2 time");
+}
+
+#[test]
+fn a_return_to_an_upload_of_another_name_leaves_its_first_time() {
+    let fixture = Fixture::new();
+    for (day, owner, work) in [(1, "ada", GOOD), (2, "bob", POOR), (3, "ada", GOOD)] {
+        let roster = format!(
+            "id,team,submitted_at\nada,red,2027-01-0{day} 12:00\nbob,red,2027-01-0{day} 12:00"
+        );
+        let mut command = cohort(&[(owner, work)], &roster);
+        command.policy = Some(Policy { best: true, ..DUE });
+        fixture.succeed(&command);
+    }
+    assert_eq!(fixture.grades(), ["ada 100.00", "bob 100.00"]);
 }
 
 #[test]

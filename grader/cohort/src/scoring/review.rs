@@ -77,6 +77,7 @@ pub(crate) fn collect(
     items.extend(review_matching(state, row));
     items.extend(review_lack_of_work(state, row));
     items.extend(commits::review_collection(state, row));
+    items.extend(unread::review_passed_over(scorer, row));
     items.extend(review_early_files(row));
     items.extend(review_penalty(row, scorer.catalog));
 

@@ -282,7 +282,12 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arriv
                 Attention::new(concern, text)
             } else {
                 let text = msg!("remark-unused-time", time = time.to_string());
-                Attention::new(Concern::Time, text)
+                let concern = if is_later {
+                    Concern::Unread
+                } else {
+                    Concern::Time
+                };
+                Attention::new(concern, text)
             };
             student.attention.push(remark);
             return;
@@ -338,12 +343,10 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 
-    // Look for a later upload of the same name that has since disappeared again.
+    // Look for a later upload that has since disappeared again.
     let was_replaced = student.attempts.iter().any(|other| {
         let successor = &uploads[other.upload];
-        successor.name == upload.name
-            && successor.download_number > upload.download_number
-            && !successor.is_in_latest_download
+        successor.download_number > upload.download_number && !successor.is_in_latest_download
     });
     if !upload.is_in_latest_download || !was_replaced {
         return false;

@@ -38,14 +38,15 @@ fn prepare_first_download() -> TempDir {
 #[test]
 fn a_file_that_was_passed_over_holds_its_author() {
     let site = unpack("5.1.0.tar.gz");
-    let ignored = r#""ignored": ["example-late.rs", "example-right.pdf"]"#;
+    let ignored = r#""ignored": ["example-absent.rs", "example-late.rs", "example-right.pdf"]"#;
     replace(&site, "class/class.json", r#""ignored": []"#, ignored);
 
     let preview = try_run(&site, "rescore class --course course --apply").expect(2);
     assert_contains(&preview.stdout, "passed over `example-late.rs`");
     assert_contains(&preview.stdout, "Changed: 1 of");
 
-    run(&site, "rescore class --course course --apply --confirm");
+    let output = run(&site, "rescore class --course course --apply --confirm");
+    assert_contains(&output, "passed over `example-absent.rs`");
     assert_eq!(read_row(&site)["status"], "held");
 }
 

@@ -60,19 +60,6 @@ pub(super) fn review(
     let upload = class.state.upload_of(student.attempt(number));
     remarks.extend(review_upload(class, catalog, upload, card)?);
 
-    // A file that an earlier version passed over may be the latest attempt, or the best.
-    for (name, download) in class.state.list_passed_over_of(student) {
-        let may_count = match choice {
-            Choice::Rule(AttemptRule::Latest) => download >= upload.oldest_download(),
-            Choice::Rule(AttemptRule::Best) => has_lost_points,
-            Choice::Attempt(_) => false,
-        };
-        if may_count {
-            let text = msg!("remark-passed-over", name = name);
-            remarks.push(Attention::new(Concern::Unread, text));
-        }
-    }
-
     // The status `empty` already gives the notes on the upload as its reason.
     if row.status == Status::Empty {
         remarks.retain(|remark| remark.concern.is_doubt());
@@ -89,6 +76,30 @@ pub(super) fn review(
         }
     }
     Ok(remarks)
+}
+
+/// Returns a remark on each file of the student of `row` that an earlier version passed over, and that
+/// may be the attempt that counts.
+pub(super) fn review_passed_over(scorer: &Scorer<'_>, row: &Row<'_>) -> Vec<Attention> {
+    let state = &scorer.class.state;
+    let student = row.student;
+    let counted = row.attempt.map(|it| state.upload_of(student.attempt(it)));
+
+    let mut remarks = Vec::new();
+    for (name, download) in state.list_passed_over_of(student) {
+        let may_count = match scorer.choice(student) {
+            Choice::Rule(AttemptRule::Latest) => {
+                counted.is_none_or(|upload| download >= upload.oldest_download())
+            }
+            Choice::Rule(AttemptRule::Best) => row.mark != Some(row.scale.maximum()),
+            Choice::Attempt(_) => false,
+        };
+        if may_count {
+            let text = msg!("remark-passed-over", name = name);
+            remarks.push(Attention::new(Concern::Unread, text));
+        }
+    }
+    remarks
 }
 
 /// Returns the exercises of `card` that have lost points before any deduction for lateness.
