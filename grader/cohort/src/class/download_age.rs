@@ -132,6 +132,23 @@ mod tests {
     }
 
     #[test]
+    fn a_file_that_was_passed_over_waits_for_the_later_downloads_too() {
+        let mut state = ClassState::default();
+        for words in ["ada=1 cy=1", "ada=2", "ada=3 cy=1"] {
+            add(&mut state, words);
+        }
+        for upload in &mut state.uploads {
+            upload.other_work.clear();
+        }
+        state.passed_over.insert(("cy.rs".to_owned(), 2));
+
+        add(&mut state, "ada=2 cy.rs=2");
+        assert_eq!(state.passed_over, [("cy.rs".to_owned(), 3)].into());
+        add(&mut state, "ada=3 cy=1");
+        assert!(state.passed_over.is_empty());
+    }
+
+    #[test]
     fn a_download_that_is_known_to_be_as_new_brings_the_latest_attempt() {
         let (first, second) = ("ada=1 cy=unread", "ada=2 cy=2");
         assert_eq!(list_latest(&[first], &["cy=3"]), ["cy=3"]);

@@ -7,7 +7,7 @@ use super::{history, state_numbers};
 use crate::uploads::input::parse_name;
 use crate::{Class, ClassState, Download, Platform, Student, Upload};
 
-/// The entries that have not been read yet, each with the number of a download that had the entry.
+/// The entries that were passed over, each with the number of a download that must be given again.
 pub(crate) type PassedOver = BTreeSet<(String, u32)>;
 
 impl Class {
@@ -46,12 +46,24 @@ impl ClassState {
         entries.into_iter().map(|entry| (entry, number)).collect()
     }
 
-    /// Forgets the entries that `download` brings, if it is the download that had them.
+    /// Forgets the entries that waited for `download`. Each then waits for the next inherited download,
+    /// in which its author may have returned to other work.
     pub(super) fn forget_passed_over(&mut self, download: &Download) {
-        self.passed_over.retain(|(entry, number)| {
-            let is_brought = download.uploads.iter().any(|upload| upload.name == *entry);
-            !is_brought || download.oldest_possible_number != Some(*number)
-        });
+        let Some(number) = download.oldest_possible_number else {
+            return;
+        };
+        let has_successor = self.count_inherited_downloads() > Some(number);
+
+        for (entry, awaited) in self.passed_over.clone() {
+            let mut uploads = self.uploads.iter().chain(&download.uploads);
+            if awaited != number || !uploads.any(|upload| upload.name == entry) {
+                continue;
+            }
+            self.passed_over.remove(&(entry.clone(), number));
+            if has_successor {
+                self.passed_over.insert((entry, number + 1));
+            }
+        }
     }
 
     /// Returns the entries that are named after `student`, each with the number of its download.
