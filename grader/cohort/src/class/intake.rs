@@ -176,6 +176,7 @@ impl ClassState {
         let mut arrival = Arrival {
             download: self.next_download(),
             corrects_times,
+            are_times_meant_to_change,
             dated_by_lms,
             with_added_exercise: BTreeSet::new(),
             drafts: self.select_students(Line::is_draft),

@@ -274,6 +274,25 @@ fn a_return_to_an_upload_of_another_name_leaves_its_first_time() {
 }
 
 #[test]
+fn a_later_time_for_the_same_files_holds_the_best_attempt() {
+    let best = |uploads: &[_], day| Command {
+        policy: Some(Policy { best: true, ..DUE }),
+        confirm: true,
+        ..cohort(uploads, &on_day(day))
+    };
+    for (day, expected) in [(1, "ada 100.00 1"), (3, "ada 80.00 1")] {
+        let fixture = Fixture::new();
+        fixture.succeed(&best(&[("ada", GOOD)], 1));
+        fixture.succeed(&best(&[("ada", GOOD)], 3));
+        assert_eq!(fixture.summary(), ["ada  1 held undated"]);
+
+        // A roster without a download says which time is meant.
+        fixture.succeed(&best(&[], day));
+        assert_eq!(fixture.summary(), [expected]);
+    }
+}
+
+#[test]
 fn the_later_upload_of_a_team_counts_for_all_members() {
     let fixture = Fixture::new();
     let roster = "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00";

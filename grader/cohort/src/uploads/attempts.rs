@@ -19,6 +19,8 @@ pub(crate) struct Arrival {
     /// Whether the roster was given without a download, to correct times. The roster's time then
     /// applies to a student's newest upload even if the latest download lacks that upload.
     pub(crate) corrects_times: bool,
+    /// Whether the roster was given alone, or is read in another time zone.
+    pub(crate) are_times_meant_to_change: bool,
     /// The students whose time comes from Moodle's worksheet. For these students, a later time
     /// means another upload, and never a correction.
     pub(crate) dated_by_lms: BTreeSet<StudentId>,
@@ -182,7 +184,18 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
             && should_store_time(time, student, attempt, uploads, arrival)
         {
             let upload = &mut uploads[attempt.upload];
-            upload.roster_times.insert(student.id.clone(), time);
+            let replaced = upload.roster_times.insert(student.id.clone(), time);
+
+            // The later time is a correction, or the student has handed in the same files again.
+            let is_explained = arrival.are_times_meant_to_change
+                || arrival.with_added_exercise.contains(&attempt.upload)
+                || upload.draft_times.contains(&student.id);
+            if is_explained {
+                upload.first_times.remove(&student.id);
+            } else if let Some(earlier) = replaced.filter(|earlier| *earlier < time) {
+                let first_time = upload.first_times.entry(student.id.clone());
+                first_time.or_insert(earlier);
+            }
 
             if arrival.drafts.contains(&student.id) {
                 upload.draft_times.insert(student.id.clone());
@@ -317,6 +330,7 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         uploads.push(Upload {
             download_number: download,
             roster_times: BTreeMap::new(),
+            first_times: BTreeMap::new(),
             ..uploads[original].clone()
         });
         uploads[original].is_in_latest_download = false;

@@ -301,6 +301,10 @@ pub struct Upload {
     pub(crate) has_returned: bool,
     /// The submission times that rosters gave for this upload, by student.
     pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
+    /// The time that a student had for this upload, before a download brought the same files with a
+    /// later time.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) first_times: BTreeMap<StudentId, Timestamp>,
     /// The students whose time in `roster_times` is that of a draft, and not of its submission.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) draft_times: BTreeSet<StudentId>,

@@ -95,6 +95,7 @@ remark-later-files = Moodle's zip dates the files { $date }, which would cost mo
 remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`; give that column in a roster, or Moodle's worksheet as `--roster`
 remark-no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
 remark-same-time = the attempt that counts has the time of an earlier one; give a roster with its own time, or accept this remark if you have only repaired the upload
+remark-replaced-time = the same files had the time { $date } before; if the student has handed them in again, give a roster with that time, or else accept this remark
 remark-changed-setting = the course's { $setting } has changed since the roster or the worksheet was read; give it again
 remark-time-zone = time zone
 remark-due-date = due date

@@ -95,6 +95,7 @@ remark-later-files = l'archive de Moodle date les fichiers du { $date }, ce qui 
 remark-late-in-lms = en retard selon la plateforme, mais rien n'est déduit sans `submitted_at` ; donnez cette colonne dans une liste, ou la feuille d'évaluation de Moodle à `--roster`
 remark-no-time = pas de date de remise ; le travail compte donc comme remis à temps ; indiquez la date dans la colonne « rendu le » de la liste
 remark-same-time = la tentative qui compte porte la date d'une tentative précédente ; donnez une liste avec sa propre date, ou acceptez cette remarque si vous avez seulement réparé le dépôt
+remark-replaced-time = les mêmes fichiers portaient auparavant la date { $date } ; si l'étudiant les a déposés à nouveau, donnez une liste avec cette date, sinon acceptez cette remarque
 remark-changed-setting = { $setting } du cours a changé depuis la lecture de la liste ou de la feuille d'évaluation ; donnez-la de nouveau
 remark-time-zone = le fuseau horaire
 remark-due-date = l'échéance

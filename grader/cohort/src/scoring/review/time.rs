@@ -43,6 +43,7 @@ pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<A
     let mut remarks = Vec::new();
     let reason = find_changed_setting(scorer, student)
         .or_else(|| find_inherited_time(scorer, row, number))
+        .or_else(|| find_replaced_time(scorer, student))
         .or_else(|| find_day_without_hour(scorer, student, number));
     remarks.extend(reason.map(|text| Attention::new(Concern::Undated, text)));
 
@@ -143,6 +144,28 @@ fn find_inherited_time(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Opt
         return None;
     }
     attempt::has_earlier_time(state, row.student, number).then(|| msg!("remark-same-time"))
+}
+
+/// Returns a message if the best attempt counts, and an attempt would lose fewer points with the time
+/// that an earlier roster gave to the same files.
+fn find_replaced_time(scorer: &Scorer<'_>, student: &Student) -> Option<Message> {
+    if scorer.choice(student) != Choice::Rule(AttemptRule::Best) {
+        return None;
+    }
+    let rules = &scorer.catalog.rules;
+    let kept = |due, time| late::fraction_kept(&rules.late, late::count_days(rules, due, time));
+
+    student.attempts.iter().find_map(|attempt| {
+        let upload = scorer.class.state.upload_of(attempt);
+        let first_time = *upload.first_times.get(&student.id)?;
+        let time = attempt.submitted_at.filter(|time| *time > first_time)?;
+
+        let exercises = scorer.catalog.packages.keys();
+        let mut dues = exercises.filter_map(|id| student.due_date(rules, id));
+        let costs_more = dues.any(|due| kept(due, time) != kept(due, first_time));
+        let date = dates::show(first_time, &rules.time_zone);
+        costs_more.then(|| msg!("remark-replaced-time", date = date))
+    })
 }
 
 /// Returns a message if the roster gives only the day of an attempt that may count, and the hour
