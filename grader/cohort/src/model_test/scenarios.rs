@@ -280,13 +280,14 @@ fn a_later_time_for_the_same_files_holds_the_best_attempt() {
         confirm: true,
         ..cohort(uploads, &on_day(day))
     };
-    for (day, expected) in [(1, "ada 100.00 1"), (3, "ada 80.00 1")] {
+    let held = "ada  1 held undated";
+    for (day, expected) in [(1, "ada 100.00 1"), (2, "ada 90.00 1"), (3, held)] {
         let fixture = Fixture::new();
         fixture.succeed(&best(&[("ada", GOOD)], 1));
         fixture.succeed(&best(&[("ada", GOOD)], 3));
-        assert_eq!(fixture.summary(), ["ada  1 held undated"]);
+        assert_eq!(fixture.summary(), [held]);
 
-        // A roster without a download says which time is meant.
+        // A roster that repeats Ada's time may only correct another student's.
         fixture.succeed(&best(&[], day));
         assert_eq!(fixture.summary(), [expected]);
     }

@@ -190,7 +190,8 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
             let is_explained = arrival.are_times_meant_to_change
                 || arrival.with_added_exercise.contains(&attempt.upload)
                 || upload.draft_times.contains(&student.id);
-            if is_explained {
+            let has_changed = replaced != Some(time);
+            if is_explained && has_changed {
                 upload.first_times.remove(&student.id);
             } else if let Some(earlier) = replaced.filter(|earlier| *earlier < time) {
                 let first_time = upload.first_times.entry(student.id.clone());
