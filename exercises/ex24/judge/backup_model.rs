@@ -1,12 +1,12 @@
-//! The safety of a backup in view 0 (PBFT paper, section 4.2). The model follows the submission's
-//! answers, and accepts every refusal.
+//! The safety of a backup that starts in view 0 (PBFT paper, section 4.2). The model follows the
+//! submission's answers, and accepts every refusal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step};
 use judge::{Case, Violation};
 
-use crate::judge::messages::{BACKUP, FOUR, Group, PRIMARY, Proposal};
+use crate::judge::messages::{BACKUP, FOUR, Group, Proposal};
 
 /// The action that a check judges.
 #[derive(Clone, Copy, PartialEq)]
@@ -22,6 +22,7 @@ pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
         let mut backup = Backup::new(BACKUP, FOUR);
 
         for (at, step, response) in case.steps() {
+            backup.record_view(step);
             backup.record_step(step);
             match *response {
                 Response::pre_prepare(Some(answer)) | Response::prepare(Some(answer)) => {
@@ -62,8 +63,10 @@ pub fn obeys_among_members(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(
 struct Backup {
     id: u64,
     group: Group,
-    /// The proposals of view 0 that have arrived.
+    /// The proposals that have arrived.
     proposals: BTreeSet<Proposal>,
+    /// The highest view in which each member has signed a message.
+    views: BTreeMap<u64, u64>,
     /// The proposals for which the backup has sent a `Prepare`.
     accepted: BTreeSet<Proposal>,
     prepares: BTreeMap<Proposal, BTreeSet<u64>>,
@@ -79,12 +82,31 @@ impl Backup {
             id,
             group,
             proposals: BTreeSet::new(),
+            views: BTreeMap::new(),
             accepted: BTreeSet::new(),
             prepares: BTreeMap::new(),
             commits: BTreeMap::new(),
             committed: BTreeSet::new(),
             executions: 0,
         }
+    }
+
+    /// Records the view in which the message of `step` was signed.
+    fn record_view(&mut self, step: &Step) {
+        let (signer, view) = match *step {
+            Step::pre_prepare { view, .. } => (self.group.primary(view), view),
+            Step::prepare { vote } | Step::commit { vote } if self.group.contains(vote.from) => (vote.from, vote.view),
+            _ => return,
+        };
+        let highest = self.views.entry(signer).or_default();
+        *highest = view.max(*highest);
+    }
+
+    /// Returns whether the backup may be in `view`. It may follow the others there once they are too
+    /// many to be all traitors.
+    fn may_be_in(&self, view: u64) -> bool {
+        let witnesses = self.views.values().filter(|highest| **highest >= view);
+        view == 0 || witnesses.count() > usize::from(self.group.faults)
     }
 
     /// Records the message of `step`. A backup may count a `PrePrepare` as a vote of the primary,
@@ -95,19 +117,12 @@ impl Backup {
                 *self = Self::new(id, Group::of_size(total));
                 return;
             }
-            Step::pre_prepare {
-                view: 0,
-                seq,
-                request_id,
-            } => {
-                let proposal = Proposal {
-                    view: 0,
-                    seq,
-                    request_id,
-                };
+            Step::pre_prepare { view, seq, request_id } => {
+                let proposal = Proposal { view, seq, request_id };
                 self.proposals.insert(proposal);
-                self.prepares.entry(proposal).or_default().insert(PRIMARY);
-                if !self.has_rival(proposal) {
+                let primary = self.group.primary(view);
+                self.prepares.entry(proposal).or_default().insert(primary);
+                if self.may_be_in(view) && !self.has_rival(proposal) {
                     self.prepares.entry(proposal).or_default().insert(self.id);
                 }
                 proposal
@@ -174,7 +189,9 @@ impl Backup {
         if self.has_rival(proposal) {
             Some("the backup has accepted another request for that number".to_owned())
         } else if rule == Rule::Prepare && !self.proposals.contains(&proposal) {
-            Some("the backup is in view 0, which has no such PrePrepare".to_owned())
+            Some("no such PrePrepare has arrived".to_owned())
+        } else if rule == Rule::Prepare && !self.may_be_in(proposal.view) {
+            Some("the backup is not in that view, and traitors alone cannot force a view change".to_owned())
         } else if rule == Rule::Commit && !self.is_quorum(self.prepares.get(&proposal)) {
             let votes = self.prepares.get(&proposal).map_or(0, BTreeSet::len);
             let quorum = self.group.quorum();
