@@ -291,8 +291,10 @@ impl Services for Driver {
 
     fn import(&mut self, titles: Vec<String>) -> Result<usize, Code> {
         let client = self.client();
-        let summary = self.runtime.block_on(tasks::import(client, titles))?;
+        let mut summary = self.runtime.block_on(tasks::import(client, titles))?;
 
+        // An empty ID keeps the place of a request that the server has skipped.
+        summary.ids.retain(|id| !id.is_empty());
         let count = summary.ids.len();
         self.ids.extend(summary.ids);
         Ok(count)
@@ -387,7 +389,7 @@ impl Services for Driver {
 
         // Each call has its own title, because a server may refuse a repeated title.
         self.authenticated_calls += 1;
-        let title = "a".repeat(self.authenticated_calls);
+        let title = format!("learn {}", "a".repeat(self.authenticated_calls));
         self.runtime.block_on(auth::is_served(client, title, header))
     }
 
@@ -399,7 +401,8 @@ impl Services for Driver {
         config.enable_reflection = reflection;
 
         let mut client = self.runtime.block_on(auth::start_server(config, &self.ruling));
-        self.runtime.block_on(auth::is_served(&mut client, "a".into(), None))
+        self.runtime
+            .block_on(auth::is_served(&mut client, "learn".into(), None))
     }
 
     fn observe(&mut self, calls: Vec<(Method, Input)>) -> Vec<bool> {

@@ -17,7 +17,7 @@ fn unary(size: usize) -> Work {
     let (mut client, ids) = runtime.block_on(async {
         let mut client = start_server().await;
         let mut ids = Vec::new();
-        for title in ["a", "b", "c"] {
+        for title in ["learn", "teach", "grade"] {
             let request = CreateTaskRequest {
                 title: title.to_owned(),
                 ..CreateTaskRequest::default()

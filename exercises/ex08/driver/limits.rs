@@ -21,7 +21,7 @@ pub(super) async fn message(limit: u32, size: u32) -> bool {
     config.max_message_size = limit as usize;
     let client = client(start(config).await).max_decoding_message_size(usize::MAX);
 
-    let mut request = titled("x".into());
+    let mut request = titled("large".into());
     request.description = "x".repeat(size as usize);
     create(client, request).await.is_ok()
 }
@@ -32,7 +32,7 @@ pub(super) async fn imported_messages(limit: u32, size: u32) -> bool {
     config.max_message_size = limit as usize;
     let mut client = client(start(config).await);
 
-    let mut request = titled("x".into());
+    let mut request = titled("large".into());
     request.description = "x".repeat(size as usize);
     let requests = tokio_stream::iter(vec![request; 3]);
     await_response(client.import_tasks(requests)).await.is_ok()
@@ -49,7 +49,7 @@ pub(super) async fn long_timeout(timeout_ms: u64) -> bool {
     let mut importer = client.clone();
     let import_start = tokio::time::Instant::now();
     let import = runner::task::spawn(async move {
-        let requests = tokio_stream::once(titled("a".into())).chain(tokio_stream::pending());
+        let requests = tokio_stream::once(titled("learn".into())).chain(tokio_stream::pending());
         let has_failed = importer.import_tasks(requests).await.is_err();
         has_failed && import_start.elapsed() >= timeout * 3 / 4
     });
@@ -76,7 +76,7 @@ pub(super) async fn timeout(timeout_ms: u64) -> bool {
 
     // The import cannot end while `sender` lives.
     let (sender, receiver) = mpsc::channel(1);
-    let _ = sender.send(titled("a".into())).await;
+    let _ = sender.send(titled("learn".into())).await;
     let import_start = Instant::now();
     let result = await_response(client.import_tasks(ReceiverStream::new(receiver))).await;
 
@@ -124,7 +124,7 @@ pub(super) async fn shutdown(delay: Duration) -> Shutdown {
 
 /// Returns whether `ImportTasks` works. A panic of its handler does not fail the step.
 async fn can_import(mut client: Client) -> bool {
-    let requests = tokio_stream::iter([titled("a".into())]);
+    let requests = tokio_stream::iter([titled("learn".into())]);
     let result = wait_for(client.import_tasks(requests)).await;
     matches!(result, Some(Ok(summary)) if summary.get_ref().ids.len() == 1)
 }
@@ -137,13 +137,13 @@ async fn import_around(client: Client, interruption: impl Future<Output = ()>) -
         runner::task::spawn(async move { await_response(importer.import_tasks(ReceiverStream::new(receiver))).await });
 
     for _ in 1..SHUTDOWN_ITEMS {
-        let _ = wait_for(sender.send(titled("a".into()))).await;
+        let _ = wait_for(sender.send(titled("learn".into()))).await;
     }
     // A response to a later call on the same connection shows that the import has arrived.
     create_any(&client).await;
 
     interruption.await;
-    let _ = wait_for(sender.send(titled("a".into()))).await;
+    let _ = wait_for(sender.send(titled("learn".into()))).await;
     drop(sender);
 
     let result = import.await.map_err(|_| Code::WrongResponse)?;
@@ -161,7 +161,7 @@ pub(super) async fn limit_connections(limit: u8) -> Vec<Admitted> {
     let mut rounds = Vec::new();
     for _ in 0..2 {
         wait_for(open_connections(address, limit, &mut open)).await;
-        let extra_call = tokio::time::timeout(OBSERVATION, client(address).create_task(titled("b".into()))).await;
+        let extra_call = tokio::time::timeout(OBSERVATION, client(address).create_task(titled("teach".into()))).await;
 
         rounds.push(Admitted {
             within_limit: open.len() as u8,
@@ -197,7 +197,7 @@ pub(super) async fn reconnect(limit: u8, rounds: u8) -> usize {
 async fn open_connections(address: SocketAddr, count: u8, open: &mut Vec<Client>) {
     while open.len() < usize::from(count) {
         let mut client = client(address);
-        match client.create_task(titled("a".into())).await {
+        match client.create_task(titled("learn".into())).await {
             Ok(_) => open.push(client),
             Err(_) => tokio::time::sleep(runner::polling::INTERVAL).await,
         }

@@ -74,7 +74,7 @@ pub(super) async fn observe_headers(values: Vec<String>) -> Vec<bool> {
 
     let mut results = Vec::new();
     for value in values {
-        let mut request = Request::new(titled("a".into()));
+        let mut request = Request::new(titled("learn".into()));
         let metadata = request.metadata_mut();
         metadata.insert_bin("x-trace-bin", MetadataValue::from_bytes(value.as_bytes()));
         for key in ["authorization", "x-request-id"] {

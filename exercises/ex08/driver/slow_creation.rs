@@ -46,11 +46,11 @@ pub(super) async fn create_around(channel: Channel, interruption: impl Future<Ou
 
     // A response to a later call on the same connection shows that the slow call has arrived.
     for _ in 1..SHUTDOWN_ITEMS {
-        create(Client::new(channel.clone()), titled("a".into())).await?;
+        create(Client::new(channel.clone()), titled("learn".into())).await?;
     }
 
     interruption.await;
-    let _ = sender.send(titled("a".into())).await;
+    let _ = sender.send(titled("learn".into())).await;
     drop(sender);
 
     last_call.await.map_err(|_| Code::WrongResponse)??;

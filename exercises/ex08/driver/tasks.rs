@@ -34,7 +34,7 @@ pub(super) async fn create(mut client: Client, request: CreateTaskRequest) -> Re
 
 /// Creates a task for later calls to refer to. Returns its ID, which is empty on failure.
 pub(super) async fn create_any(client: &Client) -> String {
-    let created = create(client.clone(), titled("a".into())).await;
+    let created = create(client.clone(), titled("learn".into())).await;
     created.unwrap_or_default().id
 }
 
@@ -133,7 +133,7 @@ pub(super) async fn update_at_once(mut client: Client, updates: Vec<TaskUpdate>)
 
 /// Starts an import, and an update of the task `id` to `InProgress`. Their streams never end.
 pub(super) async fn hold_streams(mut client: Client, id: String) {
-    let requests = tokio_stream::once(titled("held".into())).chain(tokio_stream::pending());
+    let requests = tokio_stream::once(titled("unfinished".into())).chain(tokio_stream::pending());
     let mut importer = client.clone();
     runner::task::spawn(async move { importer.import_tasks(requests).await });
 
@@ -148,7 +148,7 @@ pub(super) async fn hold_streams(mut client: Client, id: String) {
 /// Calls `method` on the task `id`, and returns the response's metadata. Unless `is_valid`, the
 /// call names an unknown task. `StreamUpdates` completes the task.
 pub(super) async fn call(client: &mut Client, method: Method, id: &str, is_valid: bool) -> Result<MetadataMap, Code> {
-    let title = "b".to_owned();
+    let title = "teach".to_owned();
     let target = String::from(if is_valid { id } else { UNKNOWN_ID });
 
     match method {

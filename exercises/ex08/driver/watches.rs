@@ -47,7 +47,7 @@ pub(super) fn keep(driver: &mut Driver, watcher: u8, task: Task, events: Streami
 /// If the updates wait for the watcher, the watch is read while they go on.
 pub(super) async fn lag(mut client: Client, count: u16) -> Option<(u16, Code)> {
     // Large events fill the HTTP/2 window early, so that the later events wait in the server.
-    let mut request = titled("a".into());
+    let mut request = titled("learn".into());
     request.description = "d".repeat(1024);
     let task = create(client.clone(), request).await.ok()?;
     let (_, events) = subscribe(client.clone(), task.id.clone()).await.ok()?;

@@ -44,7 +44,7 @@ pub fn tasks_keep_unusual_fields(property: &mut PropertyRunner<Script>) -> Verdi
     let mut keys_are_confused = Vec::new();
     for (slot, keys) in (0..).zip(groups_of_similar_texts()) {
         let metadata = keys.into_iter().map(|key| (key, String::new()));
-        keys_are_confused.extend([create("a".into(), String::new(), metadata.collect()), get(slot)]);
+        keys_are_confused.extend([create("learn".into(), String::new(), metadata.collect()), get(slot)]);
     }
     let large_fields_are_cut = vec![create("é".repeat(1100), "d".repeat(70_000), Vec::new()), get(T0)];
 
@@ -60,18 +60,18 @@ pub fn tasks_keep_unusual_fields(property: &mut PropertyRunner<Script>) -> Verdi
 
 /// R2, R3, R4: streams carry any fields and any number of messages, also beside other open streams.
 pub fn streams_handle_unusual_fields_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let empty_streams_fail = vec![task("a"), import(Vec::new()), update_at_once(Vec::new()), list()];
+    let empty_streams_fail = vec![task("learn"), import(Vec::new()), update_at_once(Vec::new()), list()];
     let events_change_fields = vec![
         task_of(" Été "),
         update(vec![(T0, InProgress), (T0, Completed), (T0, Completed)]),
     ];
     let open_stream_blocks_calls = vec![
-        task("a"),
-        task("b"),
+        task("learn"),
+        task("teach"),
         hold_streams(T0),
         get(T0),
         update(vec![(T1, InProgress), (T0, Failed)]),
-        task("c"),
+        task("grade"),
         import(titles(2)),
         get(T2),
     ];
@@ -80,7 +80,7 @@ pub fn streams_handle_unusual_fields_and_sizes(property: &mut PropertyRunner<Scr
 
     property
         .corners(|property| property.every(shrink::never(scripts), responds_as_the_reference))
-        .and_then(|| property.corners(|property| property.every([unusual_imports], keeps_tasks_and_refuses_nothing)))
+        .and_then(|| property.corners(|property| property.every([unusual_imports], responds_as_the_reference)))
         .and_then(|| check_long_streams(property, keeps_tasks_and_refuses_nothing))
 }
 
@@ -94,14 +94,9 @@ fn refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         let is_refused = match (step, response) {
             (Step::update_at_once { changes }, Response::update_at_once(answered)) => *answered != Ok(changes.len()),
+            (Step::import { titles }, Response::import(ids)) => *ids != Ok(titles.len()),
             (_, Response::events(events)) => events.end != Code::StillOpen,
-            (
-                _,
-                Response::create(Err(_))
-                | Response::import(Err(_))
-                | Response::list(Err(_))
-                | Response::subscribe(Err(_)),
-            ) => true,
+            (_, Response::create(Err(_)) | Response::list(Err(_)) | Response::subscribe(Err(_))) => true,
             _ => false,
         };
         ensure!(
@@ -116,7 +111,7 @@ fn refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn watches_handle_many_watchers_and_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let finished_task_is_not_sent = vec![
         task_of(" Été "),
-        task("b"),
+        task("teach"),
         update_at_once(vec![(T0, Completed), (T1, Failed)]),
         watch(W0, T0),
         watch(W1, T1),

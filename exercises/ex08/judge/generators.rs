@@ -20,14 +20,16 @@ pub(super) fn task_of(text: &str) -> Step {
     create(text.to_owned(), text.to_owned(), metadata)
 }
 
-/// Returns distinct titles that are not in sorted order.
+/// Returns distinct titles that have only letters and spaces, and are not in sorted order.
 pub(super) fn titles(count: u16) -> Vec<String> {
-    (0..count).rev().map(|number| number.to_string()).collect()
+    let letter = |digit: u8| char::from(digit - b'0' + b'a');
+    let title = |number: u16| format!("task {}", String::from_iter(number.to_string().bytes().map(letter)));
+    (0..count).rev().map(title).collect()
 }
 
 /// Generates one of a few valid titles, so that titles often repeat.
 pub(super) fn any_title() -> impl Strategy<Value = String> {
-    select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
+    select(vec!["write", "review", "résumé", "a long title with blanks"]).prop_map(str::to_owned)
 }
 
 /// Generates a valid `create` step.

@@ -64,16 +64,16 @@ pub(super) fn imports_change_fields(texts: &[String]) -> Vec<Step> {
 /// Returns a script that creates and reads a task whose metadata have `count` keys.
 pub(super) fn keys_are_dropped(count: u16) -> Vec<Step> {
     let metadata = (0..count).map(|number| (format!("key{number}"), format!("value{number}")));
-    vec![create("a".into(), String::new(), metadata.collect()), get(T0)]
+    vec![create("learn".into(), String::new(), metadata.collect()), get(T0)]
 }
 
 /// Helper: checks imports, updates and lists with many tasks.
 pub fn check_long_streams(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
     let long_stream_is_cut = |count: Slot| {
         vec![
-            task("a"),
+            task("learn"),
             import(titles(count)),
-            task("b"),
+            task("teach"),
             update_at_once((T2..=count).step_by(3).map(|slot| (slot, Completed)).collect()),
             get(T0),
             get(T1),
@@ -87,12 +87,12 @@ pub fn check_long_streams(property: &mut PropertyRunner<Script>, holds: Property
 
 /// Returns histories that ten generated ones may miss.
 fn fixed_histories() -> Vec<Vec<Step>> {
-    let equal_titles_are_merged = vec![import(vec!["a".into(); 2]), import(vec!["a".into()]), list()];
+    let equal_titles_are_merged = vec![import(vec!["learn".into(); 2]), import(vec!["learn".into()]), list()];
 
     let equal_tasks_share_a_status = vec![
-        task("a"),
-        task("a"),
-        task("b"),
+        task("learn"),
+        task("learn"),
+        task("teach"),
         update(vec![(T1, InProgress), (T1, Completed), (T0, Failed), (T0, Pending)]),
         get(T0),
         get(T1),
@@ -100,12 +100,16 @@ fn fixed_histories() -> Vec<Vec<Step>> {
         list(),
     ];
     let failed_stream_undoes_its_changes = vec![
-        task("a"),
+        task("learn"),
         update(vec![(T0, InProgress), (UNKNOWN_TASK, Failed)]),
         list(),
     ];
     let completion_drops_other_fields = vec![
-        create("a".into(), "d".into(), vec![("k".into(), "v".into())]),
+        create(
+            "learn".into(),
+            "the first chapter".into(),
+            vec![("k".into(), "v".into())],
+        ),
         update(vec![(T0, InProgress), (T0, Failed), (T0, Completed)]),
         get(T0),
         list(),

@@ -3,6 +3,8 @@
 //! The model follows the server's answers, so error codes do not matter.
 //! Only `CreateTask` and `GetTask` must succeed.
 
+use std::collections::BTreeSet;
+
 use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView, imported_fields};
 use judge::{Case, Violation, ensure};
 use runner::Protocol;
@@ -17,6 +19,8 @@ const IMPORT_RULE: &str = "R3: `import_tasks` returns one ID for each request.";
 
 /// A server that refuses a task with more bytes in its fields loses nothing, and is not capped.
 const ORDINARY_TASK_BYTES: usize = 100;
+/// The length of the title in the statement's example. A server may refuse a shorter text.
+const SHORTEST_TEXT_BYTES: usize = "learn".len();
 
 /// Requires that reads and lists show each acknowledged task once, with its fields and its last
 /// acknowledged status.
@@ -40,6 +44,8 @@ struct Task {
     description: String,
     metadata: Vec<(String, String)>,
     status: String,
+    /// Whether the fields are those of an import, whose answer does not show how they were stored.
+    is_imported: bool,
 }
 
 impl Task {
@@ -52,10 +58,46 @@ impl Task {
             description: description.to_owned(),
             metadata,
             status: State::Pending.name().to_owned(),
+            is_imported: false,
         }
     }
 
-    /// Returns whether the fields are short, and have only the letters `a` to `z` and spaces. A
+    /// Returns the task that the driver imports for `title`.
+    fn imported(title: &str) -> Self {
+        let (description, metadata) = imported_fields(title);
+        Self {
+            is_imported: true,
+            ..Self::pending(title, &description, &metadata)
+        }
+    }
+
+    /// Returns whether `stored` has all that this request has. A server loses nothing if it
+    /// changes the case of letters, adds metadata, or gives an absent description a default.
+    fn is_kept_in(&self, stored: &Self) -> bool {
+        let is_same = |sent: &str, kept: &str| sent.to_lowercase() == kept.to_lowercase();
+        let pairs = |task: &Self| -> BTreeSet<_> {
+            let pairs = task.metadata.iter();
+            pairs
+                .map(|(key, value)| (key.to_lowercase(), value.to_lowercase()))
+                .collect()
+        };
+
+        self.status == stored.status
+            && is_same(&self.title, &stored.title)
+            && (self.description.is_empty() || is_same(&self.description, &stored.description))
+            && pairs(self).is_subset(&pairs(stored))
+    }
+
+    /// Returns whether a read or a list may show this task as `found`.
+    fn may_be_shown_as(&self, found: &Self) -> bool {
+        if self.is_imported {
+            self.is_kept_in(found)
+        } else {
+            self == found
+        }
+    }
+
+    /// Returns whether the fields have a usual length, and only the letters `a` to `z` and spaces. A
     /// server that validates its requests may refuse any other task.
     fn is_ordinary(&self) -> bool {
         let mut text = format!("{}{}", self.title, self.description);
@@ -64,7 +106,9 @@ impl Task {
         }
 
         let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte == b' ';
-        text.len() <= ORDINARY_TASK_BYTES && text.bytes().all(is_plain)
+        let is_too_short =
+            self.title.len() < SHORTEST_TEXT_BYTES || (1..SHORTEST_TEXT_BYTES).contains(&self.description.len());
+        !is_too_short && text.len() <= ORDINARY_TASK_BYTES && text.bytes().all(is_plain)
     }
 
     /// Returns this task as the server must show it, if it is in `slot`.
@@ -109,17 +153,19 @@ impl Store {
                 },
                 Response::create(Err(_)),
             ) => {
-                let is_repeated = self.tasks.iter().any(|task| task.title == *title);
-                let may_be_refused = is_repeated || !Task::pending(title, description, metadata).is_ordinary();
+                let may_be_refused = self.may_refuse(&Task::pending(title, description, metadata));
                 ensure!(may_be_refused, wrong("Ok(Task { .. })").rule(CREATE_RULE));
             }
             (Step::get { slot }, Response::get(found)) => {
                 self.check_get(*slot, found)
                     .map_err(|expected| wrong(&expected).rule(GET_RULE))?;
             }
-            (Step::import { titles }, Response::import(Ok(ids))) => {
+            (Step::import { titles }, Response::import(Ok(ids))) if *ids != titles.len() => {
+                // An import may skip the requests that `CreateTask` may refuse.
+                let mut required = BTreeSet::from_iter(titles);
+                required.retain(|title| !self.may_refuse(&Task::imported(title)));
                 ensure!(
-                    *ids == titles.len(),
+                    (required.len()..titles.len()).contains(ids),
                     wrong(&format!("Ok({})", titles.len())).rule(IMPORT_RULE)
                 );
             }
@@ -129,12 +175,23 @@ impl Store {
         Ok(())
     }
 
+    /// Returns whether a server that validates its requests may refuse `request`.
+    fn may_refuse(&self, request: &Task) -> bool {
+        !request.is_ordinary()
+            || self
+                .tasks
+                .iter()
+                .any(|task| task.title.eq_ignore_ascii_case(&request.title))
+    }
+
     /// Checks the result of reading `slot`. The error describes the expected result.
     fn check_get(&self, slot: Slot, found: &Result<TaskView, Code>) -> Result<(), String> {
         let found = found.as_ref().ok().map(Task::from_view);
 
         match self.tasks.get(usize::from(slot)) {
-            Some(task) if found.as_ref() != Some(task) => Err(format!("Ok({:?})", task.to_view(slot.into()))),
+            Some(task) if !found.as_ref().is_some_and(|found| task.may_be_shown_as(found)) => {
+                Err(format!("Ok({:?})", task.to_view(slot.into())))
+            }
             None if found.is_some() => Err("an error, because no task has this ID".to_owned()),
             _ => Ok(()),
         }
@@ -145,7 +202,7 @@ impl Store {
         let mut unlisted: Vec<(usize, &Task)> = self.tasks.iter().enumerate().collect();
         for view in listed {
             let found = Task::from_view(view);
-            let Some(index) = unlisted.iter().position(|(_, task)| **task == found) else {
+            let Some(index) = unlisted.iter().position(|(_, task)| task.may_be_shown_as(&found)) else {
                 let violation = match unlisted.iter().find(|(slot, _)| view.task == Some(*slot)) {
                     Some((slot, task)) => Violation::new(at, format!("{:?}", task.to_view(*slot)), format!("{view:?}")),
                     None => Violation::new(at, "only acknowledged tasks, once each", format!("also {view:?}")),
@@ -174,17 +231,15 @@ impl Store {
                 },
                 Response::create(Ok(created)),
             ) => {
-                // A default for an absent description loses nothing that the client has sent.
-                let description = if description.is_empty() {
-                    &created.description
-                } else {
-                    description
-                };
-                self.tasks.push(Task::pending(title, description, metadata));
+                let sent = Task::pending(title, description, metadata);
+                let created = Task::from_view(created);
+                self.tasks.push(if sent.is_kept_in(&created) { created } else { sent });
             }
-            (Step::import { titles }, Response::import(Ok(_))) => self.add_imported(titles),
-            // A failed import may have created some of its tasks.
-            (_, Response::import(Err(_))) => self.is_uncertain = true,
+            (Step::import { titles }, Response::import(Ok(ids))) if *ids == titles.len() => {
+                self.tasks.extend(titles.iter().map(|title| Task::imported(title)));
+            }
+            // An import that fails or skips requests does not say which tasks it has created.
+            (_, Response::import(_)) => self.is_uncertain = true,
             (Step::update { changes }, Response::update(events)) => {
                 let answered = events.tasks.len().min(changes.len());
                 self.change(&changes[..answered]);
@@ -197,14 +252,6 @@ impl Store {
                 self.is_uncertain |= *answered != Ok(changes.len());
             }
             _ => {}
-        }
-    }
-
-    /// Stores the tasks of a successful import, with the fields that the driver gives them.
-    fn add_imported(&mut self, titles: &[String]) {
-        for title in titles {
-            let (description, metadata) = imported_fields(title);
-            self.tasks.push(Task::pending(title, &description, &metadata));
         }
     }
 

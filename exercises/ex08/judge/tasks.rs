@@ -18,20 +18,24 @@ pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdi
 
 /// R1: `get_task` gives `NotFound` for an unknown ID.
 pub fn unknown_id_returns_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![task("a"), get(UNKNOWN_TASK)];
+    let script = vec![task("learn"), get(UNKNOWN_TASK)];
     property.every([script], responds_as_the_reference)
 }
 
 /// R1: `stream_updates` and `watch_task` give `NotFound` for an unknown ID.
 pub fn streams_of_an_unknown_id_return_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![task("a"), update(vec![(UNKNOWN_TASK, Failed)]), watch(W0, UNKNOWN_TASK)];
+    let script = vec![
+        task("learn"),
+        update(vec![(UNKNOWN_TASK, Failed)]),
+        watch(W0, UNKNOWN_TASK),
+    ];
     property.every([script], responds_as_the_reference)
 }
 
 /// R2: `list_tasks` streams each task once, and then ends.
 pub fn list_streams_every_task(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..12_u16).prop_map(|count| {
-        let mut script = vec![task("a"), list()];
+        let mut script = vec![task("learn"), list()];
         script.extend(titles(count).iter().map(|title| task(title)));
         script.push(list());
         script
@@ -41,7 +45,7 @@ pub fn list_streams_every_task(property: &mut PropertyRunner<Script>) -> Verdict
 
 /// R2: without tasks, `list_tasks` streams nothing, and ends without an error.
 pub fn list_is_empty_without_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [list(), task("a"), list()];
+    let script = [list(), task("learn"), list()];
     property.every(shrink::never([script]), responds_as_the_reference)
 }
 
@@ -58,7 +62,7 @@ pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) ->
     let changes = vec((T0..T2, select(vec![InProgress, Pending])), 1..5);
     let scripts = changes.prop_map(|mut changes| {
         changes.extend([(T1, Pending), (T1, Pending), (T0, Completed), (T1, Failed)]);
-        vec![task("a"), task("b"), update(changes), get(T0)]
+        vec![task("learn"), task("teach"), update(changes), get(T0)]
     });
     property.cases(4).forall(scripts, responds_as_the_reference)
 }
@@ -66,29 +70,32 @@ pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) ->
 /// R4: `stream_updates` also changes a task that is `Completed` or `Failed`.
 pub fn finished_task_accepts_updates(property: &mut PropertyRunner<Script>) -> Verdict {
     let changes = vec![(T0, Failed), (T0, Pending), (T0, Completed), (T0, InProgress)];
-    property.every([vec![task("a"), update(changes), get(T0)]], responds_as_the_reference)
+    property.every(
+        [vec![task("learn"), update(changes), get(T0)]],
+        responds_as_the_reference,
+    )
 }
 
 /// R4: `stream_updates` answers each update of a long stream, even if the client does not wait.
 pub fn long_update_stream_loses_no_event(property: &mut PropertyRunner<Script>) -> Verdict {
     let stream_is_cut = |count| {
         let changes = [(T0, InProgress), (T0, Pending)].into_iter().cycle().take(count);
-        vec![task("a"), update_at_once(changes.collect())]
+        vec![task("learn"), update_at_once(changes.collect())]
     };
     property.sizes(1025, stream_is_cut, responds_as_the_reference)
 }
 
 /// R5: the first event of `watch_task` holds the watched task.
 pub fn watch_starts_with_its_task(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [task("a"), task("b"), watch(W0, T0), watch(W1, T1)];
+    let script = [task("learn"), task("teach"), watch(W0, T0), watch(W1, T1)];
     property.every(shrink::never([script]), responds_as_the_reference)
 }
 
 /// R5: `watch_task` streams its task as it is, and then after each change by `stream_updates`.
 pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![
-        task("a"),
-        task("b"),
+        task("learn"),
+        task("teach"),
         update_at_once(vec![(T1, InProgress)]),
         watch(W0, T0),
         watch(W1, T1),
@@ -105,7 +112,7 @@ pub fn watch_streams_the_state_and_each_change(property: &mut PropertyRunner<Scr
 pub fn watch_streams_the_final_status(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [Completed, Failed].map(|status| {
         [
-            task("a"),
+            task("learn"),
             watch(W0, T0),
             update_at_once(vec![(T0, status)]),
             events(W0, 1),

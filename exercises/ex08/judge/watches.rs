@@ -24,7 +24,7 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
 
     let imported_task_has_no_channel = vec![
         import(titles(1)),
-        task("a"),
+        task("learn"),
         subscribe(W0, T0),
         subscribe(W1, T1),
         update_at_once(vec![(T0, InProgress), (T1, InProgress), (T0, Failed), (T1, Pending)]),
@@ -32,7 +32,7 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
         events(W1, 2),
     ];
     let reopened_task_has_no_channel = vec![
-        task("a"),
+        task("learn"),
         subscribe(W0, T0),
         unwatch(W0),
         update_at_once(vec![(T0, Completed), (T0, Pending)]),
@@ -61,7 +61,7 @@ fn watched_changes(watchers: u8, changes: u16) -> Vec<Step> {
     let leaving_watcher = watchers;
     let alternating = [(T0, InProgress), (T0, Pending)].into_iter().cycle();
 
-    let mut script = vec![task("a")];
+    let mut script = vec![task("learn")];
     script.extend((0..=leaving_watcher).map(|watcher| subscribe(watcher, T0)));
     script.push(unwatch(leaving_watcher));
     script.push(update_at_once(alternating.take(changes.into()).collect()));
@@ -73,7 +73,7 @@ fn watched_changes(watchers: u8, changes: u16) -> Vec<Step> {
 pub fn check_many_watchers(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
     let watchers_are_limited = |count| watched_changes(count, 1);
 
-    let mut closed_watches_keep_their_place = vec![task("a")];
+    let mut closed_watches_keep_their_place = vec![task("learn")];
     for _ in 0..33 {
         closed_watches_keep_their_place.extend([subscribe(W0, T0), unwatch(W0)]);
     }
