@@ -297,7 +297,7 @@ runner::protocol! {
         fn receive(from: u16, message: Message) -> Option<Message> => "n0.handle_message(n{from}, {message:?})";
 
         /// Makes a network of nodes that know each other as well as their buckets allow.
-        fn network(size: u16) => "// a network of {size} nodes, whose buckets were filled by Ping";
+        fn network(size: u16) => "// a network of {size} nodes, whose buckets were filled by requests";
         /// Bootstraps a node. Nodes are created on first use.
         fn join(node: u16, through: u16) -> Result<(), ErrorKind> => "n{node}.bootstrap(n{through}).await";
         /// Makes requests to a node fail.

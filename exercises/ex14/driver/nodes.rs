@@ -22,13 +22,43 @@ fn create(driver: &Driver, number: u16) {
         return;
     }
 
+    let node = new_node(driver, number);
+    lock(&driver.network).nodes.insert(id, node);
+}
+
+/// Returns a node with this number that is not yet in the network.
+fn new_node(driver: &Driver, number: u16) -> KademliaNode {
     let transport = Arc::new(TestTransport {
         network: Arc::clone(&driver.network),
     });
-    let node = driver
+    driver
         .runtime
-        .block_on(async { KademliaNode::with_transport(member(number), transport) });
-    lock(&driver.network).nodes.insert(id, node);
+        .block_on(async { KademliaNode::with_transport(member(number), transport) })
+}
+
+/// Returns whether a node lists the sender of `request` among its contacts.
+fn learns_from(driver: &Driver, request: KademliaMessage) -> bool {
+    let mut node = new_node(driver, 0);
+    let sender = member(1);
+    let target = NodeId(node_id(1).0);
+
+    let response = driver.runtime.block_on(async move {
+        node.handle_message(sender, request);
+        node.handle_message(member(2), KademliaMessage::FindNode { target })
+    });
+    matches!(response, Some(KademliaMessage::NodesFound { nodes }) if ids(&nodes).contains(&node_id(1)))
+}
+
+/// Returns a request that makes its sender a contact. A `Ping` is the cheapest, but a network also
+/// works if its nodes learn only from lookups.
+fn introduction(driver: &Driver) -> fn() -> KademliaMessage {
+    let ping = || KademliaMessage::Ping;
+    let find_node = || KademliaMessage::FindNode {
+        target: NodeId(node_id(0).0),
+    };
+
+    let needs_lookups = !learns_from(driver, ping()) && learns_from(driver, find_node());
+    if needs_lookups { find_node } else { ping }
 }
 
 /// Takes a node out of the network for a call, and starts to record its requests. Creates the node
@@ -48,12 +78,13 @@ fn give_back(driver: &Driver, number: u16, node: KademliaNode) {
     lock(&driver.network).nodes.insert(node_id(number), node);
 }
 
-/// Creates `size` nodes, and fills their buckets by pings.
+/// Creates `size` nodes, and fills their buckets by requests.
 pub(super) fn build_network(driver: &Driver, size: u16) {
     for number in 0..size {
         create(driver, number);
     }
 
+    let request = introduction(driver);
     let members: Vec<NodeAddr> = (0..size).map(member).collect();
     driver.runtime.block_on(async {
         let mut network = lock(&driver.network);
@@ -62,23 +93,24 @@ pub(super) fn build_network(driver: &Driver, size: u16) {
                 .nodes
                 .get_mut(&node_id(number))
                 .expect("the node was just created");
-            fill_buckets(node, number.into(), &members);
+            fill_buckets(node, number.into(), &members, request);
         }
     });
 }
 
-/// Pings `node`, which has this `number`, from up to [`K`] of the `members` in each of its buckets.
+/// Sends `request` to `node`, which has this `number`, from up to [`K`] of the `members` in each of
+/// its buckets.
 ///
 /// An ID starts with the reversed bits of its node's number. Two IDs therefore share exactly
 /// `prefix_length` bits if their numbers differ by an odd multiple of `2^prefix_length`.
-fn fill_buckets(node: &mut KademliaNode, number: usize, members: &[NodeAddr]) {
+fn fill_buckets(node: &mut KademliaNode, number: usize, members: &[NodeAddr], request: fn() -> KademliaMessage) {
     for prefix_length in 0..u8::BITS {
         let difference = 1 << prefix_length;
         let stride = 2 * difference;
         let first_sender = (number + difference) % stride;
 
         for sender in members.iter().skip(first_sender).step_by(stride).take(K) {
-            node.handle_message(sender.clone(), KademliaMessage::Ping);
+            node.handle_message(sender.clone(), request());
         }
     }
 }

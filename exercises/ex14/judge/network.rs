@@ -19,9 +19,9 @@ pub fn ranked(nodes: Range<u16>, target: &Id) -> Vec<u16> {
     nodes
 }
 
-/// Returns the step that makes `contact` known to `node`.
+/// Returns the step that makes `contact` known to `node`, by the request of a newcomer.
 pub fn introduce(node: u16, contact: u16) -> Step {
-    handle(node, node_id(contact), Message::Ping)
+    handle(node, node_id(contact), Message::FindNode(node_id(contact)))
 }
 
 /// Returns the steps that make `node` and each of `others` known to each other.
