@@ -376,6 +376,11 @@ runner::protocol! {
         "let manager = ClusterManager::new(n5, ..);",
     ]);
 
-    // Trusting a node is a main answer of a detector.
-    refusal = |script, _| matches!(script.last()?, Step::suspects { .. }).then_some(false);
+    refusal = |script, _| match script.last()? {
+        // Trusting a node is a main answer of a detector.
+        Step::suspects { .. } => Some(false),
+        // A single node may have cleared a leader that the reference keeps.
+        Step::leader {} => Some(true),
+        _ => None,
+    };
 }

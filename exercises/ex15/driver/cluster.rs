@@ -6,6 +6,7 @@ use ex15::{ElectionMessage, LeaderElection, NodeId};
 use ex15_protocol::{Algorithm, Crash, MAX_DELIVERIES, Node, Outcome};
 use runner::collections::VecMap;
 use runner::network::{Envelope, Network, RandomOrder};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The messages that a node sends, each with its receiver.
 type Outgoing = Vec<(NodeId, ElectionMessage)>;
@@ -65,6 +66,10 @@ impl Cluster {
     /// `seed` chooses.
     pub(super) fn elect(&mut self, starters: &[u64], seed: u16) -> Outcome {
         self.winners.clear();
+        if !starters.iter().any(|id| self.nodes.contains_key(id)) {
+            return self.finish_step(true, leader_if_any);
+        }
+
         let mut order = RandomOrder::new(seed.into());
         for &id in starters {
             self.call_node(id, LeaderElection::start_election);
@@ -76,7 +81,7 @@ impl Cluster {
         }
 
         let is_quiet = self.deliver(&mut order, MAX_DELIVERIES);
-        self.finish_step(is_quiet)
+        self.finish_step(is_quiet, LeaderElection::leader)
     }
 
     /// Times out each node, from the highest down, and delivers all messages after each timeout.
@@ -91,7 +96,7 @@ impl Cluster {
             self.call_node(id, LeaderElection::on_timeout);
             is_quiet &= self.deliver(&mut order, MAX_DELIVERIES);
         }
-        self.finish_step(is_quiet)
+        self.finish_step(is_quiet, LeaderElection::leader)
     }
 
     /// Returns the running nodes whose `is_leader` is true.
@@ -105,13 +110,13 @@ impl Cluster {
         claimants
     }
 
-    /// Drops any remaining messages and reports the leaders.
-    fn finish_step(&mut self, is_quiet: bool) -> Outcome {
+    /// Drops any remaining messages and reports the leader that `read_leader` gives for each node.
+    fn finish_step(&mut self, is_quiet: bool, read_leader: fn(&LeaderElection) -> Option<NodeId>) -> Outcome {
         self.network.lose_all();
 
         let mut leaders = Vec::new();
         for (id, node) in self.nodes.iter() {
-            let leader = node.leader().map(|leader| leader.0);
+            let leader = read_leader(node).map(|leader| leader.0);
             leaders.push((*id, leader));
         }
 
@@ -140,9 +145,9 @@ impl Cluster {
     fn call_node(&mut self, id: u64, call: impl FnOnce(&mut LeaderElection) -> Outgoing) {
         let Some(node) = self.nodes.get_mut(&id) else { return };
 
-        let was_leader = node.leader() == Some(NodeId(id));
+        let was_leader = leader_if_any(node) == Some(NodeId(id));
         let outgoing = call(node);
-        let is_leader = node.leader() == Some(NodeId(id));
+        let is_leader = leader_if_any(node) == Some(NodeId(id));
 
         if is_leader && !was_leader {
             self.winners.push(id);
@@ -156,6 +161,12 @@ impl Cluster {
             }
         }
     }
+}
+
+/// Returns the leader of a node that need not know one yet. A panic names no leader, and so counts
+/// as `None`.
+fn leader_if_any(node: &LeaderElection) -> Option<NodeId> {
+    catch_unwind(AssertUnwindSafe(|| node.leader())).ok().flatten()
 }
 
 /// Returns the text of a message in diagrams.

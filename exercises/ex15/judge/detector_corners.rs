@@ -57,7 +57,7 @@ pub fn detector_handles_any_threshold_and_interval(property: &mut PropertyRunner
         .and_then(|| check_corners(property, &extreme_intervals, never_falls))
         .and_then(|| check_corners(property, &thresholds, suspects_above_the_threshold))
         .and_then(|| check_corners(property, &unusual_suspicions(), suspects_only_a_long_silence))
-        .and_then(|| suspicion_corners(property))
+        .and_then(|| suspicion_corners(property, suspects_only_a_long_silence))
 }
 
 /// The property that phi is neither negative nor NaN, however few intervals are known.

@@ -27,9 +27,9 @@ const SHARE_TOLERANCE: u32 = 4;
 /// R6: `check_members_at` is right with any ID and `heartbeat_interval`, with many members, and for a
 /// member that returns again and again.
 pub fn check_members_handles_many_members_and_outages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = Vec::from_iter(unusual_intervals().map(interval_is_cut));
+    let mut scripts = Vec::from_iter(unusual_intervals().map(|interval_ms| interval_is_cut(interval_ms, BEATS)));
     for ids in unusual_ids() {
-        scripts.push(silence_and_return(ids[1], vec![ids[0], ids[2]], 1));
+        scripts.push(silence_and_return(ids[1], vec![ids[0], ids[2]], BEATS, 1));
     }
 
     let newcomers_are_suspected = vec![usual_manager(LOCAL), beat_regularly(first_ids(VERY_FEW), 1), check()];
@@ -37,7 +37,7 @@ pub fn check_members_handles_many_members_and_outages(property: &mut PropertyRun
 
     property
         .corners(|property| property.every(scripts, trusts_exactly_the_live_members))
-        .and_then(|| member_corners(property, trusts_exactly_the_live_members))
+        .and_then(|| member_corners(property, BEATS, trusts_exactly_the_live_members))
 }
 
 /// R7: each subscriber is told of each of many members, and of each `join` and `leave`.

@@ -8,7 +8,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::corners::{FEW, VERY_FEW, first_ids, ordinary_ids};
-use crate::judge::readings::ENOUGH_INTERVALS;
+use crate::judge::readings::{ENOUGH_INTERVALS, KNOWN_RHYTHM};
 use crate::judge::{LONG_SILENCE, Property, SILENT_INTERVALS, check_fixed, distinct_ids};
 
 /// A silence that is short even if all members share one detector, as in the course text.
@@ -18,8 +18,8 @@ const USUAL_SHARDS: u32 = 64;
 
 /// Enough heartbeats for a detector that waits for some samples.
 pub const BEATS: u8 = ENOUGH_INTERVALS as u8 + 1;
-/// Enough heartbeats to displace an outage from a window of 100 intervals, which is usual.
-const BEATS_AFTER_OUTAGE: u8 = 120;
+/// Enough heartbeats in a row for a manager that is slow to learn a rhythm, or to trust again.
+const MANY_BEATS: u8 = KNOWN_RHYTHM as u8 + 1;
 /// The default `heartbeat_interval`, in milliseconds.
 pub const USUAL_INTERVAL_MS: u32 = 1000;
 /// The local node, where its ID does not matter.
@@ -34,6 +34,8 @@ pub fn usual_manager(id: u64) -> Step {
 #[derive(Default)]
 struct Sender {
     beats: u32,
+    /// The heartbeats since the node last missed one.
+    beats_in_a_row: u32,
     silence_ms: u32,
 }
 
@@ -77,7 +79,11 @@ impl Heartbeats {
     fn beat(&mut self, id: u64) {
         let sender = self.senders.entry(id).or_default();
         self.longest_interval_ms = self.longest_interval_ms.max(sender.silence_ms);
+        if sender.silence_ms >= 2 * self.interval_ms {
+            sender.beats_in_a_row = 0;
+        }
         sender.beats += 1;
+        sender.beats_in_a_row += 1;
         sender.silence_ms = 0;
     }
 
@@ -112,8 +118,8 @@ fn creates_its_manager(case: &Case<'_, Script>) -> bool {
 /// The rule by which a script's checks are judged.
 #[derive(Clone, Copy, PartialEq)]
 enum Rule {
-    /// The invariant I1. A manager may wait for a rhythm, confirm a suspicion by a second check, and
-    /// keep out a member that it has removed.
+    /// The invariant I1. A manager may wait for a rhythm, also after an outage, confirm a suspicion
+    /// by a second check, and keep out a member that it has removed.
     Invariant,
     /// The requirement R6, which leaves no such room.
     Requirement,
@@ -158,11 +164,12 @@ fn check_trust(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
                 Violation::new(at, expected, actual)
             };
 
-            let is_judged = is_strict || (sender.has_known_rhythm() && !removed.contains(&id));
+            let is_settled = sender.beats_in_a_row >= MANY_BEATS.into();
+            let is_judged = is_strict || (is_settled && !removed.contains(&id));
             if is_judged && heartbeats.is_on_time(sender) {
                 ensure!(is_trusted, violation(State::Trusted));
             }
-            if heartbeats.is_silent(sender) && (is_strict || checks_in_a_row > 1) {
+            if heartbeats.is_silent(sender) && (is_strict || (is_settled && checks_in_a_row > 1)) {
                 ensure!(!is_trusted, violation(State::Suspected));
             }
             if !is_trusted && !members.contains(&(Node(id), State::Suspected)) {
@@ -184,7 +191,7 @@ fn local_and_others() -> impl Strategy<Value = (u64, Vec<u64>)> {
 fn periods(nodes: Vec<u64>, seconds: u8) -> impl Strategy<Value = Vec<Step>> {
     let pauses_ms = 0..=trusted_silence_ms(nodes.len(), 1000 * u32::from(seconds));
     let senders = subsequence(nodes.clone(), 1..=nodes.len());
-    (senders, BEATS..BEATS_AFTER_OUTAGE, pauses_ms, 1..=2_usize).prop_map(|(senders, times, pause_ms, checks)| {
+    (senders, MANY_BEATS..MANY_BEATS + 20, pauses_ms, 1..=2_usize).prop_map(|(senders, times, pause_ms, checks)| {
         [
             vec![beat_regularly(senders, times), pass(pause_ms)],
             vec![check(); checks],
@@ -213,38 +220,38 @@ pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<
     property
         .cases(64)
         .forall(scripts, trusts_only_live_members)
-        .and_then(|| member_corners(property, trusts_only_live_members))
+        .and_then(|| member_corners(property, MANY_BEATS, trusts_only_live_members))
 }
 
 /// Helper: checks `holds` on managers with boundary IDs, parts of a second, many members, and members
-/// that return.
-pub fn member_corners(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
+/// that return. A member sends this many `beats` before it is judged.
+pub fn member_corners(property: &mut PropertyRunner<Script>, beats: u8, holds: Property) -> Verdict {
     const OUTAGES: usize = 6;
     const QUICK_SILENT_MEMBERS: u16 = 17;
     const MOST_SILENT_MEMBERS: u16 = 33;
     const INTERVALS_MS: [u32; 2] = [500, 5900];
 
-    let mut scripts = Vec::from(INTERVALS_MS.map(interval_is_cut));
+    let mut scripts = Vec::from(INTERVALS_MS.map(|interval_ms| interval_is_cut(interval_ms, beats)));
     for ids in ordinary_ids() {
-        scripts.push(silence_and_return(ids[1], vec![ids[0], ids[2]], BEATS));
+        scripts.push(silence_and_return(ids[1], vec![ids[0], ids[2]], beats, beats));
     }
 
     let mut returns_run_out = vec![usual_manager(LOCAL)];
     for _ in 0..OUTAGES {
-        returns_run_out.extend([beat_regularly(vec![1], BEATS_AFTER_OUTAGE), check()]);
+        returns_run_out.extend([beat_regularly(vec![1], MANY_BEATS), check()]);
         returns_run_out.extend([pass(LONG_SILENCE), check(), check()]);
     }
-    returns_run_out.extend([beat_regularly(vec![1], BEATS), check()]);
+    returns_run_out.extend([beat_regularly(vec![1], beats), check()]);
     returns_run_out.extend([pass(100 * LONG_SILENCE), check(), check()]);
 
-    let mut long_suspicion_is_final = vec![usual_manager(LOCAL), beat_regularly(vec![1], BEATS), pass(LONG_SILENCE)];
+    let mut long_suspicion_is_final = vec![usual_manager(LOCAL), beat_regularly(vec![1], beats), pass(LONG_SILENCE)];
     long_suspicion_is_final.extend(vec![check(); FEW.into()]);
-    long_suspicion_is_final.extend([beat_regularly(vec![1], BEATS), check()]);
+    long_suspicion_is_final.extend([beat_regularly(vec![1], beats), check()]);
     scripts.extend([returns_run_out, long_suspicion_is_final]);
 
-    let suspicions_are_limited = |count| silence_and_return(LOCAL, first_ids(count), BEATS);
+    let suspicions_are_limited = |count| silence_and_return(LOCAL, first_ids(count), beats, beats);
     let members_are_limited = |count| {
-        let latest_is_regular = beat_regularly(vec![u64::from(count)], BEATS);
+        let latest_is_regular = beat_regularly(vec![u64::from(count)], beats);
         vec![
             usual_manager(LOCAL),
             beat_regularly(first_ids(count), 1),
@@ -259,26 +266,28 @@ pub fn member_corners(property: &mut PropertyRunner<Script>, holds: Property) ->
         .and_then(|| property.burst(VERY_FEW, FEW, members_are_limited, holds))
 }
 
-/// Returns a script in which all `senders` fall silent, and then the first sends `beats` heartbeats.
-pub fn silence_and_return(local: u64, senders: Vec<u64>, beats: u8) -> Vec<Step> {
+/// Returns a script in which all `senders` fall silent after `beats` heartbeats, and then the first
+/// sends `later_beats` more.
+pub fn silence_and_return(local: u64, senders: Vec<u64>, beats: u8, later_beats: u8) -> Vec<Step> {
     let first = vec![senders[0]];
     vec![
         usual_manager(local),
-        beat_regularly(senders, BEATS),
+        beat_regularly(senders, beats),
         check(),
         pass(LONG_SILENCE),
         check(),
         check(),
-        beat_regularly(first, beats),
+        beat_regularly(first, later_beats),
         check(),
     ]
 }
 
-/// Returns a script in which the only member has this `heartbeat_interval`, and then falls silent.
-pub fn interval_is_cut(interval_ms: u32) -> Vec<Step> {
+/// Returns a script in which the only member has this `heartbeat_interval`, and falls silent after
+/// `beats` heartbeats.
+pub fn interval_is_cut(interval_ms: u32, beats: u8) -> Vec<Step> {
     vec![
         manager(LOCAL, interval_ms, USUAL_SHARDS),
-        beat_regularly(vec![1], BEATS),
+        beat_regularly(vec![1], beats),
         pass(trusted_silence_ms(1, interval_ms)),
         check(),
         pass(SILENT_INTERVALS * interval_ms),

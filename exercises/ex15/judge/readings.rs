@@ -20,6 +20,9 @@ const MAX_ESTIMATES: usize = 3;
 pub const WINDOW_SIZES: Range<u16> = 12..20;
 /// Enough intervals to fill each of these windows, and to displace any estimates.
 pub const ENOUGH_INTERVALS: usize = 24;
+/// The intervals after which a critical check takes a rhythm as known. They fill a window of 100,
+/// which is usual, and displace any estimates or outage.
+pub const KNOWN_RHYTHM: usize = 120;
 /// The difference up to which two values of phi count as equal.
 pub const ROUNDING: f64 = 1e-3;
 

@@ -6,9 +6,9 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::corners::MANY;
 use crate::judge::readings::{
-    ENOUGH_INTERVALS, ROUNDING, WINDOW_SIZES, ordered_pairs, readings, usual_intervals, wrong_relation,
+    ENOUGH_INTERVALS, KNOWN_RHYTHM, ROUNDING, WINDOW_SIZES, ordered_pairs, readings, usual_intervals, wrong_relation,
 };
-use crate::judge::{LONG_SILENCE, SILENT_INTERVALS, THRESHOLD, progress};
+use crate::judge::{LONG_SILENCE, Property, SILENT_INTERVALS, THRESHOLD, progress};
 
 /// Returns a script that gives a detector these intervals, and then reads phi after each silence.
 pub fn phi_script(samples: u16, intervals_ms: Vec<u32>, silences_ms: &[u32]) -> Vec<Step> {
@@ -69,6 +69,15 @@ pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict 
 /// The property that a silence within the shortest interval is not suspicious, and that a silence
 /// of [`SILENT_INTERVALS`] times the longest is. Old intervals count too, so the window does not matter.
 pub fn suspects_only_a_long_silence(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_suspicions(case, ENOUGH_INTERVALS)
+}
+
+/// Like [`suspects_only_a_long_silence`], but a detector may take long to learn a rhythm.
+fn judges_a_known_rhythm(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_suspicions(case, KNOWN_RHYTHM)
+}
+
+fn check_suspicions(case: &Case<'_, Script>, min_intervals: usize) -> Result<(), Violation> {
     if !matches!(case.steps().next(), Some((_, Step::detector { .. }, _))) {
         return Ok(());
     }
@@ -78,7 +87,7 @@ pub fn suspects_only_a_long_silence(case: &Case<'_, Script>) -> Result<(), Viola
         match (step, response) {
             (Step::beats { millis, .. }, _) => intervals_ms.extend(millis),
             (Step::suspects { millis, .. }, Response::suspects(is_suspected))
-                if intervals_ms.len() >= ENOUGH_INTERVALS =>
+                if intervals_ms.len() >= min_intervals =>
             {
                 let is_on_time = intervals_ms.iter().all(|interval| millis <= interval);
                 let is_silent = intervals_ms
@@ -98,7 +107,7 @@ pub fn suspects_only_a_long_silence(case: &Case<'_, Script>) -> Result<(), Viola
 fn rhythms() -> impl Strategy<Value = Vec<u32>> {
     let shortest_ms = prop_oneof![500..2000_u32, 2000..30_000_u32];
     (shortest_ms, 1..=3_u32)
-        .prop_flat_map(|(shortest_ms, spread)| vec(shortest_ms..=spread * shortest_ms, ENOUGH_INTERVALS..80))
+        .prop_flat_map(|(shortest_ms, spread)| vec(shortest_ms..=spread * shortest_ms, KNOWN_RHYTHM..KNOWN_RHYTHM + 20))
 }
 
 /// R1: `is_suspected` is false within one interval, and true after 50.
@@ -121,12 +130,12 @@ pub fn detector_suspects_only_a_silent_node(property: &mut PropertyRunner<Script
     });
     property
         .cases(128)
-        .forall(scripts, suspects_only_a_long_silence)
-        .and_then(|| suspicion_corners(property))
+        .forall(scripts, judges_a_known_rhythm)
+        .and_then(|| suspicion_corners(property, judges_a_known_rhythm))
 }
 
-/// Helper: checks whom a detector suspects with a large window, after many heartbeats.
-pub fn suspicion_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Helper: checks `holds` on a detector with a large window, after many heartbeats.
+pub fn suspicion_corners(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
     const INTERVAL_MS: u32 = 5000;
 
     let count_wraps = |count: u16| {
@@ -137,7 +146,7 @@ pub fn suspicion_corners(property: &mut PropertyRunner<Script>) -> Verdict {
             suspects(0, SILENT_INTERVALS * INTERVAL_MS),
         ]
     };
-    property.sizes(MANY, count_wraps, suspects_only_a_long_silence)
+    property.sizes(MANY, count_wraps, holds)
 }
 
 /// The property that `is_suspected` agrees with the last reading of phi, for the same silence.
