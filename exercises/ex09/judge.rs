@@ -22,6 +22,8 @@
 //!
 //! - Leases on the `std` clock, swept periodically. Expiry is therefore polled in real time.
 //! - Leases and a `min_lease_ttl_secs` of at least one second. Only ordinary checks ask for less.
+//! - A `lease_grant` that refuses the minimum itself, and a `get` or `discover` that panics where it
+//!   finds nothing. These fail ordinary checks alone.
 //! - One `broadcast` channel for all watches. Where no event may be lost, the total number of
 //!   unread events stays below the buffer size.
 //! - An actor that owns the state. A cancelled watch may keep its slot until the next event.

@@ -197,6 +197,7 @@ runner::protocol! {
         fn sleep(millis: u16) => "sleep(Duration::from_millis({millis})).await;";
         /// Requests a lease that is short enough to expire, and attaches a *witness* to the lease:
         /// a key that shows whether the lease has expired. Does nothing if the minimum exceeds 1 s.
+        /// If a lease of exactly 1 s is refused, requests one of 2 s.
         fn grant_short(slot: Slot, millis: u16) -> bool => "let l{slot} = registry.lease_grant(Duration::from_millis({millis})).await?; /* gets the key \"witness-{slot}\" */";
         /// Renews a lease many times in a row.
         fn renew_repeatedly(slot: Slot, count: u8) => "for _ in 0..{count} {{ let _ = registry.lease_keepalive(l{slot}).await; }}";
@@ -255,7 +256,9 @@ runner::protocol! {
         fn concurrent_puts(tasks: u8, times: u8) -> Vec<u64> => "for _ in 0..{times} {{ registry.put(\"/{{task}}\", [task], ..).await?.revision }} /* in {tasks} tasks at once; sorted */";
     }
     setup = render_setup;
-    refusal = |_, responses| match responses.last()? {
+    refusal = |script, responses| match responses.last()? {
+        // The read may find nothing, whichever order the reference has taken.
+        _ if matches!(script.last(), Some(Step::race { first: Action::DeleteAll | Action::Revoke, second: Action::GetAll, .. })) => Some(true),
         Response::delete(0) | Response::delete_prefix(0) | Response::erase(0) | Response::erase_prefix(0) => Some(true),
         Response::race(raced) => Some(raced.results.iter().any(|it| matches!(it, Reply::Refused(_) | Reply::Unchanged))),
         _ => None,

@@ -1,14 +1,20 @@
 //! Grants short leases, and waits in real time for them to expire.
+//!
+//! The judge can drop only a whole step, and a wait must not be dropped. So a wait does not depend on
+//! a call that finds nothing, in which a panic would be harmless.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
 use ex09::HealthCheckDef;
-use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, pass_time, poll_until};
+use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, WITNESSES, pass_time, poll_until};
 use runner::polling::INTERVAL;
 use runner::real_time;
 
 use super::{Driver, keys, leases, prefixes, services};
 
+/// The `min_lease_ttl_secs` of the critical checks.
+const MINIMUM_TTL: Duration = Duration::from_secs(1);
 /// The longest lease of a service whose expiry a script waits for.
 const MAX_SHORT_TTL: Duration = Duration::from_secs(3);
 /// The shortest lease of a service that outlasts every script.
@@ -18,7 +24,20 @@ const MIN_LONG_TTL: Duration = Duration::from_secs(60);
 /// already expired, which leaves the witness absent as it should be.
 fn track(driver: &mut Driver, lease: ShortLease) {
     let _ = leases::put_leased(driver, &lease.witness(), 1, lease.slot);
+
+    // With this permanent key, a read of the witnesses always finds something.
+    keys::put(driver, WITNESSES, 1);
     driver.handles.short_leases.push(lease);
+}
+
+/// Requests a lease of `ttl`, and returns its ID and duration. A registry that refuses the minimum
+/// itself breaks no invariant, so it is then asked for twice as much.
+fn request_short(driver: &Driver, ttl: Duration) -> Option<(u64, Duration)> {
+    match leases::request(driver, ttl) {
+        Some(id) => Some((id, ttl)),
+        None if ttl == MINIMUM_TTL => Some((leases::request(driver, 2 * ttl)?, 2 * ttl)),
+        None => None,
+    }
 }
 
 /// Puts a lease of `millis` into `slot`. Returns whether the lease was granted.
@@ -27,9 +46,8 @@ pub(super) fn grant_short(driver: &mut Driver, slot: Slot, millis: u16) -> bool 
         return false;
     }
 
-    let ttl = Duration::from_millis(millis.into());
     let renewed = Instant::now();
-    let Some(id) = leases::request(driver, ttl) else {
+    let Some((id, ttl)) = request_short(driver, Duration::from_millis(millis.into())) else {
         return false;
     };
 
@@ -86,13 +104,25 @@ pub(super) fn register_with_ttl(driver: &mut Driver, slot: Slot, service: Servic
 /// Returns whether `key` exists, or `None` if the short lease in `slot` may have expired by the end
 /// of the read.
 pub(super) fn exists_before_deadline(driver: &mut Driver, key: &str, slot: Slot) -> Option<bool> {
+    require_running(driver, slot)?;
     let exists = keys::exists(driver, key);
-    let lease = driver.handles.short_lease(slot)?;
-    if lease.may_have_expired() {
+    require_running(driver, slot)?;
+    Some(exists)
+}
+
+/// Returns `None` unless `slot` has a short lease whose deadline is still ahead.
+fn require_running(driver: &mut Driver, slot: Slot) -> Option<()> {
+    if driver.handles.short_lease(slot)?.may_have_expired() {
         real_time::report_stall();
         return None;
     }
-    Some(exists)
+    Some(())
+}
+
+/// Returns whether the key `witness` still exists.
+fn has_witness(driver: &Driver, witness: &str) -> bool {
+    let entries = prefixes::read_entries(driver, WITNESSES, prefixes::prefix_options());
+    entries.iter().any(|entry| entry.key == witness)
 }
 
 /// Sleeps until `margin` after the last deadline of `leases`, and polls until each witness is gone.
@@ -108,7 +138,7 @@ fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> 
 
     for lease in leases {
         let witness = lease.witness();
-        if !poll_until(&driver.runtime, &mut || !keys::exists(driver, &witness)) {
+        if !poll_until(&driver.runtime, &mut || !has_witness(driver, &witness)) {
             return Expiry::Overdue;
         }
     }
@@ -147,9 +177,11 @@ pub(super) fn await_expiry(driver: &mut Driver) -> Expiry {
     expiry
 }
 
-/// Returns whether `discover` finds `service` at its address.
+/// Returns whether `discover` finds `service` at its address. A panic counts as finding nothing. The
+/// script repeats the call in a step of its own, where the judge can tell whether that is harmless.
 fn is_discovered(driver: &Driver, service: &Service) -> bool {
-    for found in services::discovered(driver, &service.name, &service.namespace) {
+    let discover = || services::discovered(driver, &service.name, &service.namespace);
+    for found in catch_unwind(AssertUnwindSafe(discover)).unwrap_or_default() {
         if services::location_of(&found) == service.location() {
             return true;
         }

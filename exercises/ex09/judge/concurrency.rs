@@ -78,7 +78,8 @@ fn outcome(case: &Case<'_, Script>) -> Outcome {
 
 /// R12: two concurrent operations have the outcome of running one after the other.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
-    let after = [read_all(), version("/x".into()), revisions()];
+    // A race may delete `/x`, so that key is written again before its version is read.
+    let after = [read_all(), put("/x".into(), 3), version("/x".into()), revisions()];
     let conflicts = [
         [Put(1), Put(2)],
         [Put(1), Get],
@@ -151,7 +152,7 @@ pub fn concurrent_registrations_are_linearizable(property: &mut PropertyRunner<S
 /// R12: a watch delivers concurrent commits once each, in revision order.
 pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let watching = [watch(W0, "/x".into())];
-    let after = [revisions(), get("/x".into()), drain(W0)];
+    let after = [revisions(), read_all(), drain(W0)];
 
     let mut scripts = Vec::new();
     for other in [Put(2), Delete, Swap(2)] {

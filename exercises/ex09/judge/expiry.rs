@@ -36,6 +36,7 @@ fn read_after_expiry() -> Vec<Step> {
     vec![
         await_expiry(),
         read_all(),
+        get("/a".into()),
         keep_alive(LATE),
         keep_alive(RENEWED),
         put_leased("/late".into(), 0, LATE),

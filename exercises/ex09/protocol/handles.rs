@@ -12,6 +12,9 @@ pub const NO_LEASE: u64 = 0x6f1d_52c3_9a84_e700;
 /// The time by which a submission's deadline may differ from the driver's.
 pub const DEADLINE_SLACK: Duration = Duration::from_millis(5);
 
+/// The prefix of the keys that show whether short leases have expired.
+pub const WITNESSES: &str = "witness-";
+
 /// The outcome of waiting for the short leases to expire.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expiry {
@@ -45,7 +48,7 @@ pub struct ShortLease {
 impl ShortLease {
     /// Returns the key that shows whether the lease has expired.
     pub fn witness(&self) -> String {
-        format!("witness-{}", self.slot)
+        format!("{WITNESSES}{}", self.slot)
     }
 
     /// Returns the time until the deadline.
