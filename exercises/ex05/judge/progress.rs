@@ -52,6 +52,8 @@ fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
         match response {
             // That delays the next grant, which is harmless.
             Response::try_acquire(answer) if is_made_much_longer(step, answer) => return Ok(()),
+            // A service may have a shortest lease. The lock then stays free.
+            Response::try_acquire(answer) if is_short(step) && matches!(answer.value, Answer::Error(_)) => {}
             Response::try_acquire(answer) if !matches!(answer.value, Answer::Acquired { .. }) => {
                 return Err(violation("Acquired, because the lock is free").rule(grant_rule));
             }
@@ -79,8 +81,16 @@ fn is_made_much_longer(step: &Step, answer: &Timed<Answer>) -> bool {
     let Answer::Acquired { expires_at, .. } = answer.value else {
         return false;
     };
-    let Step::try_acquire { term, .. } = step else {
-        return false;
-    };
-    matches!(term, Term::Millis(_)) && answer.to.plus(At::SLACK).is_well_before(expires_at)
+    is_short(step) && answer.to.plus(At::SLACK).is_well_before(expires_at)
+}
+
+/// Returns whether `step` asks for a lease of a few milliseconds.
+fn is_short(step: &Step) -> bool {
+    matches!(
+        step,
+        Step::try_acquire {
+            term: Term::Millis(_),
+            ..
+        }
+    )
 }

@@ -83,7 +83,7 @@ impl Model<'_> {
                 return index;
             }
 
-            if previous.holder != request.client && previous.is_relied_on(request.window) {
+            if previous.holder != request.client && previous.is_relied_on(request.window) && !previous.has_brief_guard {
                 self.report.fail_exclusion(&previous.holder);
             }
             if previous.ending.is_none() {

@@ -36,6 +36,7 @@ impl Model<'_> {
         let lease = &mut self.leases[index];
         lease.lose_track_of_end(request.window.from.plus(request.duration), request.reliable_end());
         lease.is_guarded = true;
+        lease.has_brief_guard |= request.duration < At::from_millis(1000);
         lease.unread_guards += 1;
         lease.latest_token = None;
         lease.latest_guard = Some(g);

@@ -77,6 +77,9 @@ pub(super) struct Lease {
     pub max_duration: At,
 
     pub is_guarded: bool,
+    /// Whether a guard has asked for less than a second. A service that counts whole seconds ends
+    /// such a lease at once, and no response shows that end.
+    pub has_brief_guard: bool,
     /// Whether the holder has requested the lock again, which has an unspecified effect.
     pub is_repeated: bool,
     /// Whether the holder has called `release` or dropped a guard, whatever the result.
