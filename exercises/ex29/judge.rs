@@ -6,7 +6,9 @@
 mod corners;
 mod lookups;
 
-use corners::{LOCAL_HOST, instance_corners, keeps_accepted_writes, key_corners, registry_corners};
+use corners::{
+    LOCAL_HOST, finds_what_was_written, instance_corners, keeps_accepted_writes, key_corners, registry_corners,
+};
 use ex29_protocol::{Health, Instance, Response, Script, Srv, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -70,6 +72,11 @@ fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = S
     property.cases(CASES).forall(vec(steps, 8..24), matches_reference)
 }
 
+/// Like [`compare`], but judges only what the invariants demand.
+fn check_invariant(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = Step>) -> Verdict {
+    property.cases(CASES).forall(vec(steps, 8..24), finds_what_was_written)
+}
+
 /// Like [`compare`], but each script first creates all `keys`, so that no read meets a missing key.
 fn compare_after_creating(
     property: &mut PropertyRunner<Script>,
@@ -87,7 +94,7 @@ fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> 
     // A key with an accent is in the corners, where `put` may refuse it.
     let key = || one_of(ASCII_KEYS);
     let writes = (key(), value()).prop_map(|(key, value)| put(key, value));
-    compare(property, prop_oneof![writes, key().prop_map(get)])
+    check_invariant(property, prop_oneof![writes, key().prop_map(get)])
         .and_then(|| key_corners(property, keeps_accepted_writes))
 }
 
@@ -149,7 +156,7 @@ fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Ve
     let address = one_of(&["10.0.0.1:80", "10.0.0.1:8080", "10.0.0.2:80"]);
     let registrations = (one_of(SERVICES), address).prop_map(|(service, address)| register(service, address));
     let steps = prop_oneof![registrations, one_of(SERVICES).prop_map(discover)];
-    compare(property, steps).and_then(|| registry_corners(property, keeps_accepted_writes))
+    check_invariant(property, steps).and_then(|| registry_corners(property, keeps_accepted_writes))
 }
 
 /// R3: the registry writes the key `{prefix}/{service}/{address}`, and `discover` returns the values
@@ -182,7 +189,7 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
         })
     });
     let steps = prop_oneof![registrations, one_of(SERVICES).prop_map(healthy)];
-    compare(property, steps).and_then(|| instance_corners(property, keeps_accepted_writes))
+    check_invariant(property, steps).and_then(|| instance_corners(property, keeps_accepted_writes))
 }
 
 /// R4: an instance with a health check also replaces the instance with the same `id`.

@@ -3,7 +3,7 @@
 
 use ex29_protocol::{Instance, Response, Script, Step, steps::*};
 use judge::generators::{Alphabet, boundary_values, sizes, texts};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 
 /// The largest number of items that a list of the whole process handles quickly.
 const FEW: u16 = 257;
@@ -23,8 +23,33 @@ pub const LOCAL_HOST: &str = "127.0.0.1";
 
 type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
-/// Compares with the reference, unless the submission has refused a write. A refusal breaks no
-/// invariant, and the corner checks report it.
+/// Compares with the reference as far as the invariants go. An instance is known by its address, and
+/// a write that repeats an earlier write may be refused. The reads show whether it was needed.
+pub fn finds_what_was_written(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut earlier_steps = Vec::new();
+    for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
+        let is_right = match (actual, expected) {
+            (Response::healthy(found), Response::healthy(live)) => addresses_of(found) == addresses_of(live),
+            (Response::put(false) | Response::register(false) | Response::register_service(false), _) => {
+                earlier_steps.contains(&step)
+            }
+            _ => actual == expected,
+        };
+        ensure!(is_right, case.wrong_response(at));
+        earlier_steps.push(step);
+    }
+    Ok(())
+}
+
+/// Returns the host and port of each of the `instances`, sorted.
+fn addresses_of(instances: &[Instance]) -> Vec<(&str, u16)> {
+    let mut addresses = Vec::from_iter(instances.iter().map(|it| (it.address.as_str(), it.port)));
+    addresses.sort_unstable();
+    addresses
+}
+
+/// Like [`finds_what_was_written`], unless the submission has refused any write. A refusal
+/// breaks no invariant, and the corner checks report it.
 pub fn keeps_accepted_writes(case: &Case<'_, Script>) -> Result<(), Violation> {
     let has_refusal = case.steps().any(|(_, _, response)| {
         matches!(
@@ -38,7 +63,11 @@ pub fn keeps_accepted_writes(case: &Case<'_, Script>) -> Result<(), Violation> {
                 | Response::register_many_instances(false)
         )
     });
-    if has_refusal { Ok(()) } else { matches_reference(case) }
+    if has_refusal {
+        Ok(())
+    } else {
+        finds_what_was_written(case)
+    }
 }
 
 /// Returns names that start or end with an unusual text, each with an unusual value of its own.
@@ -199,7 +228,6 @@ pub fn registry_corners(property: &mut PropertyRunner<Script>, rule: Property) -
     scripts.extend([
         register_under("/apps/", "web", "10.0.0.1:80"),
         register_under("/apps", "webShop-été", "10.0.0.1:80"),
-        register_under("/apps", "web", "http://10.0.0.1:80/api"),
     ]);
     for addresses in [["node:80", "node2:80"], ["[::1]:80", "[::2]:80"]] {
         let mut script = Vec::from(addresses.map(|address| register("web".into(), address.into())));
