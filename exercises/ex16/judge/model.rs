@@ -30,11 +30,20 @@ pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Like [`keeps_users`], but neither a well-formed user nor a concurrent call may be refused.
+/// Like [`keeps_users`], but neither a well-formed user nor a concurrent call may be refused,
+/// and an e-mail keeps its case.
 pub fn keeps_users_and_refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
     keeps_users(case)?;
 
     for (at, step, response) in case.steps() {
+        if let (Step::create { name, email, .. }, Response::create(Returned(Ok(created)))) = (step, response) {
+            let expected = format!("Ok({:?})", view(name, email));
+            ensure!(
+                created.email == *email || email.contains(char::is_whitespace),
+                Violation::new(at, expected, Script::show(response))
+            );
+        }
+
         let is_accepted = match (step, response) {
             (
                 Step::census { users } | Step::concurrent_census { users },
@@ -155,6 +164,13 @@ impl Users {
         let is_repeated = self.0.iter().any(|(_, other)| resembles(other));
         if answer.is_err() && (is_repeated || !is_plain(&user)) {
             return Ok(());
+        }
+
+        // A service that returns the e-mail in another case has created that user, and must keep it.
+        if let Ok(created) = answer
+            && created.email.to_lowercase() == user.email.to_lowercase()
+        {
+            user.email.clone_from(&created.email);
         }
 
         // The statement leaves open a repeated e-mail, so a service may return the user who has it.
