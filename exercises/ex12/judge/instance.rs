@@ -122,15 +122,18 @@ fn older_reports_win() -> Vec<Vec<Step>> {
 
 /// R7: `propose` chooses nothing unless more than half of all acceptors are up.
 pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..=7_usize).prop_flat_map(|total| {
+    let scripts = |total: usize| {
         let lost_majority = failures(total, total.div_ceil(2)..=total);
         (instances(total), lost_majority, vec(ordinary_proposals(), 1..=4))
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
-    });
+    };
+    // An instance may refuse a group that tolerates no failure.
+    let tiny_groups = (1..=2_usize).prop_flat_map(scripts);
 
     let verdict = property
         .cases(128)
-        .forall(scripts, obeys(Rule::Majority))
+        .forall((3..=7_usize).prop_flat_map(scripts), obeys(Rule::Majority))
+        .and_then(|| property.corners(|property| property.cases(32).forall(tiny_groups, obeys(Rule::Majority))))
         .and_then(|| majority_corners(property, Rule::Majority));
     property.require_progress(verdict, progress::instance_survives_a_failure())
 }

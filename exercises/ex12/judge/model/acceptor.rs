@@ -60,12 +60,19 @@ struct Model {
     seen: Option<Number>,
     /// The highest number that the acceptor has promised.
     promised: Option<Number>,
+    /// The first promise for each number.
+    promises: BTreeMap<Number, Reply>,
     accepted: BTreeSet<Proposal>,
 }
 
 impl Model {
-    /// Checks the reply to a `Prepare` for `asked`. A repeated `Prepare` may get either reply.
+    /// Checks the reply to a `Prepare` for `asked`. A repeated `Prepare` may get a `Nack`, or a copy
+    /// of its first promise, which the network could also have made.
     fn check_reply(&self, rule: Rule, asked: Number, reply: Reply) -> Result<(), Mismatch> {
+        if self.promises.get(&asked) == Some(&reply) {
+            return Ok(());
+        }
+
         let is_lower = Some(asked) < self.promised;
         // Round 0 is a corner, which has a script of its own.
         let must_promise = Some(asked) > self.seen && asked.round > 0;
@@ -127,6 +134,7 @@ impl Model {
         self.seen = self.seen.max(Some(asked));
         if matches!(reply, Reply::Promise { .. }) {
             self.promised = self.promised.max(Some(asked));
+            self.promises.entry(asked).or_insert(reply);
         }
     }
 
