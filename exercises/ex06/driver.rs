@@ -5,6 +5,7 @@
 
 mod acks;
 mod bursts;
+mod clock;
 mod groups;
 mod names;
 mod polling;
@@ -14,8 +15,8 @@ mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
 use ex06_protocol::{
-    Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, Place, Reader, Record, Refusal, Semantics,
-    Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
+    Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, LINGER_MS, Place, Reader, Record, Refusal,
+    Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
 use runner::collections::{VecMap, VecSet};
 use runner::errors::*;
@@ -55,6 +56,8 @@ pub struct Driver {
     /// The members whose names the script has chosen.
     readers: VecMap<Reader, names::Membership>,
     stopwatch: Option<Instant>,
+    /// Whether drains wait for late redeliveries.
+    is_patient: bool,
 }
 
 impl Default for Driver {
@@ -69,6 +72,7 @@ impl Default for Driver {
             unread_dead_letters: VecSet::new(),
             readers: VecMap::new(),
             stopwatch: None,
+            is_patient: false,
         }
     }
 }
@@ -383,6 +387,13 @@ impl Broker for Driver {
         sleep(millis);
     }
 
+    fn linger(&mut self, millis: u64) {
+        note_time(millis + LINGER_MS);
+        std::thread::sleep(Duration::from_millis(millis));
+        clock::advance(Duration::from_millis(LINGER_MS));
+        self.is_patient = true;
+    }
+
     fn cleanup(&mut self) -> usize {
         sleep(WAIT_MS);
         self.broker.cleanup_expired()
@@ -420,6 +431,11 @@ impl Broker for Driver {
 
 /// Lets `millis` pass, and notes that in the diagram.
 fn sleep(millis: u64) {
-    trace::note(format_args!("{millis} ms pass"));
+    note_time(millis);
     std::thread::sleep(Duration::from_millis(millis));
+}
+
+/// Notes in the diagram that `millis` pass.
+fn note_time(millis: u64) {
+    trace::note(format_args!("{millis} ms pass"));
 }

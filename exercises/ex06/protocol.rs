@@ -27,6 +27,9 @@ pub const DEAD_LETTERS: Slot = Slot::MAX;
 /// The time that `wait` and `cleanup` let pass, in milliseconds.
 pub const WAIT_MS: u64 = 3;
 
+/// The time that `linger` adds to its argument, in milliseconds. It costs no real time.
+pub const LINGER_MS: u64 = 10_000;
+
 /// The number of the key that is not UTF-8.
 const BINARY_KEY: u8 = 5;
 
@@ -512,6 +515,8 @@ runner::protocol! {
         fn wait() => "sleep(Duration::from_millis(3));";
         /// Lets `millis` pass.
         fn sleep(millis: u64) => "sleep(Duration::from_millis({millis}));";
+        /// Lets `millis` pass, and then [`LINGER_MS`]. Later drains wait for late redeliveries.
+        fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
         /// Removes the expired messages without waiting.

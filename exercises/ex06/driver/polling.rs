@@ -1,13 +1,13 @@
 //! Polling, once or in a loop.
 
-use super::{Driver, Position, acks, group_refusal, node_name};
+use super::{Driver, Position, acks, clock, group_refusal, node_name};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
 use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
 use runner::trace;
 use std::sync::OnceLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The `max_messages` of a poll that is to return all the messages of a short script.
 pub(super) const LARGE_POLL: usize = 255;
@@ -15,18 +15,20 @@ pub(super) const LARGE_POLL: usize = 255;
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
+/// The time over which a patient drain spreads its last, empty rounds.
+const PATIENCE: Duration = Duration::from_secs(60);
 /// The timeout for a `poll` that tests its deadline before it looks for messages.
 const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
-/// A timeout that outlasts a stall, for a `poll` that never waits.
-const LONG_TIMEOUT: Duration = Duration::from_secs(60);
-/// The timeout with which the driver finds out how `poll` treats its timeout.
+/// The timeout with which the driver finds out whether `poll` needs one.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(100);
-/// The number of such calls, of which all but one may stall.
-const PROBES: usize = 3;
+/// The most calls for one poll, of which all but one may stall.
+const ATTEMPTS: usize = 3;
 
-/// Polls a new broker, which has a waiting message if `has_message`. Returns whether a message is
-/// delivered, and the duration of the call.
-fn probe(has_message: bool, timeout: Duration) -> (bool, Duration) {
+/// The result of the submission's `poll`.
+type Polled = Result<Vec<ConsumedMessage>, BrokerError>;
+
+/// Returns whether a new broker delivers a waiting message to a poll with this `timeout`.
+fn delivers_with(timeout: Duration) -> bool {
     let name = "probe".to_owned();
     let mut driver = Driver::default();
     let message = driver.next_message(None);
@@ -41,67 +43,50 @@ fn probe(has_message: bool, timeout: Duration) -> (bool, Duration) {
     });
     let semantics = DeliverySemantics::AtLeastOnce;
     let _ = broker.join_group(name.clone(), name.clone(), vec![name.clone()], semantics);
-    if has_message {
-        let _ = broker.publish(&name, message);
-    }
-
-    let start = Instant::now();
-    let deliveries = broker.poll(&name, &name, 1, timeout).unwrap_or_default();
-    (!deliveries.is_empty(), start.elapsed())
+    let _ = broker.publish(&name, message);
+    broker
+        .poll(&name, &name, 1, timeout)
+        .is_ok_and(|deliveries| !deliveries.is_empty())
 }
 
-/// Returns whether the broker delivers a waiting message only if `poll` has a timeout.
-fn needs_timeout() -> bool {
+/// Returns the timeout of a poll. It is zero unless the submission then delivers nothing, because
+/// an empty poll may wait.
+fn poll_timeout(driver: &Driver) -> Duration {
     static NEEDS_TIMEOUT: OnceLock<bool> = OnceLock::new();
+    let probe = || !delivers_with(Duration::ZERO) && (0..ATTEMPTS).any(|_| delivers_with(PROBE_TIMEOUT));
 
-    let delivers = |timeout| matches!(probe(true, timeout), (true, _));
-    *NEEDS_TIMEOUT.get_or_init(|| !delivers(Duration::ZERO) && (0..PROBES).any(|_| delivers(PROBE_TIMEOUT)))
-}
-
-/// Returns whether an empty poll waits for its timeout.
-fn empty_poll_waits() -> bool {
-    static WAITS: OnceLock<bool> = OnceLock::new();
-
-    let waits = || {
-        let (_, duration) = probe(false, PROBE_TIMEOUT);
-        duration >= PROBE_TIMEOUT / 2
-    };
-    *WAITS.get_or_init(|| (0..PROBES).all(|_| waits()))
-}
-
-/// Calls `poll`. Its timeout is zero if the submission delivers with that timeout, because an empty
-/// poll may wait in real time. Otherwise it is brief, and a poll whose deadline may have passed
-/// during a stall of the host is repeated.
-pub(super) fn poll_broker(
-    driver: &mut Driver,
-    group: &String,
-    consumer: &String,
-    max: usize,
-) -> Result<Vec<ConsumedMessage>, BrokerError> {
     // Until then no message is due, and the script may not need the functions of the probe.
     let has_member = !driver.members.is_empty() || !driver.readers.is_empty();
-    let may_deliver = has_member && driver.message_count > 0;
-    if !may_deliver || !needs_timeout() {
-        return driver.broker.poll(group, consumer, max, Duration::ZERO);
-    }
-
-    let start = Instant::now();
-    let deliveries = driver.broker.poll(group, consumer, max, BRIEF_TIMEOUT)?;
-    let duration = start.elapsed();
-
-    if !deliveries.is_empty() || duration < BRIEF_TIMEOUT {
-        Ok(deliveries)
-    } else if !empty_poll_waits() {
-        driver.broker.poll(group, consumer, max, LONG_TIMEOUT)
-    } else if duration >= 2 * BRIEF_TIMEOUT {
-        driver.broker.poll(group, consumer, max, BRIEF_TIMEOUT)
+    if has_member && driver.message_count > 0 && *NEEDS_TIMEOUT.get_or_init(probe) {
+        BRIEF_TIMEOUT
     } else {
-        Ok(deliveries)
+        Duration::ZERO
     }
+}
+
+/// Calls `poll` up to `attempts` times. An empty poll is repeated if its timeout has passed in real
+/// time, because the host may have stalled before the broker looked for messages.
+fn attempt_poll(driver: &mut Driver, group: &String, consumer: &String, max: usize, attempts: usize) -> Polled {
+    let timeout = poll_timeout(driver);
+    for _ in 0..attempts {
+        let (result, real_time) = clock::skipping_sleeps(|| driver.broker.poll(group, consumer, max, timeout));
+        let deliveries: Vec<ConsumedMessage> = result?;
+
+        let may_have_stalled = !timeout.is_zero() && real_time >= timeout;
+        if !deliveries.is_empty() || !may_have_stalled {
+            return Ok(deliveries);
+        }
+    }
+    Ok(Vec::new())
+}
+
+/// Calls `poll`, and again if a stall may have left it empty.
+pub(super) fn poll_broker(driver: &mut Driver, group: &String, consumer: &String, max: usize) -> Polled {
+    attempt_poll(driver, group, consumer, max, ATTEMPTS)
 }
 
 /// Calls `poll` without changing the record of held messages.
-pub(super) fn call_poll(driver: &mut Driver, client: Client, max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
+pub(super) fn call_poll(driver: &mut Driver, client: Client, max: usize) -> Polled {
     poll_broker(driver, &client.group_id(), &client.consumer_id(), max)
 }
 
@@ -118,6 +103,11 @@ pub(super) fn to_record(delivery: ConsumedMessage) -> Record {
 /// Polls, and records that `client` holds the messages. Returns them sorted by partition.
 pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
     let result = call_poll(driver, client, max);
+    record_poll(driver, client, result)
+}
+
+/// Records that `client` holds the messages of a poll. Returns them sorted by partition.
+fn record_poll(driver: &mut Driver, client: Client, result: Polled) -> Result<Vec<Record>, Refusal> {
     let is_refused = result.is_err();
     let deliveries = match result {
         Ok(deliveries) => deliveries,
@@ -202,9 +192,15 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let mut batches = Vec::new();
     let mut idle_rounds = 0;
     while idle_rounds < final_rounds && batches.len() <= max_batches {
+        if driver.is_patient && idle_rounds > 0 {
+            clock::advance(PATIENCE / final_rounds as u32);
+        }
+
         idle_rounds += 1;
         for client in &members {
-            let records = poll(driver, *client, DRAINING_POLL).unwrap_or_default();
+            // The next round makes up for a stall.
+            let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), DRAINING_POLL, 1);
+            let records = record_poll(driver, *client, result).unwrap_or_default();
             if records.is_empty() {
                 continue;
             }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ex06_protocol::{Client, Script, Semantics, Slot, Step, steps::*};
+use ex06_protocol::{Client, Script, Semantics, Slot, Step, WAIT_MS, steps::*};
 use judge::generators::{Alphabet, Outage, boundary_durations, boundary_values, outages, repetitions};
 use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference, shrink};
 
@@ -321,21 +321,21 @@ fn long_timeouts() -> Vec<Vec<Step>> {
 /// Helper: checks `holds` on repeated timeouts, and on many messages and partitions that time out
 /// together.
 pub fn timeout_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
-    let round = [publish(TOPIC, None), poll(ALICE, 1), wait(), drain(GROUP)];
+    let round = [publish(TOPIC, None), poll(ALICE, 1), linger(WAIT_MS), drain(GROUP)];
     let timeouts_run_out = [empty_topic(), repeated(&round, MOST_FAULTS)].concat();
     let mut scripts = vec![configured(ack_timeout(BRIEF_MS), timeouts_run_out)];
 
     let long_redelivery_is_cut = |count| {
         configured(
             ack_timeout(BRIEF_MS),
-            published(count, &[poll(ALICE, count), wait(), drain(GROUP)]),
+            published(count, &[poll(ALICE, count), linger(WAIT_MS), drain(GROUP)]),
         )
     };
 
     // Each partition has a message that has timed out, and a new message behind it.
     let hold_all = [poll(ALICE, ALL), poll(ALICE, ALL)];
     // A drain polls too few messages at once to reach a second partition.
-    let poll_late = [wait(), poll(ALICE, ALL), drain(GROUP)];
+    let poll_late = [linger(WAIT_MS), poll(ALICE, ALL), drain(GROUP)];
 
     let mut only_one_topic_times_out = two_topics(1, &hold_all);
     only_one_topic_times_out.extend([publish(TOPIC, None), publish(TOPIC_B, None)]);

@@ -29,11 +29,11 @@ pub const TIME_GOES_ON: Epilogue<Step> = Epilogue {
     is_query: |step| matches!(step, Step::drain { .. }),
 };
 
-/// Returns a sleep past the timeout that `history` configures, if any, and a cleanup.
+/// Returns a pause past the timeout that `history` configures, if any, and a cleanup.
 fn outlast_timeout_and_clean_up(history: &[Step]) -> Vec<Step> {
     match history.first() {
         Some(Step::ack_timeout { millis } | Step::ack_timeout_and_limit { millis, .. }) => {
-            vec![sleep(millis + WAIT_MS), cleanup_at_once()]
+            vec![linger(millis + WAIT_MS), cleanup_at_once()]
         }
         _ => vec![cleanup_at_once()],
     }
@@ -184,14 +184,14 @@ pub fn histories_with_timeouts() -> Part {
         vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
     ]);
     let mut moves = moves_with_joins(2);
-    moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(sleep));
+    moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(linger));
 
     concatenate(vec![
         configurations.boxed(),
         opening(2),
         moves.sequence(),
         // All held messages time out, so no member stays at its limit.
-        always(&[wait()]),
+        always(&[linger(WAIT_MS)]),
         drains(2),
     ])
 }
@@ -211,9 +211,9 @@ pub fn histories_with_timely_acknowledgements() -> Part {
         always(&joins),
         always(&[start_stopwatch()]),
         moves.sequence(),
-        always(&[is_within(DEADLINE_MS), sleep(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
+        always(&[is_within(DEADLINE_MS), linger(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
         moves.sequence(),
-        drains(2),
         always(&[is_within(DEADLINE_MS)]),
+        drains(2),
     ])
 }

@@ -1,6 +1,6 @@
 //! The critical checks of redelivery: after departures and timeouts.
 
-use ex06_protocol::{Script, Semantics, Step, steps::*};
+use ex06_protocol::{Script, Semantics, Step, WAIT_MS, steps::*};
 use judge::{BURST, PropertyRunner, Verdict};
 
 use crate::judge::bursts::check_departure_burst;
@@ -9,13 +9,13 @@ use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts, histories_with_two_groups,
 };
-use crate::judge::lateness::{check_late_broker, check_prompt_or_late_broker};
+use crate::judge::lateness::check_unless_late;
 use crate::judge::names::check_distinct_names;
 use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
 use crate::judge::scenarios::{configured, published, subscribe, two_topics};
-use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
+use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, timed};
 use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TIMED_CASES, TOPIC};
 
 /// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
@@ -42,17 +42,14 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     let mut fixed = handover_mistakes();
     fixed.push(messages_of_a_former_member_still_count);
     fixed.push(messages_of_a_reassigned_partition_are_lost());
-    let check_departure_after_timeout = |property: &mut PropertyRunner<Script>| {
-        property.every([timed_out_messages_leave_with_their_holder()], membership_is_safe)
-    };
+    fixed.push(timed_out_messages_leave_with_their_holder());
 
     let verdict = property
         .every(fixed, membership_is_safe)
         .and_then(|| check_histories(property, samples, membership_is_safe))
         .and_then(|| membership_corners(property, &membership_is_safe))
         .and_then(|| check_distinct_names(property))
-        .and_then(|| check_departure_burst(property, BURST))
-        .and_then(|| check_prompt_or_late_broker(property, check_departure_after_timeout, |_| Verdict::Passed));
+        .and_then(|| check_departure_burst(property, BURST));
 
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
     require_acknowledge_and_leave(property, verdict)
@@ -90,19 +87,19 @@ fn messages_of_a_reassigned_partition_are_lost() -> Vec<Step> {
 /// Returns a script in which three messages time out, and Alice leaves after she has received only
 /// the first again.
 fn timed_out_messages_leave_with_their_holder() -> Vec<Step> {
-    let mut script = published(3, &[poll(ALICE, 3), wait(), poll(ALICE, 1)]);
+    let mut script = published(3, &[poll(ALICE, 3), linger(WAIT_MS), poll(ALICE, 1)]);
     script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
     configured(ack_timeout(BRIEF_MS), script)
 }
 
 /// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_prompt_or_late_broker(property, check_prompt_broker, check_late_broker);
+    let verdict = check_unless_late(property, check_timeouts);
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
-/// Helper: checks the timeouts of a broker that redelivers at the first poll after a timeout.
-fn check_prompt_broker(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Helper: checks the timeouts of a broker whose calls read the clock.
+fn check_timeouts(property: &mut PropertyRunner<Script>) -> Verdict {
     let samples = vec![
         Sample {
             cases: 2 * SLEEPING_CASES,
@@ -116,7 +113,7 @@ fn check_prompt_broker(property: &mut PropertyRunner<Script>) -> Verdict {
 
     let full_consumer_never_times_out = configured(
         ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT),
-        published(3, &[poll(ALICE, LOW_LIMIT.into()), wait(), drain(GROUP)]),
+        published(3, &[poll(ALICE, LOW_LIMIT.into()), linger(WAIT_MS), drain(GROUP)]),
     );
     let rejection_stops_earlier_timeouts = configured(
         ack_timeout(FIRST_TIMEOUT_MS),
@@ -125,7 +122,7 @@ fn check_prompt_broker(property: &mut PropertyRunner<Script>) -> Verdict {
             &[
                 poll(ALICE, 2),
                 nack_nth(ALICE, 1),
-                outlast(FIRST_TIMEOUT_MS),
+                linger(FIRST_TIMEOUT_MS + WAIT_MS),
                 drain(GROUP),
             ],
         ),
@@ -134,7 +131,12 @@ fn check_prompt_broker(property: &mut PropertyRunner<Script>) -> Verdict {
         ack_timeout(FIRST_TIMEOUT_MS),
         published(
             3,
-            &[poll(ALICE, 1), poll(ALICE, 1), outlast(FIRST_TIMEOUT_MS), drain(GROUP)],
+            &[
+                poll(ALICE, 1),
+                poll(ALICE, 1),
+                linger(FIRST_TIMEOUT_MS + WAIT_MS),
+                drain(GROUP),
+            ],
         ),
     );
     let fixed = [
@@ -165,7 +167,7 @@ fn second_acknowledged_partition_times_out(timeout_ms: u64) -> Vec<Step> {
     let calls = [poll(ALICE, ALL), poll(ALICE, ALL), acknowledge(ALICE)];
 
     let mut script = configured(ack_timeout(timeout_ms), two_topics(1, &timed(timeout_ms, &calls)));
-    script.extend([outlast(timeout_ms), drain(GROUP)]);
+    script.extend([linger(timeout_ms + WAIT_MS), drain(GROUP)]);
     script
 }
 
@@ -174,7 +176,7 @@ fn second_acknowledged_partition_times_out(timeout_ms: u64) -> Vec<Step> {
 fn acknowledged_message_times_out(timeout_ms: u64) -> Vec<Step> {
     let mut script = configured(ack_timeout(timeout_ms), published(3, &[]));
     script.extend(timed(timeout_ms, &[poll(ALICE, 3), acknowledge_up_to(ALICE, 1)]));
-    script.extend([outlast(timeout_ms), drain(GROUP)]);
+    script.extend([linger(timeout_ms + WAIT_MS), drain(GROUP)]);
     script
 }
 
@@ -183,12 +185,12 @@ fn acknowledged_message_times_out(timeout_ms: u64) -> Vec<Step> {
 fn acknowledged_redelivery_times_out(timeout_ms: u64) -> Vec<Step> {
     let mut script = configured(
         ack_timeout(timeout_ms),
-        published(1, &[poll(ALICE, 1), outlast(timeout_ms)]),
+        published(1, &[poll(ALICE, 1), linger(timeout_ms + WAIT_MS)]),
     );
     script.extend(timed(
         timeout_ms,
         &[poll(ALICE, 1), nack(ALICE), poll(ALICE, 1), acknowledge(ALICE)],
     ));
-    script.extend([outlast(timeout_ms), drain(GROUP)]);
+    script.extend([linger(timeout_ms + WAIT_MS), drain(GROUP)]);
     script
 }

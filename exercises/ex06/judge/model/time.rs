@@ -31,7 +31,7 @@ impl Model {
     pub(super) fn apply_time(&mut self, step: &Step, case: &Case<'_>) {
         match *step {
             Step::wait {} | Step::cleanup {} => self.let_time_pass(WAIT_MS),
-            Step::sleep { millis } => self.let_time_pass(millis),
+            Step::sleep { millis } | Step::linger { millis } => self.let_time_pass(millis),
             Step::start_stopwatch {} => {
                 self.end_timed_section();
                 if let Some(limit_ms) = confirmed_limit_ms(case, self.report.at) {
