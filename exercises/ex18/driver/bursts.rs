@@ -41,7 +41,7 @@ pub(super) fn send(driver: &mut Driver, count: u32) -> Backlog {
 
             let mut received = 0;
             while received < accepted {
-                let message = kafka::next_of(&mut consumer, received as usize, TIMEOUT).await;
+                let message = kafka::next_of(&mut consumer, received == 0, TIMEOUT).await;
                 if !has_number(&message, received) {
                     break;
                 }

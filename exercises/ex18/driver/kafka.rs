@@ -12,6 +12,8 @@ use tokio::time::{Instant, sleep};
 
 /// This timeout is short, because a submission may measure it on the real clock.
 pub(super) const POLL_TIMEOUT: Duration = Duration::from_millis(2);
+/// The shortest timeout in the tests of the course text.
+const TEXT_TIMEOUT: Duration = Duration::from_millis(10);
 
 /// A producer and its consumers.
 #[derive(Default)]
@@ -20,7 +22,7 @@ pub struct Kafka {
     consumers: VecMap<Slot, StreamConsumer>,
     /// The number of topics in the last subscription of each slot.
     topic_counts: VecMap<Slot, usize>,
-    /// The slots that [`poll_message`] has not polled since their last subscription.
+    /// The slots that have not polled since their last subscription.
     joining: VecSet<Slot>,
     /// The topics that were created or written to.
     known_topics: VecSet<Slot>,
@@ -129,7 +131,12 @@ fn poll_message(driver: &mut Driver, slot: Slot, timeout: Duration) -> Option<Me
     driver.kafka.joining.remove(&slot);
 
     let consumer = driver.kafka.consumers.get_mut(&slot)?;
-    let Some(message) = driver.runtime.block_on(consumer.poll(timeout)) else {
+    trace_poll(slot, driver.runtime.block_on(consumer.poll(timeout)))
+}
+
+/// Records the result of a poll by the consumer in `slot` for diagrams, and returns the result.
+fn trace_poll(slot: Slot, result: Option<Message>) -> Option<Message> {
+    let Some(message) = result else {
         trace::local(format_args!("c{slot}"), "poll: None");
         return None;
     };
@@ -139,19 +146,44 @@ fn poll_message(driver: &mut Driver, slot: Slot, timeout: Duration) -> Option<Me
     Some(message)
 }
 
-/// Polls once, or twice if the first poll after a subscription gives `None`. As in Kafka, that poll
-/// may only join the group.
-fn poll_as_member(driver: &mut Driver, slot: Slot) -> Option<Message> {
-    let attempts = if driver.kafka.joining.contains(&slot) { 2 } else { 1 };
-    (0..attempts).find_map(|_| poll_message(driver, slot, POLL_TIMEOUT))
+/// Polls, and again if `timeout` may have ended before the consumer looked for messages.
+async fn poll_in_time(consumer: &mut StreamConsumer, timeout: Duration) -> Option<Message> {
+    let start = Instant::now();
+    let real_start = std::time::Instant::now();
+    if let Some(message) = consumer.poll(timeout).await {
+        return Some(message);
+    }
+
+    // A much longer wait comes from a `poll` that measures real time, for which a timeout is costly.
+    let waited = start.elapsed();
+    let may_pause_first = (timeout..=2 * timeout).contains(&waited);
+    let may_have_stalled = waited < timeout && real_start.elapsed() >= timeout;
+
+    if may_pause_first {
+        consumer.poll(timeout.max(TEXT_TIMEOUT)).await
+    } else if may_have_stalled {
+        consumer.poll(timeout).await
+    } else {
+        None
+    }
 }
 
-/// Like [`poll_as_member`], for a `consumer` without a slot that has `received` messages so far.
-pub(super) async fn next_of(consumer: &mut StreamConsumer, received: usize, timeout: Duration) -> Option<Message> {
-    match consumer.poll(timeout).await {
-        None if received == 0 => consumer.poll(timeout).await,
+/// Polls for a message that is needed. As in Kafka, the first poll after a subscription may only
+/// join the group, so it is repeated if it gives `None`.
+pub(super) async fn next_of(consumer: &mut StreamConsumer, is_first: bool, timeout: Duration) -> Option<Message> {
+    match poll_in_time(consumer, timeout).await {
+        None if is_first => poll_in_time(consumer, timeout).await,
         message => message,
     }
+}
+
+/// Runs [`next_of`] on the consumer in `slot`, and records the result for diagrams.
+fn poll_as_member(driver: &mut Driver, slot: Slot) -> Option<Message> {
+    let is_first = driver.kafka.joining.contains(&slot);
+    driver.kafka.joining.remove(&slot);
+
+    let consumer = driver.kafka.consumers.get_mut(&slot)?;
+    trace_poll(slot, driver.runtime.block_on(next_of(consumer, is_first, POLL_TIMEOUT)))
 }
 
 pub(super) fn poll_payload(driver: &mut Driver, slot: Slot) -> Option<Envelope> {

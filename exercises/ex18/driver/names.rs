@@ -42,7 +42,7 @@ pub(super) fn poll(driver: &mut Driver, topic: &str, group: &str) -> Option<Vec<
 
         let mut deliveries = Vec::new();
         while deliveries.len() < MAX_DELIVERIES {
-            let Some(message) = kafka::next_of(&mut consumer, deliveries.len(), POLL_TIMEOUT).await else {
+            let Some(message) = kafka::next_of(&mut consumer, deliveries.is_empty(), POLL_TIMEOUT).await else {
                 break;
             };
             deliveries.push(Delivery {
