@@ -96,9 +96,7 @@ fn quadratic_growth_exceeds_the_limit() {
         points.iter().map(|point| point.size).collect::<Vec<_>>(),
         [64, 256, 1024]
     );
-    assert!(
-        points[0].submission < points[2].submission && points[0].reference < points[2].reference
-    );
+    assert!(points[0].submission < points[2].submission);
     assert_eq!(
         detail,
         "over the limit: at most 1.5 for the exponent k, where time grows as size^k"

@@ -284,7 +284,7 @@ pub struct Figures {
     pub high: f64,
     /// The number of samples.
     pub samples: u32,
-    /// The cost at each size. Empty unless the budget failed.
+    /// The cost at each size.
     pub points: Vec<Point>,
 }
 
@@ -296,7 +296,8 @@ pub struct Point {
     pub size: u64,
     /// The submission's cost.
     pub submission: f64,
-    /// The reference's cost.
+    /// The reference's cost. It is 0 for a growth budget, whose reference the grader measures only
+    /// once for all submissions.
     pub reference: f64,
 }
 

@@ -74,7 +74,7 @@ impl BenchProcess {
 
     /// Returns a `BenchProcess` with the same command and timeouts, whose process has not started
     /// yet.
-    pub(crate) fn another(&self) -> Self {
+    fn another(&self) -> Self {
         Self::new(&self.launcher, self.timeouts)
     }
 

@@ -31,8 +31,8 @@ struct Series {
 
 impl Bench {
     /// Measures a growth budget. The submission's time on `workload` is assumed to grow as size to
-    /// the power k over `sizes`, and the budget passes if k is at most `limit`. A failed outcome
-    /// also has the times of the submission and the reference at each size, for the report's plot.
+    /// the power k over `sizes`, and the budget passes if k is at most `limit`. The outcome
+    /// also has the submission's time at each size, for the report's plot.
     pub(super) fn measure_growth(
         &mut self,
         workload: &str,
@@ -84,26 +84,13 @@ impl Bench {
         }
 
         // The exponent depends only on the submission: `start_series` ran the reference only to
-        // compare results and set timeouts. After a failure, the reference is also timed, for the
-        // plot.
-        let outcome = sampling.outcome();
-        let mut points = Vec::new();
-        if outcome.verdict == Status::Failed {
-            for (size, submission) in median_costs {
-                let reference = match self.time_reference(workload, size) {
-                    Ok(nanos) => nanos,
-                    // The reference is too quick to time, which does not change the verdict.
-                    Err(BenchError::Submission(Status::Inconclusive, _)) => continue,
-                    Err(error) => return Err(error.blame_baseline()),
-                };
-                points.push(Point {
-                    size,
-                    submission,
-                    reference,
-                });
-            }
-        }
-        Ok(with_points(outcome, points))
+        // compare results and set timeouts.
+        let points = median_costs.into_iter().map(|(size, submission)| Point {
+            size,
+            submission,
+            reference: 0.0,
+        });
+        Ok(with_points(sampling.outcome(), points))
     }
 
     /// Sets up the workload at `size` in a process of the submission, compares its first results
@@ -185,16 +172,6 @@ impl Bench {
         let sizes = all_calls.iter().map(|calls| calls.size);
         let medians = all_costs.iter().map(|costs| median(costs));
         Ok(sizes.zip(medians).collect())
-    }
-
-    /// Returns the CPU nanoseconds of one operation of the reference.
-    fn time_reference(&self, workload: &str, size: u64) -> Result<f64, BenchError> {
-        let mut process = self.baseline.another();
-        process.prepare(workload, size)?;
-
-        let iterations = self.calibrate_alone(&mut process)?;
-        let batch = process.run_warm(iterations, self.settings.warm_up)?;
-        Ok(batch.nanos_each(iterations))
     }
 }
 

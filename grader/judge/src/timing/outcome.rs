@@ -59,15 +59,12 @@ pub(super) fn measured(
     }
 }
 
-/// Adds `points`, the measured costs that the report plots, to the outcome of a failed budget. Any
-/// other outcome is returned unchanged, because it gets no plot.
+/// Adds `points`, the measured costs that the report plots, to an outcome that has figures.
 pub(super) fn with_points(
     mut outcome: Outcome,
     points: impl IntoIterator<Item = Point>,
 ) -> Outcome {
-    if outcome.verdict == Status::Failed
-        && let Some(figures) = &mut outcome.figures
-    {
+    if let Some(figures) = &mut outcome.figures {
         figures.points.extend(points);
     }
     outcome
