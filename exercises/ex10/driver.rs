@@ -90,18 +90,18 @@ impl Driver {
         Box::new(ChaosRunner::new(config, network, clock, registry))
     }
 
-    /// Returns whether the end of the latest partition is known, and is still to come. Reports a
-    /// stall if the end has passed.
-    fn is_before_expiry(&self) -> bool {
+    /// Returns whether the end of the latest partition is known, and is still to come, counting
+    /// the time `waited` on tokio's clock. Reports a stall if the end has passed in real time.
+    fn is_before_expiry(&self, waited: Duration) -> bool {
         let Some(end) = self.partition_end else {
             return false;
         };
 
-        let is_in_time = Instant::now() + EXPIRY_SLACK < end;
-        if !is_in_time {
+        let time_left = end.saturating_duration_since(Instant::now() + EXPIRY_SLACK);
+        if time_left.is_zero() {
             real_time::report_stall();
         }
-        is_in_time
+        waited < time_left
     }
 
     /// Returns the name that the script has given to `node`, or else its usual name.
@@ -132,14 +132,16 @@ impl Driver {
         runner.downcast_ref().expect("the cell holds only runners")
     }
 
+    fn virtual_now(&self) -> tokio::time::Instant {
+        self.runtime.block_on(async { tokio::time::Instant::now() })
+    }
+
     /// Returns the real time plus the runtime's virtual time that `call` takes.
     fn time_taken(&self, call: impl FnOnce()) -> Duration {
-        let virtual_now = || self.runtime.block_on(async { tokio::time::Instant::now() });
-
         let real_start = Instant::now();
-        let virtual_start = virtual_now();
+        let virtual_start = self.virtual_now();
         call();
-        virtual_now() - virtual_start + real_start.elapsed()
+        self.virtual_now() - virtual_start + real_start.elapsed()
     }
 }
 
@@ -243,8 +245,10 @@ impl Chaos for Driver {
     }
 
     fn send_before_expiry(&mut self, from: Node, to: Node) -> Option<Sent> {
+        let start = self.virtual_now();
         let result = self.send(from, to, 1).pop();
-        if self.is_before_expiry() { result } else { None }
+        let waited = self.virtual_now() - start;
+        if self.is_before_expiry(waited) { result } else { None }
     }
 
     fn count_errors(&mut self, name: String, times: u16) -> u32 {
