@@ -1,5 +1,5 @@
 //! Checks of spans, headers and exports with unusual texts, flags and sizes. The critical checks share
-//! only the helpers with boundary IDs, flags, depths and repeated entries.
+//! only the helpers with boundary IDs, depths and repeated entries.
 
 use crate::judge::contexts::is_sampled;
 use crate::judge::generators::{SAMPLED, UNSAMPLED, any_texts, first_slot, main_slot};
@@ -238,13 +238,9 @@ fn unusual_states() -> Vec<String> {
     lists
 }
 
-/// Returns round trips with boundary IDs, unknown flags, and headers already in place.
+/// Returns round trips with boundary IDs, and with headers already in place.
 pub fn unusual_round_trips() -> Vec<Step> {
     let mut script: Vec<Step> = boundary_contexts().into_iter().map(round_trip).collect();
-    for flags in boundary_values(0..=u8::MAX) {
-        script.push(round_trip_after_caller(flags, None));
-    }
-
     script.push(replace_headers("foo=1,bar=2"));
     script
 }
@@ -272,6 +268,9 @@ fn sampled_flags() -> impl Iterator<Item = u8> {
 /// the carrier already has.
 pub fn propagation_handles_unusual_contexts(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut script = unusual_round_trips();
+    for flags in boundary_values(0..=u8::MAX) {
+        script.push(round_trip_after_caller(flags, None));
+    }
     for list in unusual_states() {
         script.push(replace_headers(&list));
         script.push(extract(Some(example("00")), Some(list)));

@@ -7,8 +7,9 @@ use crate::judge::header_cases::{
     LENGTH, STATES, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, members, read, read_each,
     usual_reads, valid_fields, valid_header,
 };
-use ex19_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use ex19_protocol::{Response, Script, Step, caller_traceparent, steps::*};
+use judge::generators::boundary_values;
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// The length of the version and the IDs. The course text is lenient about all that follows.
@@ -23,6 +24,24 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         .forall(generated, keeps_ids_and_flag)
         .and_then(|| property.every([usual_reads()], keeps_ids_and_flag))
         .and_then(|| property.corners(|property| property.every([unusual_round_trips()], keeps_ids_and_flag)))
+        .and_then(|| accepted_flags_pass_through_headers(property))
+}
+
+/// Helper: checks the round trip of each caller with unknown flags, unless `extract` refuses it.
+fn accepted_flags_pass_through_headers(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = boundary_values(0..=u8::MAX).into_iter().map(|flags| {
+        let reading = extract(Some(caller_traceparent(flags)), None);
+        [reading, round_trip_after_caller(flags, None)]
+    });
+
+    property.corners(|property| {
+        property.every(shrink::never(scripts), |case| {
+            let is_accepted = case
+                .steps()
+                .any(|(_, _, response)| matches!(response, Response::extract(Some(_))));
+            if is_accepted { keeps_ids_and_flag(case) } else { Ok(()) }
+        })
+    })
 }
 
 /// Compares only the IDs and the sampled flag of each extracted context with the reference.
