@@ -3,15 +3,23 @@
 use ex25::{Participant, ParticipantHandle, ParticipantVote, Reply, Transaction, TwoPCError};
 use ex25_protocol::{Ack, Answer, Behavior, Message, Messages, Request, Scenario, Vote};
 use runner::trace;
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 /// The virtual time that a coordinator gets for a call, and then again for background work, besides
-/// [`PATIENCE_IN_TIMEOUTS`].
+/// [`PATIENCE_IN_TIMEOUTS`] and [`PATIENCE_PER_PARTICIPANT`].
 const PATIENCE: Duration = Duration::from_secs(3 * 3600);
 /// The further time that a coordinator gets, in multiples of its timeout.
 const PATIENCE_IN_TIMEOUTS: u32 = 10;
+/// The further time for each participant, since a coordinator may pause after each failure in turn.
+const PATIENCE_PER_PARTICIPANT: Duration = Duration::from_secs(3600);
+/// The time without a message that ends a transaction in which nobody waits, besides
+/// [`SILENCE_IN_TIMEOUTS`] and the delay of the slowest vote.
+const SILENCE: Duration = Duration::from_secs(10);
+/// The further time without a message, in multiples of the timeout. A late reply takes three.
+const SILENCE_IN_TIMEOUTS: u32 = 4;
 
 /// The participants of a coordinator. Clones share their state.
 #[derive(Clone)]
@@ -27,6 +35,8 @@ struct CurrentTransaction {
     messages: Messages,
     /// The requests that each participant has received.
     requests: Vec<Vec<Request>>,
+    /// The participants that may still expect a decision.
+    waiting: BTreeSet<usize>,
 }
 
 impl Group {
@@ -54,12 +64,15 @@ impl Group {
         transaction: impl Future<Output = Result<T, E>>,
     ) -> Messages {
         behaviors.resize(self.size, Behavior::AGREES);
+        let slowest_vote_ms = behaviors.iter().map(|behavior| behavior.after_ms).max().unwrap_or(0);
+        let silence = SILENCE + self.timeout * SILENCE_IN_TIMEOUTS + Duration::from_millis(slowest_vote_ms);
         *self.current() = CurrentTransaction {
             behaviors,
             messages: Vec::new(),
             requests: vec![Vec::new(); self.size],
+            waiting: BTreeSet::new(),
         };
-        let patience = PATIENCE + self.timeout * PATIENCE_IN_TIMEOUTS;
+        let patience = PATIENCE + self.timeout * PATIENCE_IN_TIMEOUTS + PATIENCE_PER_PARTICIPANT * self.size as u32;
 
         trace::local("coordinator", "execute()");
         match tokio::time::timeout(patience, transaction).await {
@@ -67,8 +80,27 @@ impl Group {
             Ok(Err(_)) => self.current().messages.push(Message::ReturnsError),
             Err(_) => self.current().messages.push(Message::NoReturn),
         }
-        sleep(patience).await;
+        self.await_background_work(silence, patience).await;
         std::mem::take(&mut self.current().messages)
+    }
+
+    /// Lets time pass until nobody waits and a `silence` follows, or until `patience` ends. Idle hours
+    /// would cost a coordinator with a periodic task its CPU time.
+    async fn await_background_work(&self, silence: Duration, patience: Duration) {
+        let deadline = Instant::now() + patience;
+        let mut pause = silence;
+        while Instant::now() < deadline {
+            let earlier = self.current().messages.len();
+            sleep(pause).await;
+
+            let current = self.current();
+            if current.messages.len() == earlier {
+                if current.waiting.is_empty() {
+                    return;
+                }
+                pause *= 2;
+            }
+        }
     }
 
     pub(super) fn record_crash(&self) {
@@ -102,6 +134,7 @@ impl Member {
             .filter(|sent| **sent == request)
             .count();
         current.requests[self.index].push(request);
+        current.waiting.insert(self.index);
         current.messages.push(Message::To(self.index, request));
         (current.behaviors[self.index], repeats)
     }
@@ -112,10 +145,17 @@ impl Member {
             "coordinator",
             format_args!("{answer:?}"),
         );
-        self.group
-            .current()
-            .messages
-            .push(Message::From(self.index, request, answer));
+
+        let mut current = self.group.current();
+        current.messages.push(Message::From(self.index, request, answer));
+        let is_done = match answer {
+            Answer::Ack => request != Request::PreCommit,
+            Answer::Vote(vote) => vote != Vote::Yes && current.requests[self.index].last() == Some(&request),
+            Answer::Error | Answer::TimeoutError => false,
+        };
+        if is_done {
+            current.waiting.remove(&self.index);
+        }
     }
 
     async fn vote(self, request: Request) -> Result<ParticipantVote, TwoPCError> {
