@@ -87,6 +87,12 @@ impl Context {
         self.candidacies.first().is_none_or(|first| first > term)
     }
 
+    /// Returns whether only a response has told the node its term.
+    fn has_term_of_a_response(&self) -> bool {
+        let is_requested = self.logs.keys().any(|candidate| candidate.term == self.term);
+        self.term > 0 && !is_requested && !self.candidacies.contains(&self.term)
+    }
+
     /// Records the facts that `step` establishes.
     fn record(&mut self, step: &Step) {
         match *step {
@@ -182,6 +188,24 @@ impl Call {
 
 /// Generates possible histories of calls.
 pub fn histories() -> impl Strategy<Value = Vec<Step>> {
+    plans().prop_map(|(first_term, calls)| history(first_term, &calls, TermSource::AnyMessage))
+}
+
+/// Generates histories that are also possible for a node that ignores the terms of responses.
+pub fn histories_of_requested_terms() -> impl Strategy<Value = Vec<Step>> {
+    plans().prop_map(|(first_term, calls)| history(first_term, &calls, TermSource::Requests))
+}
+
+/// The messages from which a history expects the node to learn a higher term.
+#[derive(Clone, Copy, PartialEq)]
+enum TermSource {
+    AnyMessage,
+    /// A request repeats the term of a response before the node stands again.
+    Requests,
+}
+
+/// Generates the first term and the calls of a history.
+fn plans() -> impl Strategy<Value = (u64, Vec<Call>)> {
     let peer = 2..=u64::from(CLUSTER_SIZE);
     let fields = (select(KINDS), peer, select(TERM_OFFSETS), 0..4_u64, 1..4_u64);
     let call = fields.prop_map(|(kind, from, term_offset, log_length, log_age)| Call {
@@ -192,12 +216,12 @@ pub fn histories() -> impl Strategy<Value = Vec<Step>> {
         log_age,
     });
 
-    (0..4_u64, vec(call, 10..60)).prop_map(|(first_term, calls)| history(first_term, &calls))
+    (0..4_u64, vec(call, 10..60))
 }
 
 /// Returns a script that brings a new node to `first_term`, and then makes each of the `calls` that
 /// is possible. The role is read after each call.
-fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
+fn history(first_term: u64, calls: &[Call], source: TermSource) -> Vec<Step> {
     let mut script = vec![new_node(OWN_ID, CLUSTER_SIZE)];
     if first_term > 0 {
         script.push(ask_for_vote(2, first_term));
@@ -209,6 +233,12 @@ fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
     }
 
     for call in calls {
+        if source == TermSource::Requests && call.kind == Kind::Timeout && context.has_term_of_a_response() {
+            let request = ask_for_vote(call.from, context.term);
+            context.record(&request);
+            script.extend([request, role()]);
+        }
+
         let step = call.step(context.term);
         if context.allows(&step) && !context.is_unasked(&step) {
             context.record(&step);

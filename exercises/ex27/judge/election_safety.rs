@@ -5,7 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, assuming};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::corners::{REACHABLE_NUMBER, election_corners, voter_id_corners};
-use crate::judge::election_histories::{histories, is_possible};
+use crate::judge::election_histories::{histories_of_requested_terms, is_possible};
 use crate::judge::election_model::election_is_safe;
 use crate::judge::election_scripts::{OWN_ID, ask_for_vote, grant, refuse, unanimous_election};
 
@@ -21,7 +21,7 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
     let predicate = assuming(is_possible, election_is_safe);
     let verdict = property
         .cases(160)
-        .forall(histories(), &predicate)
+        .forall(histories_of_requested_terms(), &predicate)
         .and_then(|| property.cases(128).forall(repeated_elections(), &predicate))
         .and_then(|| property.every(fixed.concat(), &predicate))
         .and_then(|| election_corners(property, REACHABLE_NUMBER, &predicate))
