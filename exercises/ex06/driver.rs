@@ -394,6 +394,11 @@ impl Broker for Driver {
         self.is_patient = true;
     }
 
+    fn fast_forward(&mut self, millis: u64) {
+        note_time(millis);
+        clock::advance_or_sleep(Duration::from_millis(millis));
+    }
+
     fn cleanup(&mut self) -> usize {
         sleep(WAIT_MS);
         self.broker.cleanup_expired()

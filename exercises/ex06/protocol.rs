@@ -517,6 +517,8 @@ runner::protocol! {
         fn sleep(millis: u64) => "sleep(Duration::from_millis({millis}));";
         /// Lets `millis` pass, and then [`LINGER_MS`]. Later drains wait for late redeliveries.
         fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
+        /// Lets `millis` pass, at no cost in real time. A thread that sleeps may not notice.
+        fn fast_forward(millis: u64) => "sleep(Duration::from_millis({millis}));";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
         /// Removes the expired messages without waiting.

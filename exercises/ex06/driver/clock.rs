@@ -11,6 +11,14 @@ pub(super) fn advance(time: Duration) {
     skip_sleep(time);
 }
 
+/// Advances the clocks by `time`, or really sleeps where they cannot be advanced. That is the case
+/// in the test that a report offers.
+pub(super) fn advance_or_sleep(time: Duration) {
+    let start = Instant::now();
+    advance(time);
+    std::thread::sleep(time.saturating_sub(start.elapsed()));
+}
+
 /// Runs `call`, whose sleeps only advance the clocks. Also returns the real time of the call.
 pub(super) fn skipping_sleeps<T>(call: impl FnOnce() -> T) -> (T, Duration) {
     let _paused = set_clock_paused(true);

@@ -13,11 +13,8 @@ use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
 use crate::judge::moves::{Moves, Part, moves_with_departures, moves_with_joins, rejecting_moves, steady_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
+use crate::judge::timing::{LONG_DEADLINE_MS, outlast_long_deadline};
 use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, TOPIC, TOPIC_B, TOPIC_C};
-
-/// A timeout or a retention that many calls can beat, but that a script can afford to outlast. The
-/// calls beat it even if each empty poll sleeps for a millisecond.
-const DEADLINE_MS: u64 = 60;
 
 /// A `max_unacked_messages` that polls often reach.
 pub const LOW_LIMIT: u8 = 2;
@@ -32,6 +29,9 @@ pub const TIME_GOES_ON: Epilogue<Step> = Epilogue {
 /// Returns a pause past the timeout that `history` configures, if any, and a cleanup.
 fn outlast_timeout_and_clean_up(history: &[Step]) -> Vec<Step> {
     match history.first() {
+        Some(Step::ack_timeout {
+            millis: LONG_DEADLINE_MS,
+        }) => vec![outlast_long_deadline(), cleanup_at_once()],
         Some(Step::ack_timeout { millis } | Step::ack_timeout_and_limit { millis, .. }) => {
             vec![linger(millis + WAIT_MS), cleanup_at_once()]
         }
@@ -159,20 +159,20 @@ pub fn histories_with_old_messages() -> Part {
     steady_histories(&[], &moves)
 }
 
-/// Generates histories in whose middle all messages so far expire in real time. The second half is
-/// timed, so its messages must survive its cleanups.
+/// Generates histories in whose middle all messages so far expire. The second half is timed, so
+/// its messages must survive its cleanups.
 pub fn histories_with_expiry() -> Part {
     let mut moves = steady_moves(2);
     moves.add(4, Just(cleanup_at_once()));
 
     concatenate(vec![
-        always(&[retention(DEADLINE_MS)]),
+        always(&[retention(LONG_DEADLINE_MS)]),
         steady_opening(),
         moves.sequence(),
-        always(&[sleep(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
+        always(&[outlast_long_deadline(), start_stopwatch()]),
         moves.sequence(),
         drains(2),
-        always(&[is_within(DEADLINE_MS)]),
+        always(&[is_within(LONG_DEADLINE_MS)]),
     ])
 }
 
@@ -198,7 +198,8 @@ pub fn histories_with_timeouts() -> Part {
 
 /// Generates histories of two `AtLeastOnce` groups with one member each. They have two timed
 /// rounds, whose acknowledgements therefore beat the timeout. The timeout passes between the
-/// rounds, and again in the epilogue.
+/// rounds, and again in the epilogue. The model does not count that time, so it allows these
+/// redeliveries but demands none.
 pub fn histories_with_timely_acknowledgements() -> Part {
     const READERS: [Client; 2] = [ALICE, ALICE_IN_B];
 
@@ -206,14 +207,15 @@ pub fn histories_with_timely_acknowledgements() -> Part {
     let moves = rejecting_moves(&select(&READERS).boxed());
 
     concatenate(vec![
-        always(&[ack_timeout(DEADLINE_MS)]),
+        always(&[ack_timeout(LONG_DEADLINE_MS)]),
         two_new_topics(),
         always(&joins),
         always(&[start_stopwatch()]),
         moves.sequence(),
-        always(&[is_within(DEADLINE_MS), linger(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
+        always(&[is_within(LONG_DEADLINE_MS), outlast_long_deadline(), start_stopwatch()]),
         moves.sequence(),
-        always(&[is_within(DEADLINE_MS)]),
+        // After `linger`, the drains wait for a broker that backs off.
+        always(&[is_within(LONG_DEADLINE_MS), linger(0)]),
         drains(2),
     ])
 }

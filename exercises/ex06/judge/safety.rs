@@ -14,7 +14,7 @@ use crate::judge::moves::Part;
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
-use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
+use crate::judge::timing::{LONG_DEADLINE_MS, outlast_long_deadline, timed};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, FEW_CASES, GROUP, GROUP_B, GROUP_C, SLEEPING_CASES, TIMED_CASES,
     TOPIC, TOPIC_B,
@@ -70,14 +70,6 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         .and_then(|| retention_corners(property, &delivery_is_safe))
         .and_then(|| check_histories(property, samples, delivery_is_safe))
         .and_then(|| property.every(fixed, delivery_is_safe))
-        .and_then(|| {
-            check_in_time(
-                property,
-                FIRST_RETENTION_MS,
-                &cleanup_hides_retained_messages,
-                &delivery_is_safe,
-            )
-        })
         .and_then(|| check_publishing_bursts(property));
 
     require_delivery(property, Semantics::AtLeastOnce, verdict)
@@ -125,18 +117,22 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
         ],
     );
 
-    vec![emptied_partition_reuses_offsets, cleanup_removes_consumed_messages]
+    vec![
+        emptied_partition_reuses_offsets,
+        cleanup_removes_consumed_messages,
+        cleanup_hides_retained_messages(),
+    ]
 }
 
 /// Returns a script in which a cleanup removes four messages and keeps two. Then three groups read
 /// the partition: a group that holds a removed message, a new group, and a group that resumes at a
 /// removed offset.
-fn cleanup_hides_retained_messages(retention_ms: u64) -> Vec<Step> {
+fn cleanup_hides_retained_messages() -> Vec<Step> {
     let before_expiry = [poll(ALICE, 1), subscribe(ALICE_IN_C, &[TOPIC]), poll(ALICE_IN_C, 1)];
 
-    let mut script = vec![retention(retention_ms)];
+    let mut script = vec![retention(LONG_DEADLINE_MS)];
     script.extend(published(4, &before_expiry));
-    script.push(outlast(retention_ms));
+    script.push(outlast_long_deadline());
 
     let calls = [
         publish(TOPIC, None),
@@ -148,6 +144,6 @@ fn cleanup_hides_retained_messages(retention_ms: u64) -> Vec<Step> {
         drain(GROUP_B),
         drain(GROUP_C),
     ];
-    script.extend(timed(retention_ms, &calls));
+    script.extend(timed(LONG_DEADLINE_MS, &calls));
     script
 }

@@ -12,6 +12,9 @@ use crate::judge::Case;
 pub const FIRST_TIMEOUT_MS: u64 = 30;
 /// The retention of a first attempt.
 pub const FIRST_RETENTION_MS: u64 = 60;
+/// A timeout or a retention that many calls beat even if each empty poll sleeps. It needs no
+/// further attempts.
+pub const LONG_DEADLINE_MS: u64 = 5000;
 
 /// The extra sleep after a deadline.
 const MARGIN_MS: u64 = 10;
@@ -23,6 +26,11 @@ const FACTORS: [u64; 4] = [1, 2, 4, LAST_FACTOR];
 /// Returns the step that sleeps until a deadline of `millis` has certainly passed.
 pub fn outlast(millis: u64) -> Step {
     sleep(millis + MARGIN_MS)
+}
+
+/// Returns the step that advances the clocks past [`LONG_DEADLINE_MS`].
+pub fn outlast_long_deadline() -> Step {
+    fast_forward(LONG_DEADLINE_MS + MARGIN_MS)
 }
 
 /// Returns `calls`, enclosed in the steps that tell whether they took less than `millis`.

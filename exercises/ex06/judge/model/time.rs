@@ -32,6 +32,8 @@ impl Model {
         match *step {
             Step::wait {} | Step::cleanup {} => self.let_time_pass(WAIT_MS),
             Step::sleep { millis } | Step::linger { millis } => self.let_time_pass(millis),
+            // The model leaves this time out: a backoff may be a multiple of a long timeout.
+            Step::fast_forward { .. } => {}
             Step::start_stopwatch {} => {
                 self.end_timed_section();
                 if let Some(limit_ms) = confirmed_limit_ms(case, self.report.at) {
