@@ -3,6 +3,7 @@
 mod contexts;
 mod conversions;
 mod exporting;
+mod identity;
 mod overlap;
 mod propagation;
 mod recorder;
@@ -241,6 +242,7 @@ impl Tracing for Driver {
         drop(self.active.remove(&span));
 
         let started = slots::take_builder(self, span).start();
+        self.recorder.note_start(span, &started);
         self.active.insert(span, started);
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread;
 
 use ex07::Tracer;
-use ex07_protocol::{ExportCall, Family, Tally, name};
+use ex07_protocol::{ExportCall, Family, Slot, Tally, name};
 use runner::schedule::{self, Raced, Schedule};
 
 use super::recorder::Recorder;
@@ -89,13 +89,19 @@ pub(super) fn open_spans(descendants: u16, is_chain: bool) -> Family {
     Family { started, exported }
 }
 
+/// Starts and drops a span of `slot`.
+fn drop_span_of(slot: Slot, tracer: &Tracer, recorder: &Recorder) {
+    let active = tracer.span(name(slot)).start();
+    recorder.note_start(slot, &active);
+}
+
 /// Drops a span of each of two tracers, and returns the names that each tracer exports.
 pub(super) fn two_tracers() -> [Vec<String>; 2] {
     let (tracer_a, recorder_a) = recording_tracer();
     let (tracer_b, recorder_b) = recording_tracer();
 
-    drop(tracer_a.span(name(0)).start());
-    drop(tracer_b.span(name(1)).start());
+    drop_span_of(0, &tracer_a, &recorder_a);
+    drop_span_of(1, &tracer_b, &recorder_b);
     tracer_a.flush();
     let names_a = recorder_a.given_names();
     tracer_b.flush();
@@ -116,7 +122,7 @@ pub(super) fn race(
 
     let perform = |call: ExportCall| {
         if let Some(span) = call.dropped_span() {
-            drop(tracer.span(name(span)).start());
+            drop_span_of(span, tracer, &recorder);
         }
         if !call.flushes() {
             return Vec::new();

@@ -1,15 +1,20 @@
 //! The tracer's exporter, which stores spans and can be made to fail.
 
-use ex07::{ExportError, Span, SpanExporter};
-use ex07_protocol::{Tally, given_name};
+use ex07::{ActiveSpan, ExportError, Span, SpanExporter};
+use ex07_protocol::{Slot, Tally, given_name, name};
 use runner::sorting::sort;
+use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use super::identity;
 
 /// An exporter that stores the spans that it accepts.
 #[derive(Default)]
 pub(super) struct Recorder {
     spans: Mutex<Vec<Span>>,
+    /// The slot of each span ID, or `None` if the spans of several slots have that ID.
+    slots: Mutex<HashMap<u64, Option<Slot>>>,
     /// The number of successful calls with at least one span.
     calls: AtomicU32,
     broken: AtomicBool,
@@ -29,23 +34,45 @@ impl Recorder {
         names
     }
 
-    /// Like `names`, but without any text that the submission has put around the name of a slot.
+    fn slots(&self) -> MutexGuard<'_, HashMap<u64, Option<Slot>>> {
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records that `active` is a span of `slot`.
+    pub(super) fn note_start(&self, slot: Slot, active: &ActiveSpan) {
+        let Some(id) = identity::span_id(active) else {
+            return;
+        };
+        let mut slots = self.slots();
+        let owner = slots.entry(id).or_insert(Some(slot));
+        *owner = owner.filter(|earlier| *earlier == slot);
+    }
+
+    /// Returns the name that the script gave to an exported span. The submission may have changed
+    /// the name, so the span's ID decides, unless that ID is unknown or ambiguous.
+    pub(super) fn given_name_of(&self, span: &Span) -> String {
+        let slot = self.slots().get(&span.context.span_id.0).copied().flatten();
+        slot.map_or_else(|| given_name(&span.name), name)
+    }
+
+    /// Returns the names that the script gave to all stored spans, in alphabetical order.
     pub(super) fn given_names(&self) -> Vec<String> {
-        let mut names: Vec<String> = self.spans().iter().map(|span| given_name(&span.name)).collect();
+        let mut names: Vec<String> = self.spans().iter().map(|span| self.given_name_of(span)).collect();
         sort(&mut names);
         names
     }
 
     /// Counts the lost and duplicated spans, given that `ended` spans with distinct names ended.
+    /// Either its name or its ID tells a span from the others.
     pub(super) fn tally(&self, ended: usize) -> Tally {
-        let mut names = self.names();
-        let exported = names.len();
-        names.dedup();
-        let distinct = names.len();
+        let spans = self.spans();
+        let names: HashSet<_> = spans.iter().map(|span| &span.name).collect();
+        let ids: HashSet<_> = spans.iter().map(|span| span.context.span_id.0).collect();
+        let distinct = names.len().max(ids.len()).min(ended);
 
         Tally {
-            lost: ended.saturating_sub(distinct),
-            duplicated: exported - distinct,
+            lost: ended - distinct,
+            duplicated: spans.len() - distinct,
         }
     }
 

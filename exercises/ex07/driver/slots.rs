@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ex07::{Baggage, Span, SpanBuilder, TraceContext, Tracer};
-use ex07_protocol::{FixedContext, Slot, given_name, name};
+use ex07_protocol::{FixedContext, Slot, name};
 
 use super::propagation::Headers;
 use super::sampling::SamplesAll;
@@ -40,7 +40,7 @@ pub(super) fn take_builder(driver: &mut Driver, slot: Slot) -> SpanBuilder {
 }
 
 /// Returns the data that `end` returned for a slot. Otherwise flushes, and returns the first
-/// exported span with the slot's name.
+/// exported span of the slot.
 pub(super) fn span_data(driver: &mut Driver, slot: Slot) -> Option<Span> {
     if let Some(data) = driver.ended.get(&slot) {
         return Some(data.clone());
@@ -50,6 +50,6 @@ pub(super) fn span_data(driver: &mut Driver, slot: Slot) -> Option<Span> {
     let exported = driver.recorder.spans();
     exported
         .iter()
-        .find(|span| given_name(&span.name) == name(slot))
+        .find(|span| driver.recorder.given_name_of(span) == name(slot))
         .cloned()
 }

@@ -273,8 +273,8 @@ impl Model {
         }
     }
 
-    /// Returns the span that was started in a slot, unless several were. Spans are exported under
-    /// the name of their slot, so only such a span can be recognized.
+    /// Returns the span that was started in a slot, unless several were. The driver finds an
+    /// exported span by its slot, so only such a span can be recognized.
     fn only_span_in(&self, slot: Slot) -> Option<&Span> {
         let mut in_slot = self.spans.iter().filter(|span| span.slot == slot);
         let first = in_slot.next()?;
