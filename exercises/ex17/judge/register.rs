@@ -12,7 +12,7 @@ use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::register_model::{Clock, shows_the_latest_writes};
-use crate::judge::{FEW, READER, WRITER};
+use crate::judge::{READER, WRITER};
 
 /// The most writes in a generated history.
 const MAX_WRITES: usize = 8;
@@ -92,20 +92,55 @@ pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>)
     verdict.and_then(|| property.corners(|property| property.every(fixed, shows_the_latest_writes)))
 }
 
-/// Generates a script that gives each write of a history to one of the registers in `slots`. Merges
-/// and messages follow each write.
+/// Generates writes to the registers in `slots`, each followed by merges and messages. Each
+/// register writes as its own actor, and a write has observed all that its register had.
 fn changes(slots: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
     let exchange = prop_oneof![REGISTER.merging(slots.clone()), REGISTER.messages(slots.clone())];
-    let delivery = (slots, vec(exchange, 0..4));
 
-    (history(), vec(delivery, MAX_WRITES)).prop_map(|(writes, deliveries)| {
+    vec((slots, vec(exchange, 0..4)), 2..=MAX_WRITES).prop_map(|writes| {
+        let mut observed = BTreeMap::<Slot, Clock>::new();
         let mut script = Vec::new();
-        for (write, (receiver, exchanges)) in writes.iter().zip(deliveries) {
-            script.push(set(receiver, write));
-            script.extend(exchanges);
+        for (author, exchanges) in writes {
+            let clock = observed.entry(author).or_default();
+            *clock.entry(actor(author, MAIN_ACTOR)).or_default() += 1;
+            script.push(set(author, clock));
+
+            for exchange in exchanges {
+                record_exchange(&mut observed, &exchange);
+                script.push(exchange);
+            }
         }
         script
     })
+}
+
+/// Updates the clock that each register has `observed`, after a merge or a copy.
+fn record_exchange(observed: &mut BTreeMap<Slot, Clock>, exchange: &Step) {
+    match *exchange {
+        Step::mvreg_merge { slot, other } => {
+            let incoming = observed.entry(other).or_default().clone();
+            merge_clock(observed.entry(slot).or_default(), &incoming);
+        }
+        Step::mvreg_copy { slot, copy } => {
+            let clock = observed.entry(slot).or_default().clone();
+            observed.insert(copy, clock);
+        }
+        _ => {}
+    }
+}
+
+/// Returns `changes` with a read after each write, since a later merge could hide a wrong `set`.
+fn reading_each_write(changes: Vec<Step>) -> Vec<Step> {
+    let mut script = Vec::new();
+    for step in changes {
+        let read = match step {
+            Step::mvreg_set { slot, .. } => Some(mvreg_read(slot)),
+            _ => None,
+        };
+        script.push(step);
+        script.extend(read);
+    }
+    script
 }
 
 /// Generates a few reads: of both registers after a merge, or of a message.
@@ -121,7 +156,8 @@ fn final_reads() -> impl Strategy<Value = Vec<Step>> {
 /// R10, R17: after `set` and `merge`, `read` returns once each known write that no known write has
 /// replaced.
 pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
+    let observed_changes = changes(REPLICAS).prop_map(reading_each_write);
+    let scripts = (observed_changes, final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
     let predicate = illustrated(REGISTER, shows_the_latest_writes);
 
     let verdict = property.cases(128).forall(scripts, &predicate);
@@ -148,12 +184,12 @@ pub fn register_handles_many_authors(property: &mut PropertyRunner<Script>) -> V
 /// Helper: checks registers that merge the writes of many authors, and writes with high counts.
 fn register_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     /// A register may compare every pair of writes in each call.
-    const QUICK: u32 = 65;
+    const QUICK: Slot = 65;
 
     let fixed = fixed_histories().into_iter().map(merge_and_read);
     property
         .corners(|property| property.every(fixed, illustrated(REGISTER, shows_the_latest_writes)))
-        .and_then(|| property.burst(QUICK, FEW, full_register_drops_writes, matches_reference))
+        .and_then(|| property.burst(QUICK, Slot::MAX, full_register_drops_writes, matches_reference))
 }
 
 /// Generates the clocks of concurrent writes, each by another author.
@@ -209,22 +245,37 @@ fn merge_and_read(writes: Vec<Clock>) -> Vec<Step> {
     script
 }
 
-/// Returns a script that merges the concurrent writes of `authors` authors. The first author then
-/// replaces all writes but the last.
-fn full_register_drops_writes(authors: u32) -> Vec<Step> {
-    let authors = u64::from(authors);
+/// Returns a script that merges the concurrent writes of `authors` registers. The first register
+/// then replaces all writes but the last, which it has not observed.
+fn full_register_drops_writes(authors: Slot) -> Vec<Step> {
+    const FIRST: Slot = 0;
+    let last = authors - 1;
+    let first_event = |author: Slot| (u64::from(author), 1);
 
-    let mut script = Vec::new();
-    for author in 0..authors {
-        let slot = if author < authors / 2 { WRITER } else { READER };
-        script.push(set(slot, &Clock::from([(author, 1)])));
-    }
-    script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
+    let mut script = Vec::from_iter((FIRST..=last).map(|author| set(author, &Clock::from([first_event(author)]))));
+    script.extend(gather(FIRST..last));
+    script.extend([mvreg_merge(last, FIRST), mvreg_read(last)]);
 
-    let mut replacing = Clock::from_iter((0..authors - 1).map(|author| (author, 1)));
-    replacing.insert(0, 2);
-    script.extend([set(READER, &replacing), mvreg_merge(WRITER, READER), mvreg_read(WRITER)]);
+    let mut replacing = Clock::from_iter((FIRST..last).map(first_event));
+    replacing.insert(FIRST.into(), 2);
+    script.extend([set(FIRST, &replacing), mvreg_merge(last, FIRST), mvreg_read(last)]);
     script
+}
+
+/// Returns the merges that bring the writes of all `slots` to the first. Halves are merged, because
+/// merging the registers one by one takes cubic time in a naive design.
+fn gather(slots: Range<Slot>) -> Vec<Step> {
+    if slots.len() < 2 {
+        return Vec::new();
+    }
+    let Range { start, end } = slots;
+    let middle = start.midpoint(end);
+    [
+        gather(start..middle),
+        gather(middle..end),
+        vec![mvreg_merge(start, middle)],
+    ]
+    .concat()
 }
 
 /// Returns histories with unusual clocks, in which one write replaces several concurrent writes.
