@@ -44,9 +44,17 @@ impl Driver {
     /// Makes `call` on the node in `slot`, and returns the call's result apart from its outputs.
     fn make_call(&mut self, slot: Slot, call: Call) -> Reply {
         match call {
-            Call::ElectionTimeout => self.election_timeout(slot),
+            Call::ElectionTimeout => {
+                self.election_timeout(slot);
+                self.on_node(slot, |node| node.campaigns.push(node.core.current_term()));
+            }
             Call::HeartbeatTimeout => self.on_node(slot, |node| node.fire_heartbeat_timer()),
-            Call::VoteResponse { from, term, granted } => self.vote_response(slot, from, term, granted),
+            Call::VoteResponse { from, term, granted } => {
+                // After an ignored or dropped message, the node may not have held the script's election.
+                if !granted || self.on_node(slot, |node| node.campaigns.contains(&term)) {
+                    self.vote_response(slot, from, term, granted);
+                }
+            }
             Call::AppendResponse { from, term, success } => self.append_response(slot, from, term, success),
             Call::Acknowledge { from } => {
                 let term = self.term(slot);

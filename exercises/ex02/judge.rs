@@ -21,6 +21,8 @@
 //! - Outputs may come in any order and include extra election timeouts within the range.
 //! - A node may panic on a response to a request that it never sent, so no critical check sends one.
 //!   Ordinary checks do, because R1 and R8 fix the effect of any response.
+//! - A node may lag behind a script's terms, because it has ignored a candidate, or because a refusal
+//!   without hints made it panic and was dropped. It then gets no vote of an election that it has missed.
 //! - A seed may multiply the ID or the term. Only one ordinary check has large IDs and terms.
 //!
 //! A script that is compared with the reference is judged up to the heartbeat at which a leader

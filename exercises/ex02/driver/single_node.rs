@@ -18,6 +18,8 @@ pub(super) struct SingleNode {
     pub(super) last_proposed: Option<u64>,
     /// Whether the node has received a response to a vote request, without which no node leads.
     may_lead: bool,
+    /// The terms in which a step `inspect` has made the node a candidate.
+    pub(super) campaigns: Vec<u64>,
     /// The latest unanswered heartbeat or retry to each follower.
     requests: VecMap<Peer, AppendRequest>,
     /// The log after the last step `inspect`.
@@ -33,6 +35,7 @@ impl SingleNode {
             proposals: 0,
             last_proposed: None,
             may_lead: false,
+            campaigns: Vec::new(),
             requests: VecMap::new(),
             core: RaftCore::new(convert::raft_config(config)),
             observed_log: Vec::new(),

@@ -14,7 +14,7 @@ pub enum Call {
     HeartbeatTimeout,
     /// `handle_request_vote`.
     RequestVote { from: Peer, term: u64, last: Position },
-    /// `handle_request_vote_response`.
+    /// `handle_request_vote_response`, unless it grants a vote in a term in which the node has not stood.
     VoteResponse { from: Peer, term: u64, granted: bool },
     /// `handle_append_entries` with part of a leader's log in the node's [`History`].
     Append(Part),
