@@ -1,9 +1,12 @@
 //! Checks of unusual numbers, values and sizes. The critical checks run the same helpers, each with
 //! its own rule, and only with [`REACHABLE`] numbers.
 
+use std::ops::RangeInclusive;
+
 use ex12_protocol::{Number, RawValue, RoleIndex, Script, Step, ValueId, steps::*};
 use judge::generators::{boundary_values, sizes};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use proptest::{prelude::*, sample::select};
 
 use crate::judge::histories::bare_majority;
 use crate::judge::histories::proposer::rival_number;
@@ -57,6 +60,26 @@ where
     P: Fn(&Case<'_, Script>) -> Result<(), Violation>,
 {
     move |case| rules.iter().try_for_each(|&rule| obeys(rule)(case))
+}
+
+/// Helper: checks `holds` on `cases` random `scripts`, spread evenly over these `totals` of acceptors.
+/// A design may refuse any group but `2f + 1` acceptors with `f >= 1`, so other totals are corners.
+pub fn check_groups<S: Strategy<Value = Vec<Step>>>(
+    property: &mut PropertyRunner<Script>,
+    cases: u32,
+    totals: RangeInclusive<usize>,
+    scripts: impl Fn(usize) -> S,
+    holds: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let (usual, unusual): (Vec<_>, Vec<_>) = totals.partition(|total| *total >= 3 && total % 2 == 1);
+    let cases_per_total = cases.div_ceil((usual.len() + unusual.len()) as u32);
+
+    let check = |property: &mut PropertyRunner<Script>, totals: Vec<usize>| {
+        property
+            .cases(cases_per_total * totals.len() as u32)
+            .forall(select(totals).prop_flat_map(&scripts), &holds)
+    };
+    check(property, usual).and_then(|| property.corners(|property| check(property, unusual)))
 }
 
 /// Returns pairs of a lower and a higher number, whose IDs are neighbours up to `largest_id`.

@@ -6,7 +6,7 @@ use ex12_protocol::{EMPTY, Number, Response, RivalVote, Script, Step, Vote, step
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::corners::{REACHABLE, adoption_corners, instance_corners, majority_corners};
+use crate::judge::corners::{REACHABLE, adoption_corners, check_groups, instance_corners, majority_corners};
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
 use crate::judge::model::instance::{Rule, obeys, without_acceptors};
 use crate::judge::progress;
@@ -23,7 +23,10 @@ const RIVAL_ROUNDS: [u64; 2] = [1, 2];
 
 /// R7: `propose` gets a value chosen if a majority of the acceptors is up.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.forall(ordinary_histories(), obeys(Rule::Termination));
+    let verdict = property.forall(
+        (3..=7_usize).prop_flat_map(ordinary_histories),
+        obeys(Rule::Termination),
+    );
     verdict.and_then(|| property.every(shrink::never([acceptors_are_never_asked()]), rejects_rivals))
 }
 
@@ -72,7 +75,7 @@ fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: `propose` chooses a proposed value, and never another value once a majority has accepted
 /// one.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.cases(96).forall(ordinary_histories(), obeys(Rule::Agreement));
+    let verdict = check_groups(property, 96, 3..=7, ordinary_histories, obeys(Rule::Agreement));
     property.require_progress(verdict, progress::instance_chooses())
 }
 
@@ -127,13 +130,8 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
         (instances(total), lost_majority, vec(ordinary_proposals(), 1..=4))
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
     };
-    // An instance may refuse a group that tolerates no failure.
-    let tiny_groups = (1..=2_usize).prop_flat_map(scripts);
 
-    let verdict = property
-        .cases(128)
-        .forall((3..=7_usize).prop_flat_map(scripts), obeys(Rule::Majority))
-        .and_then(|| property.corners(|property| property.cases(32).forall(tiny_groups, obeys(Rule::Majority))))
+    let verdict = check_groups(property, 160, 1..=7, scripts, obeys(Rule::Majority))
         .and_then(|| majority_corners(property, Rule::Majority));
     property.require_progress(verdict, progress::instance_survives_a_failure())
 }
@@ -164,12 +162,9 @@ fn failures(total: usize, counts: RangeInclusive<usize>) -> impl Strategy<Value 
     (acceptors, 1..=2_usize).prop_map(|(acceptors, times)| acceptors.repeat(times).into_iter().map(fail).collect())
 }
 
-/// Generates histories of three to seven acceptors, of which a minority fails.
-fn ordinary_histories() -> impl Strategy<Value = Vec<Step>> {
-    (3..=7_usize).prop_flat_map(|total| {
-        let proposals = ordinary_proposals().boxed();
-        histories(instances(total), minority_failures(total), proposals)
-    })
+/// Generates histories of `total` acceptors, of which a minority fails.
+fn ordinary_histories(total: usize) -> impl Strategy<Value = Vec<Step>> {
+    histories(instances(total), minority_failures(total), ordinary_proposals().boxed())
 }
 
 /// Generates histories of `total` acceptors, with empty values and repeated failures.

@@ -4,7 +4,7 @@ use ex12_protocol::{Script, steps::*};
 use judge::generators::interleavings;
 use judge::{PropertyRunner, Verdict};
 
-use crate::judge::corners::{REACHABLE, quorum_corners};
+use crate::judge::corners::{REACHABLE, check_groups, quorum_corners};
 use crate::judge::histories::proposer::{PROMISES, Shape, histories};
 use crate::judge::model::proposer::{Rule, obeys};
 use crate::judge::progress;
@@ -40,7 +40,14 @@ const REFUSALS: Shape = Shape {
 pub fn quorum_needs_a_majority_of_current_promises(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = Verdict::Passed;
     for shape in [REPEATED_PROMISES, LATE_PROMISES, REFUSALS] {
-        verdict = verdict.and_then(|| property.cases(192).forall(histories(shape), obeys(Rule::SafeQuorum)));
+        let totals = shape.acceptors.clone();
+        let scripts = |total| {
+            histories(Shape {
+                acceptors: total..=total,
+                ..shape.clone()
+            })
+        };
+        verdict = verdict.and_then(|| check_groups(property, 192, totals, scripts, obeys(Rule::SafeQuorum)));
     }
     let verdict = verdict.and_then(|| quorum_corners(property, &[Rule::SafeQuorum], REACHABLE));
     property.require_progress(verdict, progress::proposer_finds_a_quorum())
