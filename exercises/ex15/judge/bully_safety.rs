@@ -135,18 +135,20 @@ fn require_answer(at: usize, candidate: u64, response: &Response) -> Result<(), 
 }
 
 /// Generates the middle node of five, and any inputs to that node, each followed by `leader`.
-/// `calls` are the inputs other than messages and `set_peers`.
+/// `calls` are the inputs other than messages and `set_peers`. A lower node announces a victory only
+/// if these include a timeout, without which it cannot win.
 fn histories(calls: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
     let parts = distinct_ids(0..40, 5..6).prop_flat_map(move |ids| {
         let lower = ids[..2].to_vec();
         let higher = ids[3..].to_vec();
         let peers = vec![higher[1], lower[0], higher[0], lower[1]];
+        let winners = if calls.contains(&timeout()) { &peers } else { &higher }.clone();
 
         let inputs = vec![
             (5, select(calls.clone()).boxed()),
             (2, select(lower).prop_map(election_from).boxed()),
             (3, select(higher).prop_map(ok_from).boxed()),
-            (2, select(peers.clone()).prop_map(coordinator_from).boxed()),
+            (2, select(winners).prop_map(coordinator_from).boxed()),
             (1, subsequence(peers.clone(), 1..=4).prop_map(set_peers).boxed()),
         ];
         (Just(node(ids[2], Algorithm::Bully, peers)), swarm(inputs, 1..14))

@@ -7,7 +7,7 @@ use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::corners::{VERY_FEW, first_ids, ordinary_ids};
-use crate::judge::elections::{Election, elections};
+use crate::judge::elections::{Election, elections, until_a_node_is_alone};
 use crate::judge::progress::elects_a_leader;
 use crate::judge::{Property, distinct_ids};
 
@@ -68,7 +68,7 @@ fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy<Val
     parts.prop_map(move |(ids, first_starter, order, later_elections)| {
         let mut script = vec![cluster(algorithm, ids), elect(vec![first_starter], order)];
         script.extend(later_elections.concat());
-        script
+        until_a_node_is_alone(script)
     })
 }
 

@@ -112,6 +112,18 @@ impl Cluster {
     }
 }
 
+/// Ends `script` before the first step that leaves a node without peers, a case that the statement
+/// leaves open.
+pub fn until_a_node_is_alone(mut script: Vec<Step>) -> Vec<Step> {
+    let mut cluster = Cluster::default();
+    let end = script.iter().position(|step| {
+        cluster.apply(step);
+        cluster.live.len() < 2
+    });
+    script.truncate(end.unwrap_or(script.len()));
+    script
+}
+
 /// Returns the elections of a script. Returns none if shrinking has made the script invalid, by
 /// removing the step that creates the cluster or by repeating an ID.
 pub fn elections(case: &Case<'_, Script>) -> Vec<Election> {
