@@ -22,8 +22,8 @@ pub struct Kafka {
     consumers: VecMap<Slot, StreamConsumer>,
     /// The number of topics in the last subscription of each slot.
     topic_counts: VecMap<Slot, usize>,
-    /// The slots that have not polled since their last subscription.
-    joining: VecSet<Slot>,
+    /// The slots that have polled since any consumer last subscribed or was dropped.
+    settled: VecSet<Slot>,
     /// The topics that were created or written to.
     known_topics: VecSet<Slot>,
 }
@@ -128,7 +128,7 @@ fn to_record(message: Message) -> Record {
 
 /// Polls the consumer in `slot` with this `timeout`, and records the result for diagrams.
 fn poll_message(driver: &mut Driver, slot: Slot, timeout: Duration) -> Option<Message> {
-    driver.kafka.joining.remove(&slot);
+    driver.kafka.settled.insert(slot);
 
     let consumer = driver.kafka.consumers.get_mut(&slot)?;
     trace_poll(slot, driver.runtime.block_on(consumer.poll(timeout)))
@@ -168,8 +168,8 @@ async fn poll_in_time(consumer: &mut StreamConsumer, timeout: Duration) -> Optio
     }
 }
 
-/// Polls for a message that is needed. As in Kafka, the first poll after a subscription may only
-/// join the group, so it is repeated if it gives `None`.
+/// Polls for a message that is needed. As in Kafka, the first poll after a change of members may
+/// only join the group, so it is repeated if it gives `None`.
 pub(super) async fn next_of(consumer: &mut StreamConsumer, is_first: bool, timeout: Duration) -> Option<Message> {
     match poll_in_time(consumer, timeout).await {
         None if is_first => poll_in_time(consumer, timeout).await,
@@ -179,8 +179,8 @@ pub(super) async fn next_of(consumer: &mut StreamConsumer, is_first: bool, timeo
 
 /// Runs [`next_of`] on the consumer in `slot`, and records the result for diagrams.
 fn poll_as_member(driver: &mut Driver, slot: Slot) -> Option<Message> {
-    let is_first = driver.kafka.joining.contains(&slot);
-    driver.kafka.joining.remove(&slot);
+    let is_first = !driver.kafka.settled.contains(&slot);
+    driver.kafka.settled.insert(slot);
 
     let consumer = driver.kafka.consumers.get_mut(&slot)?;
     trace_poll(slot, driver.runtime.block_on(next_of(consumer, is_first, POLL_TIMEOUT)))
@@ -254,7 +254,7 @@ pub(super) fn subscribe(driver: &mut Driver, slot: Slot, topics: Vec<Slot>) {
     trace::local(format_args!("c{slot}"), format_args!("subscribe {}", names.join(" ")));
     driver.runtime.block_on(async { consumer.subscribe(&names) });
     driver.kafka.topic_counts.insert(slot, names.len());
-    driver.kafka.joining.insert(slot);
+    driver.kafka.settled = VecSet::new();
 }
 
 pub(super) fn poll(driver: &mut Driver, slot: Slot) -> Option<Record> {
@@ -304,6 +304,7 @@ pub(super) fn leave(driver: &mut Driver, slot: Slot) {
     if let Some(consumer) = driver.kafka.consumers.remove(&slot) {
         trace::local(format_args!("c{slot}"), "drop");
         driver.runtime.block_on(async { drop(consumer) });
+        driver.kafka.settled = VecSet::new();
     }
 }
 
@@ -367,6 +368,7 @@ pub(super) fn join_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
     };
     Some(Job::new(join, move |driver, consumer| {
         driver.kafka.consumers.insert(slot, consumer);
+        driver.kafka.settled = VecSet::new();
         Outcome::Done
     }))
 }
@@ -387,5 +389,6 @@ pub(super) fn poll_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
 /// Returns a job that drops the consumer in `slot`.
 pub(super) fn leave_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
     let consumer = driver.kafka.consumers.remove(&slot)?;
+    driver.kafka.settled = VecSet::new();
     Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
 }
