@@ -215,9 +215,9 @@ fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, ru
     let older_number_is_forgotten =
         [rival, unanimous_run(first)].map(|late| [unanimous_run(first), unanimous_run(next), late].concat());
 
+    // In a random run, more than `f` members may lie, which a backup may answer with a panic.
     property
-        .cases(224)
-        .forall(scripts, obeys_among_members(rule))
+        .corners(|property| property.cases(224).forall(scripts, obeys_among_members(rule)))
         .and_then(|| property.every(older_number_is_forgotten, obeys_among_members(rule)))
         .and_then(|| check_hostile_corners(property, first, obeys_among_members(rule)))
 }
