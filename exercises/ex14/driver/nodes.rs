@@ -75,7 +75,14 @@ fn take(driver: &Driver, number: u16) -> KademliaNode {
 
 /// Puts a node back into the network after a call.
 fn give_back(driver: &Driver, number: u16, node: KademliaNode) {
-    lock(&driver.network).nodes.insert(node_id(number), node);
+    lock(&driver.network).put_back(node_id(number), node);
+}
+
+/// Like [`give_back`], and lets the remaining requests finish. Otherwise the next lookup would count
+/// them as in flight.
+fn settle(driver: &Driver, number: u16, node: KademliaNode) {
+    give_back(driver, number, node);
+    driver.runtime.advance(SETTLING_TIME);
 }
 
 /// Creates `size` nodes, and fills their buckets by requests.
@@ -122,8 +129,7 @@ pub(super) fn join(driver: &Driver, number: u16, through: u16) -> Result<(), Err
 
     trace::local(format_args!("n{number}"), "bootstrap");
     let result = driver.runtime.block_on(node.bootstrap(member(through)));
-    driver.runtime.advance(SETTLING_TIME);
-    give_back(driver, number, node);
+    settle(driver, number, node);
     result.map_err(error_kind)
 }
 
@@ -149,9 +155,7 @@ pub(super) fn find(driver: &Driver, number: u16, target: Id) -> Found {
     trace::local(format_args!("n{number}"), "find_node");
 
     let found = driver.runtime.block_on(node.find_node(NodeId(target.0)));
-    // Otherwise the next lookup would count abandoned requests as in flight.
-    driver.runtime.advance(SETTLING_TIME);
-    give_back(driver, number, node);
+    settle(driver, number, node);
 
     let network = lock(&driver.network);
     Found {
@@ -168,9 +172,7 @@ pub(super) fn find_both(driver: &Driver, number: u16, first: Id, second: Id) -> 
 
     let both = async { tokio::join!(node.find_node(NodeId(first.0)), node.find_node(NodeId(second.0))) };
     let (first_found, second_found) = driver.runtime.block_on(both);
-    driver.runtime.advance(SETTLING_TIME);
-
-    give_back(driver, number, node);
+    settle(driver, number, node);
     (ids(&first_found), ids(&second_found))
 }
 
@@ -180,9 +182,7 @@ pub(super) fn put(driver: &Driver, number: u16, key: Id, value: Vec<u8>) -> Resu
     trace::local(format_args!("n{number}"), "put");
 
     let result = driver.runtime.block_on(node.put(Key(key.0), value));
-
-    driver.runtime.advance(SETTLING_TIME);
-    give_back(driver, number, node);
+    settle(driver, number, node);
     result.map_err(error_kind)?;
 
     let network = lock(&driver.network);
@@ -194,6 +194,6 @@ pub(super) fn get(driver: &Driver, number: u16, key: Id) -> Result<Option<Vec<u8
     trace::local(format_args!("n{number}"), "get");
 
     let result = driver.runtime.block_on(node.get(&Key(key.0)));
-    give_back(driver, number, node);
+    settle(driver, number, node);
     result.map_err(error_kind)
 }

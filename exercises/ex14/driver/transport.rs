@@ -2,14 +2,16 @@
 //!
 //! A request yields a number of times that depends on its recipient, so responses arrive out of
 //! order without a clock. The node that the script is calling, the *caller*, is taken out of the
-//! map and receives no requests.
+//! map. It is still live, so the requests of other nodes wait until it is back.
 
 use super::conversions::{checked_id, label};
 use ex14::{DhtError, KademliaMessage, KademliaNode, NodeAddr, Reply, Transport};
 use ex14_protocol::Id;
 use runner::collections::{VecMap, VecSet};
 use runner::trace;
+use std::future::poll_fn;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Waker};
 
 /// The most times that a request yields.
 const MAX_YIELDS: u8 = 4;
@@ -25,6 +27,25 @@ pub(super) struct Network {
     pub(super) requests: Requests,
     /// The number of counted requests that have started, and are neither finished nor dropped.
     in_flight: usize,
+    /// The requests that wait for the caller.
+    waiting: Vec<Waker>,
+}
+
+impl Network {
+    /// Puts the caller back into the map, and wakes the requests that wait for it.
+    pub(super) fn put_back(&mut self, id: Id, node: KademliaNode) {
+        self.nodes.insert(id, node);
+        self.waiting.drain(..).for_each(Waker::wake);
+    }
+
+    /// Is pending while `recipient` is out of the map for a call.
+    fn poll_recipient(&mut self, recipient: Id, context: &Context<'_>) -> Poll<()> {
+        if self.caller != Some(recipient) || self.nodes.contains_key(&recipient) {
+            return Poll::Ready(());
+        }
+        self.waiting.push(context.waker().clone());
+        Poll::Pending
+    }
 }
 
 /// The requests other than pings that the caller has started during the current step.
@@ -102,6 +123,11 @@ async fn deliver(
     let Id([.., last_byte]) = recipient;
     yield_times(1 + last_byte % MAX_YIELDS).await;
 
+    // A caller that waited for itself would never return.
+    if sender != recipient {
+        poll_fn(|context| lock(&network).poll_recipient(recipient, context)).await;
+    }
+
     let Some(response) = arrive(&mut lock(&network), from, recipient, message) else {
         trace::lose(arrow);
         return Err(no_answer());
@@ -116,7 +142,7 @@ async fn deliver(
 }
 
 /// Passes `message` to `recipient`, and returns the response. A node that is dead, that dies at
-/// this `Store`, or that is the caller gives no response.
+/// this `Store`, or that calls itself gives no response.
 fn arrive(network: &mut Network, from: NodeAddr, recipient: Id, message: KademliaMessage) -> Option<KademliaMessage> {
     if matches!(message, KademliaMessage::Store { .. }) {
         network.requests.stores_arrived.insert(recipient);

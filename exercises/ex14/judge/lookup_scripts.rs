@@ -115,7 +115,8 @@ pub fn approaching_ring(length: u16) -> Vec<Step> {
 
 /// Returns a script in which the node closest to the fixed key dies and returns many times. `call`
 /// makes a step from the number of a caller, and from a number that differs in each call. It runs
-/// during and after each outage, and many times during the last one.
+/// during and after each outage, and many times during the last one. Every node may have forgotten the
+/// dead node, so on its return that node sends a request to a node other than the caller.
 ///
 /// The script must not be shrunk, because a node may avoid a contact until the step `idle`.
 pub fn repeated_outages(call: impl Fn(u16, u8) -> Step) -> Vec<Step> {
@@ -137,7 +138,7 @@ pub fn repeated_outages(call: impl Fn(u16, u8) -> Step) -> Vec<Step> {
             push_call(&mut script);
         }
 
-        script.extend([revive(nodes[0]), idle()]);
+        script.extend([revive(nodes[0]), introduce(nodes[2], nodes[0]), idle()]);
         push_call(&mut script);
     }
     script

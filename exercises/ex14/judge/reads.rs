@@ -148,7 +148,8 @@ fn check_returned_holder(property: &mut PropertyRunner<Script>) -> Verdict {
 
     let mut failed_node_is_banned = vec![network(3), store, kill(HOLDER)];
     failed_node_is_banned.extend(vec![get(READER, key); FAILURES]);
-    failed_node_is_banned.extend([revive(HOLDER), idle(), get(READER, key)]);
+    // Both other nodes may have forgotten the holder while it was dead.
+    failed_node_is_banned.extend([revive(HOLDER), introduce(WRITER, HOLDER), idle(), get(READER, key)]);
 
     property.every(shrink::never([failed_node_is_banned]), |case| {
         let expected: Read = Ok(Some(vec![7]));
