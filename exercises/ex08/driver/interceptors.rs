@@ -21,6 +21,7 @@ struct Log {
 /// Logs calls, adds its position to `x-path`, and may reject.
 struct Recorder {
     position: u8,
+    name: String,
     log: Arc<Mutex<Log>>,
 }
 
@@ -56,9 +57,19 @@ impl Interceptor for Recorder {
         Ok(())
     }
 
-    /// Names repeat and are not sorted, which exposes a chain that is stored by name.
     fn name(&self) -> &str {
-        if self.position.is_multiple_of(2) { "b" } else { "a" }
+        &self.name
+    }
+}
+
+/// Returns the name of the recorder at `position`. Names are not sorted, and repeat from the third
+/// on, which exposes a chain that is stored by name. A server may refuse a repeated name without
+/// breaking I3, so the names of a chain with a `rejecter` differ.
+fn name_at(position: u8, rejecter: Option<u8>) -> String {
+    let letter = if position.is_multiple_of(2) { "b" } else { "a" };
+    match rejecter {
+        Some(_) => format!("{letter}{position}"),
+        None => letter.to_owned(),
     }
 }
 
@@ -69,7 +80,8 @@ pub(super) async fn chain(method: Method, count: u8, rejecter: Option<u8>) -> Ch
     let mut builder = GrpcServerBuilder::new(config.clone());
     for position in 0..count {
         let log = Arc::clone(&shared_log);
-        builder = builder.with_interceptor(Recorder { position, log });
+        let name = name_at(position, rejecter);
+        builder = builder.with_interceptor(Recorder { position, name, log });
     }
     let mut client = client(start_built(builder, &config).await);
     let id = create_any(&client).await;
