@@ -3,10 +3,11 @@
 //! They ignore the errors of their setup, which show up as refused messages or empty polls.
 
 use super::polling::call_poll;
-use super::{Driver, Subscription, acks, groups, topics};
+use super::{Driver, Subscription, acks, clock, groups, topics};
 use ex06::ConsumedMessage;
-use ex06_protocol::{Backlog, Client, GiveBack, Semantics, Slot, topic_name};
+use ex06_protocol::{Backlog, Client, GiveBack, LINGER_MS, Semantics, Slot, topic_name};
 use std::collections::HashSet;
+use std::time::Duration;
 
 /// The only topic of a burst.
 const TOPIC: Slot = 0;
@@ -98,6 +99,9 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
 
     let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
     give_back(driver, held, way);
+
+    // A broker may back off before it delivers again.
+    clock::advance(Duration::from_millis(LINGER_MS));
     for delivery in poll_up_to(driver, limit) {
         missing.remove(&delivery.message.id);
     }

@@ -23,7 +23,7 @@ use crate::judge::scenarios::{
 };
 use crate::judge::sizes::creates_topic;
 use crate::judge::statistics::matches_reference_except_receipts;
-use crate::judge::timing::{FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
+use crate::judge::timing::{FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, check_in_time, outlast, outlast_backoff, timed};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALL, BOB, BRIEF_MS, Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RETENTION_MS,
     GROUP, GROUP_B, MANY, PARTITION, SEVERAL, TOPIC, TOPIC_B,
@@ -226,7 +226,7 @@ fn repeated_departures() -> Vec<Vec<Step>> {
     };
 
     let opening = [create(TOPIC, 2), subscribe(ALICE, &[TOPIC]), subscribe(BOB, &[TOPIC])];
-    let ending = [publish(TOPIC, None), drain(GROUP)];
+    let ending = [publish(TOPIC, None), outlast_backoff(), drain(GROUP)];
     let scripts = outages(&absences, MOST_FAULTS, work).into_iter();
     scripts
         .map(|faults| [&opening[..], &faults, &ending].concat())
@@ -242,7 +242,7 @@ fn many_members_lose_messages(count: Slot) -> Vec<Step> {
     script.extend(publish_keys(2 * members.len()));
     script.extend(members.iter().map(|client| poll(*client, 1)));
     script.extend(members[..members.len() - 1].iter().map(|client| leave(*client)));
-    script.push(drain(GROUP));
+    script.extend([outlast_backoff(), drain(GROUP)]);
     script
 }
 

@@ -13,7 +13,7 @@ use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
 use crate::judge::moves::{Moves, Part, moves_with_departures, moves_with_joins, rejecting_moves, steady_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
-use crate::judge::timing::{LONG_DEADLINE_MS, outlast_long_deadline};
+use crate::judge::timing::{LONG_DEADLINE_MS, outlast_backoff, outlast_long_deadline};
 use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, TOPIC, TOPIC_B, TOPIC_C};
 
 /// A `max_unacked_messages` that polls often reach.
@@ -79,11 +79,16 @@ fn handover(group_count: Slot) -> Part {
     for group in 0..group_count {
         departures.extend(CONSUMERS.map(|namesake| leave(Client { group, ..namesake })));
         arrivals.push(subscribe(Client { group, ..BOB }, &[TOPIC, TOPIC_B]));
-        arrivals.push(drain(group));
     }
 
     let idle_cleanup = weighted(0.25).prop_map(|has_cleanup| Vec::from_iter(has_cleanup.then(cleanup_at_once)));
-    concatenate(vec![always(&departures), idle_cleanup.boxed(), always(&arrivals)])
+    concatenate(vec![
+        always(&departures),
+        idle_cleanup.boxed(),
+        always(&arrivals),
+        always(&[outlast_backoff()]),
+        drains(group_count),
+    ])
 }
 
 /// Generates an opening, some `moves`, drains and a handover, in `group_count` groups.
@@ -91,6 +96,7 @@ fn histories_with_handover(group_count: Slot, moves: &Moves) -> Part {
     concatenate(vec![
         opening(group_count),
         moves.sequence(),
+        always(&[outlast_backoff()]),
         drains(group_count),
         handover(group_count),
     ])

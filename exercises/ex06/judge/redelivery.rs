@@ -15,7 +15,7 @@ use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
 use crate::judge::scenarios::{configured, published, subscribe, two_topics};
-use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, timed};
+use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast_backoff, timed};
 use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TIMED_CASES, TOPIC};
 
 /// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
@@ -37,7 +37,15 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     ];
     let messages_of_a_former_member_still_count = configured(
         limit_unacked(LOW_LIMIT.into()),
-        published(3, &[poll(ALICE, LOW_LIMIT.into()), rejoin(ALICE), drain(GROUP)]),
+        published(
+            3,
+            &[
+                poll(ALICE, LOW_LIMIT.into()),
+                rejoin(ALICE),
+                outlast_backoff(),
+                drain(GROUP),
+            ],
+        ),
     );
     let mut fixed = handover_mistakes();
     fixed.push(messages_of_a_former_member_still_count);
@@ -70,7 +78,7 @@ fn handover_mistakes() -> Vec<Vec<Step>> {
         rejection_covers_earlier_messages,
     ] {
         let mut script = published(3, &calls);
-        script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
+        script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), outlast_backoff(), drain(GROUP)]);
         scripts.push(script);
     }
     scripts
@@ -80,7 +88,7 @@ fn handover_mistakes() -> Vec<Vec<Step>> {
 /// Bob leaves.
 fn messages_of_a_reassigned_partition_are_lost() -> Vec<Step> {
     let mut script = published(2, &[leave(ALICE), subscribe(BOB, &[TOPIC]), poll(BOB, 2)]);
-    script.extend([subscribe(ALICE, &[TOPIC]), leave(BOB), drain(GROUP)]);
+    script.extend([subscribe(ALICE, &[TOPIC]), leave(BOB), outlast_backoff(), drain(GROUP)]);
     script
 }
 

@@ -128,7 +128,12 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
 /// the partition: a group that holds a removed message, a new group, and a group that resumes at a
 /// removed offset.
 fn cleanup_hides_retained_messages() -> Vec<Step> {
-    let before_expiry = [poll(ALICE, 1), subscribe(ALICE_IN_C, &[TOPIC]), poll(ALICE_IN_C, 1)];
+    let before_expiry = [
+        poll(ALICE, 1),
+        subscribe(ALICE_IN_C, &[TOPIC]),
+        poll(ALICE_IN_C, 1),
+        leave(ALICE_IN_C),
+    ];
 
     let mut script = vec![retention(LONG_DEADLINE_MS)];
     script.extend(published(4, &before_expiry));
@@ -139,7 +144,7 @@ fn cleanup_hides_retained_messages() -> Vec<Step> {
         publish(TOPIC, None),
         cleanup_at_once(),
         subscribe(ALICE_IN_B, &[TOPIC]),
-        rejoin(ALICE_IN_C),
+        subscribe(ALICE_IN_C, &[TOPIC]),
         drain(GROUP),
         drain(GROUP_B),
         drain(GROUP_C),

@@ -16,6 +16,9 @@ pub const FIRST_RETENTION_MS: u64 = 60;
 /// further attempts.
 pub const LONG_DEADLINE_MS: u64 = 5000;
 
+/// The longest pause of a partition after a rejection or a departure. Two such pauses stay well below
+/// the default acknowledgement timeout.
+const BACKOFF_MS: u64 = 5000;
 /// The extra sleep after a deadline.
 const MARGIN_MS: u64 = 10;
 /// The factor by which the last attempt's deadline exceeds the first.
@@ -31,6 +34,12 @@ pub fn outlast(millis: u64) -> Step {
 /// Returns the step that advances the clocks past [`LONG_DEADLINE_MS`].
 pub fn outlast_long_deadline() -> Step {
     fast_forward(LONG_DEADLINE_MS + MARGIN_MS)
+}
+
+/// Returns the step that lets a broker end its backoff, before a drain that demands the messages which
+/// were given back.
+pub fn outlast_backoff() -> Step {
+    fast_forward(BACKOFF_MS + MARGIN_MS)
 }
 
 /// Returns `calls`, enclosed in the steps that tell whether they took less than `millis`.
