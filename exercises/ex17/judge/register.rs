@@ -170,6 +170,7 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
 /// R10: an `MVReg` shows the latest writes with many authors, with similar ones, and with high counts.
 pub fn register_handles_many_authors(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::from_iter(fixed_histories().into_iter().map(set_and_read));
+    scripts.extend(fixed_histories().into_iter().map(merge_and_read));
     for slot in SIMILAR.step_by(2) {
         let confuses_similar_authors = Clock::from([(actor(slot, MAIN_ACTOR), 1), (actor(slot + 1, MAIN_ACTOR), 1)]);
         let history = resolved_conflict(confuses_similar_authors);
@@ -186,7 +187,7 @@ fn register_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     /// A register may compare every pair of writes in each call.
     const QUICK: Slot = 65;
 
-    let fixed = fixed_histories().into_iter().map(merge_and_read);
+    let fixed = unusual_counts().map(conflict_among_replicas);
     property
         .corners(|property| property.every(fixed, illustrated(REGISTER, shows_the_latest_writes)))
         .and_then(|| property.burst(QUICK, Slot::MAX, full_register_drops_writes, matches_reference))
@@ -278,8 +279,35 @@ fn gather(slots: Range<Slot>) -> Vec<Step> {
     .concat()
 }
 
+/// Returns a script in which each author in `counts` writes that many times to a register of its own,
+/// which the register in slot 0 merges. The second author then merges that register, and writes again.
+/// Unlike in `merge_and_read`, each clock has only what its register has observed, and one more event.
+fn conflict_among_replicas(counts: Clock) -> Vec<Step> {
+    const COLLECTOR: Slot = 0;
+    const RESOLVER: Slot = COLLECTOR + 2;
+    let collect = |slot| [mvreg_merge(COLLECTOR, slot), mvreg_read(COLLECTOR)];
+
+    let mut script = Vec::new();
+    for ((&author, &count), slot) in counts.iter().zip(COLLECTOR + 1..) {
+        script.extend((1..=count).map(|event| set(slot, &Clock::from([(author, event)]))));
+        script.extend(collect(slot));
+    }
+
+    script.extend([
+        mvreg_merge(RESOLVER, COLLECTOR),
+        set(RESOLVER, &resolving_write(counts)),
+    ]);
+    script.extend(collect(RESOLVER));
+    script
+}
+
 /// Returns histories with unusual clocks, in which one write replaces several concurrent writes.
 fn fixed_histories() -> Vec<Vec<Clock>> {
+    unusual_counts().map(resolved_conflict).into()
+}
+
+/// Returns the counts of some authors, with a high count, many authors, or the author 0.
+fn unusual_counts() -> [Clock; 3] {
     const PAST_SIXTEEN: u64 = 18;
 
     let count_wraps = Clock::from([(1, 1), (2, u64::from(u8::MAX))]);
@@ -287,8 +315,6 @@ fn fixed_histories() -> Vec<Vec<Clock>> {
     let ignores_author_0 = Clock::from([(0, 1), (1, 1)]);
 
     [count_wraps, keeps_sixteen_authors, ignores_author_0]
-        .map(resolved_conflict)
-        .into()
 }
 
 /// Returns a history in which each author in `counts` makes a concurrent write with its count. The
@@ -299,10 +325,14 @@ fn resolved_conflict(counts: Clock) -> Vec<Clock> {
         writes.push(Clock::from([(author, count)]));
     }
 
-    let mut resolving_write = counts;
-    if let Some(count_of_second_author) = resolving_write.values_mut().nth(1) {
+    writes.push(resolving_write(counts));
+    writes
+}
+
+/// Returns the clock of a write by the second author in `counts`, who has observed all these events.
+fn resolving_write(mut counts: Clock) -> Clock {
+    if let Some(count_of_second_author) = counts.values_mut().nth(1) {
         *count_of_second_author += 1;
     }
-    writes.push(resolving_write);
-    writes
+    counts
 }
