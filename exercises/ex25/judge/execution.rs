@@ -1,5 +1,7 @@
 //! The rules of atomic commitment, on the messages of one transaction.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ex25_protocol::Request::{Abort, CanCommit, Commit, PreCommit, Prepare};
 use ex25_protocol::{Ack, Answer, Behavior, Message, Request, Response, Step, Vote};
 use judge::Violation;
@@ -32,6 +34,8 @@ pub struct Execution<'a> {
     timeout_ms: u64,
     behaviors: &'a [Behavior],
     messages: &'a [Message],
+    /// Whether the coordinator has repeated an earlier decision to a participant that fails.
+    has_failed_repeat: bool,
 }
 
 impl Execution<'_> {
@@ -60,7 +64,7 @@ impl Execution<'_> {
 
         let takes_time = |behavior: &&Behavior| behavior.after_ms > 0 || behavior.pre_commit != Ack::Instant;
         let fits_into_timeout = self.behaviors.iter().filter(takes_time).count() <= MAX_GROUP;
-        fits_into_timeout && self.behaviors.iter().all(agrees)
+        fits_into_timeout && !self.has_failed_repeat && self.behaviors.iter().all(agrees)
     }
 }
 
@@ -96,29 +100,36 @@ fn list_messages(messages: &[Message], participant: usize) -> String {
     format!("[{}]", parts.join(", "))
 }
 
-fn requests(messages: &[Message]) -> impl DoubleEndedIterator<Item = Request> {
-    messages.iter().filter_map(|message| match *message {
-        Message::To(_, request) => Some(request),
-        _ => None,
-    })
-}
+/// The last decision that each participant has received.
+type Decisions = BTreeMap<usize, Request>;
 
-/// Returns the messages of a transaction. Before asking for votes, a coordinator may repeat its
-/// `last_decision`. Returns `None` if a repeat fails, and the coordinator starts no transaction.
-fn without_repeats<'a>(
-    last_decision: Option<Request>,
-    behaviors: &[Behavior],
-    messages: &'a [Message],
-) -> Option<&'a [Message]> {
-    let is_new = |message: &Message| matches!(*message, Message::To(_, request) if Some(request) != last_decision);
-    let is_failing_repeat =
-        |message: &Message| matches!(*message, Message::To(to, _) if !behaviors[to].decision.is_in_time());
+/// Returns the messages of a transaction, and whether a repeat has failed. A coordinator may repeat a
+/// participant's last decision until it asks that participant for a vote, and may give up the
+/// transaction if a repeat fails.
+fn without_repeats(last_decisions: &Decisions, behaviors: &[Behavior], messages: &[Message]) -> (Vec<Message>, bool) {
+    let mut asked = BTreeSet::new();
+    let mut has_failed_repeat = false;
 
-    match messages.iter().position(is_new) {
-        Some(start) if matches!(messages[start], Message::To(_, Prepare | CanCommit)) => Some(&messages[start..]),
-        None if messages.iter().any(is_failing_repeat) => None,
-        _ => Some(messages),
+    let mut own_messages = Vec::new();
+    for &message in messages {
+        match message {
+            Message::To(to, Prepare | CanCommit) => {
+                asked.insert(to);
+            }
+            Message::To(to, request) if !asked.contains(&to) && last_decisions.get(&to) == Some(&request) => {
+                has_failed_repeat |= !behaviors[to].decision.is_in_time();
+                continue;
+            }
+            _ => {}
+        }
+        own_messages.push(message);
     }
+
+    // With neither a vote nor a reason to give up, the decisions are those of this transaction.
+    if asked.is_empty() && !has_failed_repeat {
+        return (messages.to_vec(), false);
+    }
+    (own_messages, has_failed_repeat)
 }
 
 /// Checks `rule` on each transaction of a script.
@@ -131,16 +142,20 @@ pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
             _ => continue,
         };
 
-        let mut last_decision = None;
+        let mut last_decisions = Decisions::new();
         for (index, (behaviors, messages)) in scenario.transactions.iter().zip(runs).enumerate() {
-            let messages = without_repeats(last_decision, behaviors, messages);
-            let Some(messages) = messages else { continue };
-            last_decision = requests(messages).rfind(|request| matches!(request, Commit | Abort));
+            let (messages, has_failed_repeat) = without_repeats(&last_decisions, behaviors, messages);
+            for &message in &messages {
+                if let Message::To(to, decision @ (Commit | Abort)) = message {
+                    last_decisions.insert(to, decision);
+                }
+            }
 
             let execution = Execution {
                 timeout_ms: scenario.timeout_ms,
                 behaviors,
-                messages,
+                messages: &messages,
+                has_failed_repeat,
             };
             if let Err(Unmet {
                 participant,
@@ -150,7 +165,7 @@ pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
                 if runs.len() > 1 {
                     expected = format!("in transaction {}, {expected}", index + 1);
                 }
-                return Err(Violation::new(at, expected, list_messages(messages, participant)));
+                return Err(Violation::new(at, expected, list_messages(&messages, participant)));
             }
         }
     }
@@ -305,7 +320,7 @@ pub fn counts_votes_until_the_deadline(txn: &Execution<'_>) -> Result<(), Unmet>
 
     let slow_votes = txn.behaviors.iter().filter(|behavior| behavior.after_ms > 0).count();
     let is_unanimous = txn.behaviors.iter().all(|behavior| behavior.vote == Vote::Yes);
-    if slow_votes == 1 && is_unanimous {
+    if slow_votes == 1 && is_unanimous && !txn.has_failed_repeat {
         return all_receive_commit(txn);
     }
     Ok(())
