@@ -92,7 +92,8 @@ pub fn plan_without_nodes_or_partitions_is_empty(property: &mut PropertyRunner<S
 /// Fails a passing `verdict` unless a new node gets a partition. An empty plan is always short.
 fn require_moves(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let node_joins = [plan(MinimumMovement, all_on(0, 8), first_nodes(2))];
-    let has_moves = |response: &Response| matches!(response, Response::plan(moves) if !moves.is_empty());
+    let has_moves =
+        |response: &Response| matches!(response, Response::plan(moves) if moves.iter().any(|it| it.from != it.to));
     property.require_progress(
         verdict,
         Progress::new(&node_joins, "a new node gets no partition", has_moves),
