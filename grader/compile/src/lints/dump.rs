@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead};
+use std::mem;
 use std::ops::Range;
 
 use super::builds::Place;
@@ -95,6 +96,8 @@ struct Section<'a> {
     expects_trait_item: bool,
     /// Whether the next line has the name that an import defines.
     expects_name: bool,
+    /// The name of each import of a `use` item, and the items that its path names.
+    imports: Vec<(String, BTreeSet<String>)>,
 }
 
 /// Returns the items in a dump of the HIR.
@@ -119,7 +122,7 @@ pub(super) fn read_hir<'a>(
             section.read(&line, locate);
         }
     }
-    Ok(sections.into_iter().map(|section| section.item).collect())
+    Ok(sections.into_iter().flat_map(Section::into_items).collect())
 }
 
 /// Adds to `items` the uses that a dump of the THIR shows.
@@ -159,7 +162,9 @@ impl<'a> Section<'a> {
 
         if self.expects_name {
             self.expects_name = false;
-            self.item.name = last_segment(value.trim_end_matches(',')).to_owned();
+            let name = last_segment(value.trim_end_matches(',')).to_owned();
+            self.imports
+                .push((name, mem::take(&mut self.item.signature)));
         }
         match value {
             "bodies: {" => self.is_in_body = true,
@@ -167,7 +172,9 @@ impl<'a> Section<'a> {
             "While," => self.pending_loop = Some("while"),
             "Loop," => self.pending_loop = Some("loop"),
             "trait_item_def_id: Ok(" => self.expects_trait_item = true,
-            "Single(" => self.expects_name = self.item.kind == Kind::Import,
+            "Single(" | "kind: Single(" => self.expects_name = self.item.kind == Kind::Import,
+            // The paths before this one belong to a glob, or to the prefix of a list.
+            "prefix: Path {" if self.item.kind == Kind::Import => self.item.signature.clear(),
             _ => {}
         }
         if is_own_field && let Some(kind) = value.strip_prefix("kind: ") {
@@ -185,6 +192,29 @@ impl<'a> Section<'a> {
         if !value.starts_with("owner_id: ") {
             paths_in(value).for_each(|path| self.add_use(path));
         }
+    }
+
+    /// Returns the section's item, or one item for each name that a `use` imports. Since Rust 1.100,
+    /// `use a::{b, c}` is one section.
+    fn into_items(self) -> Vec<Item<'a>> {
+        if self.imports.is_empty() {
+            return vec![self.item];
+        }
+
+        let mut items = Vec::new();
+        for (index, (name, signature)) in self.imports.into_iter().enumerate() {
+            items.push(Item {
+                path: format!("{}#{index}", self.item.path),
+                name,
+                kind: Kind::Import,
+                place: self.item.place.clone(),
+                is_foreign: self.item.is_foreign,
+                starts: self.item.starts.clone(),
+                signature,
+                ..Item::default()
+            });
+        }
+        items
     }
 
     /// Records a span, whose `place` is `None` outside the student's files. `is_field` says whether
@@ -292,4 +322,40 @@ fn is_formatting(path: &str) -> bool {
     let name = last_segment(path);
     let is_in_fmt = path.contains("]::fmt::") && !CONSTANT_MESSAGES.contains(&name);
     is_in_fmt || matches!(name, "to_string" | "catch_unwind")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The lines of `use a::{b as x, glob::*, c}` that the reader looks at, as one section.
+    const MERGED_IMPORTS: &str = "DefId(0:8 ~ k[1]::{use#1}) => OwnerNodes {
+                kind: Use(
+                    UseTree {
+                        prefix: Path {
+                            DefId(0:3 ~ k[1]::a),
+                        kind: Nested {
+                            prefix: Path {
+                                DefId(0:4 ~ k[1]::a::b),
+                            kind: Single(
+                                x#0,
+                            DefId(0:9 ~ k[1]::{use#2}),
+                            prefix: Path {
+                                DefId(0:6 ~ k[1]::a::glob),
+                            kind: Glob,
+                            prefix: Path {
+                                DefId(0:5 ~ k[1]::a::c),
+                            kind: Single(
+                                c#0,";
+
+    #[test]
+    fn each_name_of_a_merged_import_has_only_its_own_target() {
+        let items = read_hir(MERGED_IMPORTS.as_bytes(), &|_, _| None).unwrap();
+
+        let describe = |item: &Item<'_>| format!("{} {:?}", item.name, item.signature);
+        assert_eq!(
+            Vec::from_iter(items.iter().map(describe)),
+            [r#"x {"k[1]::a::b"}"#, r#"c {"k[1]::a::c"}"#]
+        );
+    }
 }

@@ -25,10 +25,12 @@ use moulinette_model::text::plain;
 /// A name that no crate defines. Forbidding it shows whether clippy reports unknown paths at all.
 const ABSENT_ITEM: &str = "moulinette_absent_item";
 
-/// A crate with known loops and calls, which shows whether the compiler's dumps are understood.
+/// A crate with known loops, calls and imports, which shows whether the compiler's dumps are understood.
 const KNOWN_CRATE: &str = "pub struct S;
 impl Drop for S { fn drop(&mut self) { self.walk() } }
-impl S { fn walk(&self) { for _ in 0..1 {} while false {} loop {} } }";
+impl S { fn walk(&self) { for _ in 0..1 {} while false {} loop {} } }
+mod m { pub fn one() {} pub fn two() {} }
+pub use m::{one as first, two as second};";
 
 /// Checks that clippy has the lints and groups that the lints of `package` name. This compiles
 /// nothing.
@@ -124,9 +126,16 @@ impl Linter<'_> {
             let has_facts = drop.implements.is_some() && drop.place.is_some();
             has_facts && drop.body.contains(&walk.path) && keywords.len() == LOOP_KEYWORDS.len()
         });
-        if !is_understood {
+
+        // Each name of a list of imports must stand for its own function.
+        let imports = |name: &str, function: &str| {
+            let both = find(name).zip(find(function));
+            both.is_some_and(|(import, function)| import.signature.contains(&function.path))
+        };
+        let has_imports = imports("first", "one") && imports("second", "two");
+        if !is_understood || !has_imports || imports("second", "one") {
             return Err(BuildError::LintTools(
-                "known loops were not found".to_owned(),
+                "known loops or imports were not found".to_owned(),
             ));
         }
         Ok(())
