@@ -1,9 +1,11 @@
 default:
   image: rust:1.95.0
+  interruptible: true
 
 # Builds the program, unless it is cached.
 program:
   stage: build
+  timeout: 30 minutes
   # All branches use one key, since an unprotected branch cannot read the cache of a protected one.
   # `.ci/gate` builds again if the cached program is from other sources. A fork has its own caches.
   cache:

@@ -1,10 +1,19 @@
 # Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
 name: course
 
-on: [push, pull_request, workflow_dispatch]
+on:
+  # Other branches are checked in their pull requests, so that no commit is checked twice.
+  push:
+    branches: [main, master]
+  pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
+
+concurrency:
+  group: course-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 
 env:
   RUST_RELEASE: "1.95.0"
@@ -13,6 +22,7 @@ jobs:
   # Checks the rubrics, and finds out whether an exercise needs verification.
   plan:
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
     outputs:
       plan: ${{ steps.plan.outputs.plan }}
     steps:
@@ -64,6 +74,7 @@ jobs:
     needs: plan
     if: needs.plan.outputs.plan == 'shards'
     runs-on: ubuntu-24.04
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -95,6 +106,7 @@ jobs:
     needs: [plan, shard]
     if: always()
     runs-on: ubuntu-24.04
+    timeout-minutes: 5
     steps:
       - run: |
           test "${{ needs.plan.outputs.plan }}" = 'done' ||

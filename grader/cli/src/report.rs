@@ -21,7 +21,7 @@ use moulinette_score::scorecard::{Audience, Scorecard};
 #[derive(Debug, Args)]
 pub struct OutputArgs {
     /// Format of the report on standard output [default: terminal]
-    #[arg(long, short, value_name = "FORMAT")]
+    #[arg(long, short, value_name = "FORMAT", overrides_with = "format")]
     format: Option<Format>,
     /// Also write the scorecard to a file, as JSON
     #[arg(long, short, value_name = "FILE")]

@@ -1,14 +1,24 @@
 # Checks the rubrics and verifies the changed exercises. A run started by hand verifies them all.
 name: course
 
-on: [push, pull_request, workflow_dispatch]
+on:
+  # Other branches are checked in their pull requests, so that no commit is checked twice.
+  push:
+    branches: [main, master]
+  pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+concurrency:
+  group: course-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
 jobs:
   verify:
     runs-on: ubuntu-24.04
+    timeout-minutes: 180
     env:
       RUST_RELEASE: "@RUST@"
       MOULINETTE_URL: ${{ secrets.MOULINETTE_URL }}

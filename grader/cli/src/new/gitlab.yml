@@ -2,5 +2,6 @@
 verify:
   image: rust:@RUST@
   timeout: 3 hours
+  interruptible: true
   script:
     - bash .ci/verify-course --allow-host-loopback

@@ -35,11 +35,15 @@ elif [[ -f .ci/gate ]]; then
   program=$(bash .ci/gate program)
 elif [[ -n ${MOULINETTE_URL-} ]]; then
   download_program
+elif [[ -f .ci/moulinette.gz ]]; then
+  program=$PWD/target/moulinette
+  gzip --decompress --stdout .ci/moulinette.gz >"$program"
+  chmod +x "$program"
 elif [[ -f .ci/moulinette ]]; then
   program=.ci/moulinette
   chmod +x "$program"
 elif ! program=$(command -v moulinette); then
-  echo "error: moulinette is missing; commit the program as .ci/moulinette," \
+  echo "error: moulinette is missing; commit the compressed program as .ci/moulinette.gz," \
     "or set MOULINETTE_URL to the address of a release archive (a fork's run gets no secret)" >&2
   exit 70
 fi

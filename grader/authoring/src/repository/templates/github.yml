@@ -54,9 +54,25 @@ jobs:
           path: .moulinette/local/handout.tar.gz
           key: moulinette-${{ steps.handout.outputs.checksum }}
 
+      # The file of `--baseline`, if settings.sh has that gate. A new handout starts a new baseline.
+      - uses: actions/cache/restore@v5
+        continue-on-error: true
+        with:
+          path: card.json
+          key: baseline-${{ steps.handout.outputs.checksum }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: baseline-${{ steps.handout.outputs.checksum }}-
+
       # Remove --allow-host-loopback on a runner that is not disposable.
       - name: Grade
         run: bash .moulinette/grade.sh --format github --allow-host-loopback
+
+      # A run with a regression leaves the file as it was.
+      - uses: actions/cache/save@v5
+        if: (!cancelled()) && hashFiles('card.json') != '' && github.event_name != 'pull_request'
+        continue-on-error: true
+        with:
+          path: card.json
+          key: baseline-${{ steps.handout.outputs.checksum }}-${{ github.run_id }}-${{ github.run_attempt }}
 
       - name: Publish the summary
         if: ${{ !cancelled() }}

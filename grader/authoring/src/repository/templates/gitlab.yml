@@ -4,10 +4,15 @@ moulinette:
   timeout: 30 minutes
   interruptible: true
   cache:
-    key: moulinette-handout
-    paths:
-      - .moulinette/local/handout.tar.gz
-    when: always
+    - key: moulinette-handout
+      paths:
+        - .moulinette/local/handout.tar.gz
+      when: always
+    # The file of `--baseline`, if settings.sh has that gate. A regression leaves the file as it was.
+    - key: moulinette-baseline-$CI_COMMIT_REF_SLUG
+      paths:
+        - card.json
+      when: always
   script:
     - bash .moulinette/install.sh
     # Remove --allow-host-loopback on a runner that is not disposable.

@@ -6,19 +6,47 @@ cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 source .moulinette/settings.sh
 
-reports=target/moulinette
-mkdir -p "$reports"
-rm -f "$reports"/{summary.md,report.html,junit.xml}
-# The previous scorecard may be the baseline.
-[[ "${GRADE_OPTIONS[*]} $*" == *--baseline* ]] || rm -f "$reports/scorecard.json"
 if [[ -n $ASSIGNMENT ]]; then
   GRADE_OPTIONS+=(--assignment "$ASSIGNMENT")
   # A later assignment takes over once you copy one of its new exercises into this repository.
   export MOULINETTE_ASSIGNMENT_IS_STORED=1
 fi
-exec "${HANDOUT_DIR:-.moulinette/local}/moulinette-handout/bin/moulinette" grade . \
-  --output "$reports/scorecard.json" \
+
+# The first run has no baseline to compare with, and only writes one.
+options=()
+baseline=''
+first_baseline=''
+set -- "${GRADE_OPTIONS[@]}" "$@"
+while (($#)); do
+  [[ $1 != --baseline=* ]] || set -- --baseline "${1#*=}" "${@:2}"
+  if [[ $1 == --baseline && $# -gt 1 ]]; then
+    baseline=$2
+    shift
+  else
+    options+=("$1")
+  fi
+  shift
+done
+if [[ -n $baseline && ! -e $baseline && " ${options[*]} " == *[\ =]"$baseline "* ]]; then
+  echo "note: there is no baseline yet, so this run writes $baseline" >&2
+  first_baseline=$baseline
+elif [[ -n $baseline ]]; then
+  options+=(--baseline "$baseline")
+fi
+
+reports=target/moulinette
+mkdir -p "$reports"
+rm -f "$reports"/{summary.md,report.html,junit.xml}
+[[ $baseline -ef $reports/scorecard.json ]] || rm -f "$reports/scorecard.json"
+
+status=0
+"${HANDOUT_DIR:-.moulinette/local}/moulinette-handout/bin/moulinette" grade . --format terminal \
+  --report "json=$reports/scorecard.json" \
   --report "markdown=$reports/summary.md" \
   --report "html=$reports/report.html" \
   --report "junit=$reports/junit.xml" \
-  "${GRADE_OPTIONS[@]}" "$@"
+  "${options[@]}" || status=$?
+
+# A scorecard without a mark is no baseline.
+if [[ -n $first_baseline ]] && ((status > 1)); then rm -f "$first_baseline"; fi
+exit "$status"

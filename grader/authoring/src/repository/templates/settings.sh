@@ -9,5 +9,6 @@ HANDOUT_SHA256=''
 # The assignment that CI grades. If empty, CI grades all released exercises of the handout.
 ASSIGNMENT=''
 
-# More options for `moulinette grade`.
+# More options for `moulinette grade`. To fail on a regression too, add
+# `--baseline card.json --output card.json`. The workflow keeps that file between runs.
 GRADE_OPTIONS=(--fail-under pass-mark --fail-on-critical --deadline 25m --lang @LANG@)
