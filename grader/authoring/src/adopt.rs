@@ -36,6 +36,7 @@ mod contest;
 mod counts;
 mod crate_copy;
 mod crates;
+mod decisions;
 mod differences;
 mod earlier;
 mod empty_starter;
@@ -62,6 +63,7 @@ mod tests_folder;
 mod trial;
 mod upload_trial;
 mod work_in_tests;
+mod workspace_data;
 
 use counts::Counts;
 pub use error::{

@@ -316,7 +316,7 @@ fn penalty_rows(package: &Package) -> Vec<String> {
         }
     }
 
-    if let Some(points) = penalties.for_deferred_errors() {
+    if let Some(points) = package.penalty_for_compile_errors() {
         let title = format!("*{}*", tr!("compile-error-row"));
         let cost = format!("−{}", tr!("number", value = package.scale.points(points)));
         rows.push(table_row(&title, &cost, &[], package));

@@ -1,7 +1,7 @@
 //! Checks that references, templates, mutants and samples get their expected results.
 //!
 //! Verification uses the same phases as grading. A course is valid if verification finds no
-//! problems. A weakness that an edit of a rubric can cause is a warning, never a problem.
+//! problems, and its author has accepted each blocking warning.
 //!
 //! In these modules, a *case* is a [`VerifyCase`]: a crate together with the results that it must
 //! get. It has nothing to do with the cases of a program.
@@ -15,7 +15,6 @@ use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::run_results::CheckRecord;
 
 mod batch;
 mod cached;
@@ -43,21 +42,27 @@ mod selection;
 mod side_functions;
 mod stages;
 mod starter;
+mod starter_result;
 mod steps;
 mod study;
 mod translations;
 mod walk;
 mod warnings;
+mod weaknesses;
 mod written_tests;
 
 use case::{Outcome, VerifyCase};
 pub use crates::describe_unlocked_general;
 pub use lazy::gaps;
 use mutants::Mutant;
+pub(crate) use reference_and_template::template_sources;
 pub use results::score_results;
 pub use review::Review;
 pub use selection::Selection;
+use starter_result::StarterResult;
+pub(crate) use starter_result::is_compiling_the_task;
 pub use warnings::Warnings;
+pub use weaknesses::{Assessment, Weaknesses};
 use written_tests::Subject;
 
 /// A fault in the course.
@@ -89,10 +94,12 @@ impl fmt::Display for Problem {
 pub struct Verification {
     /// The faults found, apart from those of the [`Review`].
     pub problems: Vec<Problem>,
-    /// The weaknesses found, which leave the exercise valid.
-    pub warnings: Warnings,
-    /// A line that gives the highest mark of wholly lazy work, if lazy solutions were graded.
-    pub lazy_mark: Option<String>,
+    /// The weaknesses found, apart from those of the [`Review`].
+    pub weaknesses: Weaknesses,
+    /// The judgement of all weaknesses.
+    pub assessment: Assessment,
+    /// A line for each budget, with the reference's measurement and the limit.
+    pub budget_figures: Vec<String>,
     /// The results of the mutants in mutants.toml, each of which must be caught.
     pub mutants: Tally,
     /// The results of the variants of the reference that test the cap, which limits the points of
@@ -169,19 +176,31 @@ pub async fn exercise(
     // 2. Grade the cases.
     let plan = Plan::new(course, package, rules, selection);
     let outcomes = case::run(grader, package, &plan.cases).await?;
-    let starter_checks = plan.starter_checks(package, &outcomes);
 
-    let mut warnings = review.warnings.clone();
-    warnings.extend(starter::warn_of_signatures(course, package, starter_checks));
+    let mut weaknesses = Weaknesses::default();
+    let mut warnings = Vec::new();
+    if let Some(outcome) = plan.starter_outcome(package, &outcomes) {
+        weaknesses.starter = StarterResult::new(&outcome.checks, &outcome.errors);
+        warnings.extend(starter::warn_of_signatures(
+            course,
+            package,
+            &outcome.checks,
+        ));
+        problems.extend(check_errors_earn_nothing(grader, package).await?);
+    }
 
     // 3. Make the further tests that rely on a correct reference.
     let mut proven_tests = None;
+    let mut budget_figures = Vec::new();
     let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
     if is_reference_right {
         let reference = &outcomes[REFERENCE];
-        warnings.extend(reference_and_template::warn_of_lost_points(
+        budget_figures = reference_and_template::describe_budgets(reference);
+        warnings.extend(reference_and_template::warn_of_lints(
             package, rules, reference,
         ));
+        weaknesses.penalized_reference =
+            reference_and_template::warn_of_penalties(package, rules, reference);
 
         // Compare the public checks with `cargo test` in a student's repository. That builds all
         // dependencies again, so a run of selected cases leaves this step out.
@@ -195,9 +214,9 @@ pub async fn exercise(
         }
 
         // Run the checks of a `checks.rs` on the reference with many more inputs.
-        let (mistakes, weaknesses) = study::examine(grader, package).await?;
+        let (mistakes, weak_checks) = study::examine(grader, package).await?;
         problems.extend(mistakes);
-        warnings.extend(weaknesses);
+        warnings.extend(weak_checks);
 
         // Compare the steps of a hand-written protocol with those that the checks take.
         let (unused_steps, ungenerated_steps) = steps::examine(grader, package).await?;
@@ -234,20 +253,17 @@ pub async fn exercise(
     }
 
     // 5. Grade lazy solutions, unless the reference that they are derived from is wrong.
-    let mut lazy = lazy::Summary::default();
     if selection.has_lazy_solutions() && (is_reference_right || !plan.has_reference) {
-        let study = lazy::study(grader, package, rules).await?;
-        lazy = study.summarize(package, rules, starter_checks);
+        weaknesses.lazy = lazy::study(grader, package, rules).await?;
     }
-    problems.extend(lazy.problem);
-    warnings.extend(lazy.warnings);
+    weaknesses.warnings = warnings;
 
-    let has_all_warnings = is_reference_right && selection.is_everything();
-
+    let is_complete = is_reference_right && selection.is_everything();
     Ok(Verification {
         problems,
-        warnings: Warnings::new(&package.exercise, warnings, has_all_warnings),
-        lazy_mark: lazy.line,
+        assessment: weaknesses.assess(course, package, rules, review, is_complete),
+        weaknesses,
+        budget_figures,
         mutants: Tally::of(&outcomes[plan.mutants]),
         // These test the cap on the points of work that fails a critical check.
         cap_cases: Tally::of(&outcomes[plan.cap_cases]),
@@ -256,6 +272,27 @@ pub async fn exercise(
         has_graded: !outcomes.is_empty() || selection.has_lazy_solutions(),
         cached: outcomes.iter().filter(|outcome| outcome.cached).count(),
     })
+}
+
+/// Returns a problem if the untouched starter would earn points by having its errors replaced.
+pub async fn check_errors_earn_nothing(
+    grader: &Grader,
+    package: &Package,
+) -> Result<Option<Problem>, RunError> {
+    match grader.check_starter(package).await {
+        Ok(()) => Ok(None),
+        Err(RunError::Starter { percentage, .. }) => {
+            let message = format!(
+                "the starter would earn {percentage} % with its compile errors replaced, so `grade` \
+                 gives no marks; correct the starter, or add `compile_error = 100` below \
+                 `[penalties]` in rubrics/{}.toml",
+                package.exercise.id
+            );
+            let location = reference_and_template::template_location(package);
+            Ok(Some(Problem::new(location, message)))
+        }
+        Err(error) => Err(error),
+    }
 }
 
 /// Returns whether students may get files that a build script writes.
@@ -398,14 +435,18 @@ impl<'p> Plan<'p> {
         }
     }
 
-    /// Returns the starter's results among the `outcomes` of the cases. They are empty if the
-    /// starter was not selected or does not compile.
-    fn starter_checks<'o>(&self, package: &Package, outcomes: &'o [Outcome]) -> &'o [CheckRecord] {
+    /// Returns the starter's outcome among the `outcomes` of the cases, if the starter was selected.
+    fn starter_outcome<'o>(
+        &self,
+        package: &Package,
+        outcomes: &'o [Outcome],
+    ) -> Option<&'o Outcome> {
         let location = reference_and_template::template_location(package);
-        match self.cases.iter().position(|case| case.location == location) {
-            Some(index) => &outcomes[index].checks,
-            None => &[],
-        }
+        let index = self
+            .cases
+            .iter()
+            .position(|case| case.location == location)?;
+        outcomes.get(index)
     }
 }
 

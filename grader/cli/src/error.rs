@@ -136,6 +136,7 @@ impl From<RunError> for CliError {
         match error {
             RunError::Kit(error) => error.into(),
             RunError::Reference { .. }
+            | RunError::Starter { .. }
             | RunError::Check { .. }
             | RunError::Prepare(PrepareError::Build(BuildError::Lints(_))) => {
                 Self::Invalid(error.to_string())

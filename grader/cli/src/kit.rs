@@ -147,6 +147,7 @@ pub(super) fn build(
         grader.env.optimise_judge_for(package, expected).await?;
 
         grader.check_reference(package).await?;
+        grader.check_starter(package).await?;
         let context = prebuilt::prebuild(&grader.env, package).await?;
 
         let exercise = package.exercise.id.clone();

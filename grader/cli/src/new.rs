@@ -123,6 +123,7 @@ fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit,
         files.insert(path, text.into_bytes());
     }
     write(root, &files)?;
+    write_schemas(root)?;
 
     let report: String = files.keys().map(|name| format!("wrote {name}\n")).collect();
     output::print(&format!(
@@ -176,6 +177,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     }
 
     let changes = update.apply(root, inputs.runtimes)?;
+    write_schemas(root)?;
     if is_new_course {
         write(root, &workflows::missing_in(root, common))?;
         workflows::keep_line_ends(root).map_err(CliError::failed)?;
@@ -209,6 +211,10 @@ fn refuse_existing<'a>(
 fn write(root: &Path, files: &Files) -> Result<(), CliError> {
     refuse_existing(root, files.keys().map(String::as_str))?;
     adopt::write(root, files).map_err(CliError::failed)
+}
+
+fn write_schemas(root: &Path) -> Result<(), CliError> {
+    crate::schema::write_for_editors(&root.join("rubrics")).map_err(CliError::failed)
 }
 
 /// Returns whether the folder `root` has the settings and the references of a course.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 
 use super::{CliError, Common, Exit, output, selection, session};
-use crate::schema::{self, Kind};
+use crate::schema::{self, RUBRIC_SCHEMA};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::files::exported_rubrics::COURSE_SCHEMA;
 use moulinette_course::{Course, config};
@@ -19,7 +19,9 @@ use moulinette_model::scale::Scale;
 use moulinette_report as report;
 use moulinette_score as score;
 
+mod changes;
 mod check;
+mod last_commit;
 mod samples;
 mod shares;
 
@@ -120,14 +122,12 @@ fn export(dir: &Path, exercises: &selection::Named, common: &Common) -> Result<S
     let catalog = selection::catalog(&course, &exercises.ids(&course)?, common)?;
     fs_err::create_dir_all(dir).map_err(CliError::failed)?;
 
+    schema::write_for_editors(dir).map_err(CliError::failed)?;
+
     let ids = catalog.packages.keys().map(ExerciseId::as_str).collect();
-    let files_by_schema = [
-        (Kind::Course, COURSE_SCHEMA, vec!["course"]),
-        (Kind::Rubric, "rubric.schema.json", ids),
-    ];
+    let files_by_schema = [(COURSE_SCHEMA, vec!["course"]), (RUBRIC_SCHEMA, ids)];
     let mut written = 0;
-    for (kind, schema_file, names) in files_by_schema {
-        fs_err::write(dir.join(schema_file), schema::schema(kind)).map_err(CliError::failed)?;
+    for (schema_file, names) in files_by_schema {
         let hint = format!("#:schema ./{schema_file}\n\n");
 
         for name in names {
@@ -138,7 +138,7 @@ fn export(dir: &Path, exercises: &selection::Named, common: &Common) -> Result<S
                 continue;
             }
 
-            // A file that was exported before already has the hint.
+            // The course's own file may already have the hint.
             let source = course
                 .text(&format!("rubrics/{name}.toml"))
                 .unwrap_or_default();
@@ -222,7 +222,7 @@ fn describe(package: &Package) -> String {
             scale.points(penalty.cap)
         );
     }
-    if let Some(points) = penalties.for_deferred_errors() {
+    if let Some(points) = package.penalty_for_compile_errors() {
         text += &format!(
             "  Penalty for compile_error: {}, once\n",
             scale.points(points)

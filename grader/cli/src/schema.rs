@@ -1,10 +1,17 @@
 //! JSON Schemas of the scorecard and the configuration files.
 
+use std::io;
+use std::path::Path;
+
 use schemars::schema_for;
 
 use moulinette_course::config::{AdjustmentsFile, CourseFile, RubricFile};
+use moulinette_course::files::exported_rubrics::COURSE_SCHEMA;
 use moulinette_model::exercise::Exercise;
 use moulinette_score::scorecard::Scorecard;
+
+/// The file beside the rubrics that has their schema.
+pub(crate) const RUBRIC_SCHEMA: &str = "rubric.schema.json";
 
 /// A format with a published schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -32,6 +39,12 @@ pub(crate) fn schema(kind: Kind) -> String {
     };
     let text = serde_json::to_string_pretty(&schema).expect("a schema is plain JSON");
     text + "\n"
+}
+
+/// Writes the schemas that the `#:schema` lines of the rubrics in `folder` name.
+pub(crate) fn write_for_editors(folder: &Path) -> io::Result<()> {
+    fs_err::write(folder.join(COURSE_SCHEMA), schema(Kind::Course))?;
+    fs_err::write(folder.join(RUBRIC_SCHEMA), schema(Kind::Rubric))
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ use sandbox::SandboxMode;
 mod new_checks;
 mod records;
 mod shard;
+mod skipped;
 mod workflows;
 
 use records::Records;
@@ -221,11 +222,11 @@ fn verify_exercises(
 
         let id = &package.exercise.id;
         let records = Records::read(grader, package);
-        let is_verified = |records: &Records<'_>| records.is_verified(grader, package);
-        if args.changed && records.as_ref().is_some_and(is_verified) {
-            let review = Review::new(&grader.env.course, package, &catalog.rules);
-            print_skipped(package, &review)?;
-            are_all_valid &= review.problems.is_empty();
+        if args.changed
+            && let Some(records) = &records
+            && let Some(weaknesses) = records.find_verified(grader, package)
+        {
+            are_all_valid &= skipped::verify(grader, catalog, package, weaknesses)?;
             continue;
         }
 
@@ -260,7 +261,9 @@ fn verify_exercises(
         let verification = session::run_interruptible(grader, work)??;
         selections.push(verification.has_graded);
 
-        let is_whole_valid = review.problems.is_empty() && verification.problems.is_empty();
+        let assessment = &verification.assessment;
+        let is_whole_valid =
+            review.problems.is_empty() && verification.problems.is_empty() && assessment.is_valid();
         let mut are_results_right = verification.problems.is_empty();
         if let Some(count) = verification.proven_tests {
             mutants += verification.mutants.total;
@@ -274,12 +277,14 @@ fn verify_exercises(
             is_whole_valid,
         ))?;
         print_notes(&grader.env.course, package)?;
-        print_details(&verification.lazy_mark)?;
+        print_details(&verification.budget_figures)?;
+        print_details(&assessment.lazy_line)?;
         print_details(&verification.problems)?;
+        print_details(&assessment.problem)?;
         if args.changed || !is_whole_valid {
             print_details(records.as_ref().and_then(Records::describe_changes))?;
         }
-        print_details(verification.warnings.lines())?;
+        print_details(assessment.warnings.lines())?;
 
         // Unless `--assignment` or `--case` was given, also verify the parts that count without
         // extensions and in each assignment. No list of leaks is passed, since the verification
@@ -307,7 +312,7 @@ fn verify_exercises(
             is_full_run && common.rubrics.is_none() && grader.unsupported(package).is_none();
         if is_conclusive && let Some(records) = &records {
             if is_valid {
-                records.write(common)?;
+                records.write(&verification.weaknesses, common)?;
             } else if !are_results_right {
                 records.remove(common)?;
             }
@@ -337,20 +342,6 @@ fn verify_exercises(
         ))?;
     }
     Ok(are_all_valid)
-}
-
-/// Prints the result for an exercise whose record fits, and whose files have had the `review`.
-fn print_skipped(package: &Package, review: &Review) -> Result<(), CliError> {
-    let id = &package.exercise.id;
-    if review.problems.is_empty() {
-        output::print(&format!("{id} skipped: unchanged since it was found valid"))?;
-    } else {
-        output::print(&format!(
-            "{id} NOT VALID: its record fits, but its files have problems"
-        ))?;
-    }
-    print_details(&review.problems)?;
-    print_details(review.describe_warnings(package))
 }
 
 /// Prints a line of progress, unless `--quiet` is set.

@@ -134,9 +134,9 @@ fn build_once(
     Ok(path)
 }
 
-/// Returns the path at which the kit stores the program `name`. The path depends on the version of
+/// Returns the path at which the kit stores the reference's file `name`. The path depends on the version of
 /// the exercise, on the kit and on the compiler flags.
-fn stored_path(context: &Context, name: &str) -> PathBuf {
+pub fn stored_path(context: &Context, name: &str) -> PathBuf {
     let Package { exercise, key, .. } = &*context.package;
     let kit = &context.env.kit;
     let file = format!(

@@ -11,6 +11,7 @@ mod course;
 pub mod crates;
 mod dates;
 mod exercise;
+pub mod flat;
 mod keys;
 pub mod lint_tools;
 mod lints;

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::ids::{CheckId, CheckKind};
+use super::ids::{CheckId, CheckKind, CriterionId};
 use super::locale::{msg, translate_stored};
 use super::message::Message;
+use super::points::Points;
 
 /// The keywords that a lint can forbid.
 pub const LOOP_KEYWORDS: [&str; 3] = ["for", "while", "loop"];
@@ -47,6 +48,11 @@ pub struct Lint {
     /// Whether findings in the starter's code count too, for an exercise that asks to rewrite it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub include_starter: bool,
+    /// The points, out of 100, that the lint earns in each exercise whose rubric does not name it.
+    /// The other criteria share the rest. Only allowed in course.toml.
+    // The lint's results do not depend on its points, so neither may the keys of those results.
+    #[serde(default, skip_serializing)]
+    pub points: Option<Points>,
 }
 
 /// An optional component of the toolchain that lints need.
@@ -89,6 +95,12 @@ pub struct LintFinding {
 }
 
 impl Lint {
+    /// Returns the ID of the criterion that has the lint's `points`, unless that ID is invalid.
+    pub fn criterion_id(&self) -> Option<CriterionId> {
+        let name = self.id.to_lowercase().replace('_', "-");
+        format!("lint-{name}").parse().ok()
+    }
+
     /// Returns the ID of the lint's check, `lint/NAME`.
     pub fn check_id(&self) -> CheckId {
         CheckId::new(CheckKind::Lint, &self.id)

@@ -301,9 +301,13 @@ pub struct Measurement {
     pub high: f64,
     /// The highest value that the budget allows.
     pub limit: f64,
+    /// The same quantity for the reference solution. It is absent if the reference could not be
+    /// measured. It never decides a verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<f64>,
     /// The number of samples that were taken.
     pub samples: u32,
-    /// The cost at each input size. Present only if the budget failed.
+    /// The cost at each input size.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<MeasuredPoint>,
 }

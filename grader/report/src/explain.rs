@@ -191,6 +191,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         write_unfinished(page, exercise, &due);
     }
 
+    write_passed_budgets(page, card, exercise);
     write_findings(page, exercise);
 
     // End with the command that shows one check in full, using the first failed check as the
@@ -201,6 +202,20 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         page.text(0, DIM, &tr!("one-check-in-full", command = command));
         replay_advice::write(page, card, exercise, options);
         page.blank();
+    }
+}
+
+fn write_passed_budgets(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
+    let budgets = view::passed_budgets(card, exercise);
+    if budgets.is_empty() {
+        return;
+    }
+
+    page.blank();
+    page.text(0, BOLD, &tr!("budgets-heading"));
+    for (check, measurement) in budgets {
+        let line = view::budget_line(check, measurement);
+        page.text(2, PLAIN, &format!("✓ {line}"));
     }
 }
 

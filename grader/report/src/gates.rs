@@ -1,5 +1,6 @@
 //! States which gates were applied, and why some were not met. Callers escape the text.
 
+use moulinette_model::command_line;
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{Scorecard, State};
@@ -85,15 +86,28 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
     }
 }
 
-/// Says that the mark of `card` is below a threshold of `percent`.
+/// Says that the mark of `card` is below a threshold of `percent`. If some exercises are missing,
+/// also gives the command that judges only the submitted ones.
 fn describe_low_mark(card: &Scorecard, percent: f64) -> String {
     let threshold = card.scale.gate_threshold(percent);
     let is_rounded_up = card.mark.is_some_and(|mark| mark >= threshold);
-    if is_rounded_up {
+    let reason = if is_rounded_up {
         tr!("gate-unrounded-mark-below", threshold = threshold)
     } else {
         tr!("gate-mark-below", threshold = threshold)
+    };
+
+    let submitted = Vec::from_iter(view::submitted(card));
+    if submitted.is_empty() || submitted.len() == card.exercises.len() {
+        return reason;
     }
+
+    let mut command = command_line::grade_again();
+    for exercise in submitted {
+        command = command.value(&exercise.id);
+    }
+    let command = command.option("--fail-under", format!("{threshold}/{}", card.scale));
+    tr!("gate-grade-submitted", reason = reason, command = command)
 }
 
 /// Formats an exercise that kept a gate from being met. In brackets follow the checks at fault, or

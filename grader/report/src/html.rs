@@ -239,7 +239,22 @@ fn details(
                     (failure::render(card, exercise, failure, max_rows, options))
                 }
             }
+            (passed_budgets(card, exercise))
             (list(&findings))
+        }
+    }
+}
+
+/// Renders the figures of each budget that has passed. Its plot is folded.
+fn passed_budgets(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
+    let budgets = view::passed_budgets(card, exercise);
+    html! {
+        @if !budgets.is_empty() { h3 { (tr!("budgets-heading")) } }
+        @for (check, measurement) in budgets {
+            details.budget {
+                summary { (view::budget_line(check, measurement)) }
+                (plot::render(measurement))
+            }
         }
     }
 }

@@ -18,7 +18,7 @@ use moulinette_score::scorecard::CheckScore;
 
 use super::escape;
 
-mod budget;
+pub(crate) mod budget;
 
 /// The meaning of a row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -20,11 +20,11 @@ mod deductions;
 mod warning;
 
 pub(crate) use amount::Amount;
+pub(crate) use check::{budget_line, measurement, passed_budgets, rows, rule, stage_requirements};
 pub use check::{
     failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
     subject,
 };
-pub(crate) use check::{measurement, rows, rule, stage_requirements};
 pub use deductions::{
     cap, compile_error, compiler_note, costs_points, deductions, describe_due_date, finding,
     findings, lateness, lost_points, penalty_cause,

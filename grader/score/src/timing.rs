@@ -64,6 +64,7 @@ fn round_measurement(mut measurement: Measurement) -> Measurement {
     measurement.low = rounded(measurement.low);
     measurement.high = rounded(measurement.high);
     measurement.limit = rounded(measurement.limit);
+    measurement.reference = measurement.reference.map(rounded);
     for point in &mut measurement.points {
         point.submission = rounded(point.submission);
         point.reference = rounded(point.reference);

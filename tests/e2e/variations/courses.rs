@@ -20,6 +20,7 @@ mod course_text;
 mod crates;
 mod doctests;
 mod extra_crates;
+mod gate;
 mod general_crates;
 pub mod handouts;
 mod integration;

@@ -2,10 +2,10 @@
 
 use crate::leaks;
 use crate::unknown_items::UnknownItems;
-use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::suite::listing::TargetKind;
+use moulinette_model::points::Points;
 
 /// The numbers of an exercise's tests, and the other results of its trial that the summary shows.
 #[derive(Debug, Clone)]
@@ -24,8 +24,10 @@ pub(super) struct Counts {
     pub(super) starter_passes: Option<usize>,
     /// The tests that need an item which students cannot know of.
     pub(super) unknown_items: UnknownItems,
-    /// The wholly lazy solution with the highest mark, if the exercise has any.
-    pub(super) lazy: Option<Best>,
+    /// The highest percentage of wholly lazy work, if the exercise has lazy solutions.
+    pub(super) lazy_mark: Option<Points>,
+    /// Whether lazy work makes the exercise invalid by passing every check.
+    pub(super) is_solved_by_lazy_work: bool,
     /// A warning that names the test functions in the sources that the compiler did not list.
     pub(super) unlisted_warning: Option<String>,
     /// The lines of the summary that name the cases whose expected results are the solution's.
@@ -69,7 +71,8 @@ impl Counts {
             unit_tests,
             starter_passes,
             unknown_items: UnknownItems::new(),
-            lazy: None,
+            lazy_mark: None,
+            is_solved_by_lazy_work: false,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
             answer_remarks: super::cases::describe_answers(suite),
             file_decisions: leaks::describe_files(course, package),

@@ -12,12 +12,14 @@ use std::path::{Path, PathBuf};
 use toml::Table;
 
 use super::crates::{Crate, Pair};
+use super::decisions::Decisions;
 use super::error::ExistingError;
 use super::failures::LEFT_OUT;
 use super::file_tree::read_files;
 use super::ids::Name;
 use super::new_exercise::NewExercise;
 use super::{AdoptError, Files};
+use crate::verify::is_compiling_the_task;
 use moulinette_course::files::embedded::Blob;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::{Course, catalog};
@@ -123,7 +125,9 @@ impl Existing {
             exercise.failures.leave_out(test.clone());
         }
 
-        if !is_update {
+        if is_update {
+            exercise.decisions = self.read_decisions(&exercise.name.id);
+        } else {
             self.check_name(&exercise)?;
         }
 
@@ -131,6 +135,20 @@ impl Existing {
         exercise.failures.has_original_tests &=
             self.merge(&exercise)?.kept_crate_files().is_empty();
         Ok(exercise)
+    }
+
+    /// Returns the decisions that stand for the existing exercise `id`.
+    fn read_decisions(&self, id: &ExerciseId) -> Decisions {
+        let settings = self.record.settings.get(id);
+        let accepted = settings.and_then(|settings| settings.get("accepted_warnings"));
+        let weak_spots = accepted.and_then(|table| table.clone().try_into().ok());
+
+        let course = self.course.as_ref();
+        Decisions {
+            are_kept: true,
+            must_compile: course.is_some_and(|(_, course)| is_compiling_the_task(course, id)),
+            weak_spots: weak_spots.unwrap_or_default(),
+        }
     }
 
     /// Fails if an existing exercise has the ID of `exercise`, or if a student's work on `exercise`

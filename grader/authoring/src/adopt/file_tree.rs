@@ -16,13 +16,13 @@ pub(super) fn read_files(root: &Path) -> Result<Files, AdoptError> {
     read_files_except(root, |_| false)
 }
 
-/// Like [`read_files`], but does not enter the folders that `is_skipped` accepts. Fails on a file
-/// that is too large for a course.
+/// Like [`read_files`], but leaves out the files and folders that `is_skipped` accepts. Fails on a
+/// file that is too large for a course.
 pub(super) fn read_files_except(
     root: &Path,
     is_skipped: impl Fn(&Path) -> bool,
 ) -> Result<Files, AdoptError> {
-    let is_wanted = |entry: &DirEntry| !entry.file_type().is_dir() || !is_skipped(entry.path());
+    let is_wanted = |entry: &DirEntry| !is_skipped(entry.path());
 
     let mut files = Files::new();
     for entry in walk(root, is_wanted) {

@@ -11,6 +11,7 @@ use toml::Value;
 
 use super::crate_copy::CrateCopy;
 use super::crates::Pair;
+use super::decisions::Decisions;
 use super::differences;
 use super::error::TrialError;
 use super::failures::Failures;
@@ -22,7 +23,7 @@ use super::starter_tests::StarterTests;
 use super::upload_trial::Upload;
 use super::{
     AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
-    standalone_manifest, work_in_tests,
+    standalone_manifest, work_in_tests, workspace_data,
 };
 use moulinette_compile::kit::Original;
 use moulinette_course::loading::skeleton;
@@ -51,6 +52,8 @@ pub(super) struct NewExercise {
     pub(super) settings: Settings,
     /// The tests that the solution has failed in the trials so far.
     pub(super) failures: Failures,
+    /// The decisions that let the exercise pass `verify`.
+    pub(super) decisions: Decisions,
     /// The files that are copied from the instructor's crates, by path in the course.
     pub(super) copies: Files,
     /// The names of the exercise's path crates in the course's `crates/` folder.
@@ -100,6 +103,13 @@ impl NewExercise {
         rename::to_starter(&mut reference, pair);
         rename::use_own_target(&mut reference, pair);
         rename::use_own_target(&mut template, pair);
+
+        let original = pair.solution.original(inputs.solutions);
+        let place = workspace_data::Place {
+            folder: &pair.solution.dir,
+            root: &original.root.canonicalize()?,
+        };
+        workspace_data::move_into_crates(&place, &mut template, &mut reference)?;
 
         // 3. Remove the dependencies on solutions that students must not get. Give the template the
         //    dev-dependencies of the graded tests, and give the reference a lockfile.
@@ -157,7 +167,7 @@ impl NewExercise {
         };
         copier.earlier.remove(id);
 
-        let mut failures = Failures::new(pair.solution.original(inputs.solutions));
+        let mut failures = Failures::new(original);
         failures.has_original_tests = inputs.tests.is_none() && pair.tests.is_none();
         for (_, test) in inputs.skip.iter().filter(|(exercise, _)| exercise == id) {
             failures.leave_out(test.clone());
@@ -167,6 +177,7 @@ impl NewExercise {
             label: pair.starter.label().to_owned(),
             settings,
             failures,
+            decisions: Decisions::default(),
             names_in_tests: BTreeSet::new(),
             copies: copier.files,
             starter: pair
@@ -217,14 +228,22 @@ impl NewExercise {
         for (key, value) in keys {
             text += &format!("{key} = {}\n", Value::from(value));
         }
-        text + &self.settings.to_toml() + &self.failures.to_toml()
+        text + &self.settings.to_toml() + &self.failures.to_toml() + &self.decisions.to_toml()
     }
 
-    fn rubric(&self) -> String {
+    /// Returns the text of the exercise's rubric.
+    pub(super) fn rubric(&self) -> String {
         let mut rubric = skeleton::rubric(&self.name.id);
+        if self.settings.waives_policy || self.decisions.must_compile {
+            rubric += "\n[penalties]\n";
+        }
         if self.settings.waives_policy {
-            rubric += "\n# The solution itself would lose these points.\n";
-            rubric += "[penalties]\npolicy = { each = 0, cap = 0 }\n";
+            rubric += "# The solution itself would lose these points.\n";
+            rubric += "policy = { each = 0, cap = 0 }\n";
+        }
+        if self.decisions.must_compile {
+            rubric += "# Making the starter compile is the task, so work with errors gets 0.\n";
+            rubric += "compile_error = 100\n";
         }
         rubric
     }

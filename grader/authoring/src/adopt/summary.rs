@@ -64,6 +64,7 @@ impl Summary {
         let id = &exercise.name.id;
         let mut lines = vec![headline(exercise, &counts)];
         lines.extend(warnings(exercise, &counts));
+        lines.extend(exercise.decisions.describe());
         lines.extend(exercise.notes.case_remarks.iter().cloned());
         lines.extend(counts.answer_remarks);
         lines.extend(counts.file_decisions);
@@ -174,8 +175,8 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
         _ => line += "; the starter does not compile",
     }
 
-    if let Some(lazy) = &counts.lazy {
-        line += &format!("; lazy work gets {} %", lazy.mark);
+    if let Some(mark) = counts.lazy_mark {
+        line += &format!("; lazy work gets {mark} %");
     }
 
     // Name the starter's folder or Cargo package if the exercise got another ID.
@@ -188,11 +189,7 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
 /// Returns a line for each way in which the exercise may not be graded as its author expects.
 fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let mut warnings = exercise.failures.describe();
-    if counts
-        .lazy
-        .as_ref()
-        .is_some_and(|lazy| lazy.is_invalidating())
-    {
+    if counts.is_solved_by_lazy_work {
         let warning =
             "the exercise is not valid while lazy work gets full marks; `verify` shows that work";
         warnings.push(warning.to_owned());

@@ -3,21 +3,19 @@
 //! An exercise passes if the solution passes every graded test and the starter does not. If the
 //! solution fails only because of a setting, the trial changes that setting and asks to be repeated.
 
-use std::collections::BTreeSet;
-
 use super::built_solution::BuiltSolution;
 use super::counts::Counts;
 use super::error::{FullMarksCause, HostError, TrialError};
 use super::new_exercise::NewExercise;
 use super::{AdoptError, build_faults, oracle};
 use crate::unknown_items;
-use crate::verify::lazy;
+use crate::verify::{Review, Weaknesses, lazy, template_sources};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::Listing;
 use moulinette_engine::grade::{self, Build, BuildMode, BuildPhase, Grader, listing};
-use moulinette_model::ids::CheckId;
+use moulinette_model::points::Points;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_submission::sources::Sources;
@@ -79,7 +77,7 @@ async fn grade_solution_and_starter(
 ) -> Result<TrialOutcome, AdoptError> {
     // 1. Ask the compiler for the tests.
     let id = exercise.name.id.clone();
-    let course = add_listing(grader, exercise).await?;
+    let mut course = add_listing(grader, exercise).await?;
     let catalog =
         Catalog::read(&course, std::slice::from_ref(&id)).map_err(TrialError::InvalidExercise)?;
     let package = &catalog.packages[&id];
@@ -101,13 +99,15 @@ async fn grade_solution_and_starter(
 
     // 4. Grade the starter, which must leave students something to do.
     let starter = reference::starter(&course, package);
-    let starter_passes = grade_starter(grader, starter, package, exercise).await?;
+    let mut starter_results = grade_starter(grader, starter, package, exercise).await?;
+    let has_broken_starter = starter_results.has_broken_crate();
+    let starter_passes = count_passes_of_starter(&starter_results);
     if starter_passes.is_none() && exercise.starter.build_script.is_some() {
         let build = oracle::build(grader, &id, &exercise.starter).await?;
         oracle::require_no_generated_sources(&build, &exercise.starter)?;
     }
 
-    let mut counts = Counts::of(&course, package, starter_passes.as_ref().map(BTreeSet::len));
+    let mut counts = Counts::of(&course, package, starter_passes);
     if counts.starter_passes == Some(solution_checks.len()) {
         let cause = cause_of_full_marks(&counts, exercise);
         let skipped = exercise.failures.describe();
@@ -115,15 +115,13 @@ async fn grade_solution_and_starter(
     }
 
     if !package.exercise.earlier.is_empty() {
-        let starter = reference::starter_on_solved_labs(&course, package);
+        let starter = template_sources(&course, package);
         let names =
             Vec::from_iter(starter.path_crates.keys().map(ToString::to_string)).join("`, `");
-        let passes = grade_starter(grader, starter, package, exercise)
-            .await?
-            .unwrap_or_default();
+        starter_results = grade_starter(grader, starter, package, exercise).await?;
         counts.file_decisions.push(format!(
             "it builds on each student's own `{names}`; once that is solved, the starter passes {}",
-            passes.len()
+            count_passes_of_starter(&starter_results).unwrap_or_default()
         ));
     }
 
@@ -134,16 +132,36 @@ async fn grade_solution_and_starter(
     exercise.names_in_tests.extend(in_tests);
     counts.unknown_items = unknown_items::find(grader, &course, package, &names).await?;
 
-    // 6. Find the highest mark for work that does nothing.
-    let rules = &catalog.rules;
-    let passed_by_starter = starter_passes.unwrap_or_default();
-    counts.lazy = lazy::find_best(grader, package, rules, &passed_by_starter).await?;
+    // 6. Decide whether making the starter compile is the task. It is not if the errors are only in
+    //    functions that students must write anyway.
+    if has_broken_starter && !exercise.decisions.are_kept {
+        let must_compile = package.penalty_for_compile_errors().is_none()
+            || grader.mark_untouched_starter(package).await? != Some(Points::ZERO);
+        exercise.decisions.must_compile = must_compile;
+        let rubric_path = format!("rubrics/{id}.toml");
+        course.insert(rubric_path, exercise.rubric());
+    }
 
-    // 7. Grade the instructor's own tree, in whose layout students will hand in their work.
+    // 7. Grade work that does nothing, and accept the weak spots for which `verify` would fail.
+    let rules = &catalog.rules;
+    let study = lazy::study(grader, package, rules).await?;
+    let unknown_items = &counts.unknown_items;
+    let weaknesses = Weaknesses::of_trial(&course, package, &starter_results, unknown_items, study);
+    let is_complete = false;
+    let assessment = weaknesses.assess(&course, package, rules, &Review::default(), is_complete);
+    counts.lazy_mark = assessment.lazy_mark;
+    counts.is_solved_by_lazy_work = assessment.problem.is_some();
+    if !exercise.decisions.are_kept {
+        exercise
+            .decisions
+            .accept(assessment.warnings.list_weak_spots());
+    }
+
+    // 8. Grade the instructor's own tree, in whose layout students will hand in their work.
     let warning = exercise.upload.grade(grader, &catalog, package).await?;
     counts.file_decisions.extend(warning);
 
-    // 8. Make the settings final. A CPU limit that the solution came close to is raised, since
+    // 9. Make the settings final. A CPU limit that the solution came close to is raised, since
     // students' code may be slower.
     exercise.settings.finish_trials(&solution_checks);
     Ok(TrialOutcome::Passed(Box::new(counts)))
@@ -262,29 +280,32 @@ fn describe_why_no_test_passes(package: &Package, exercise: &NewExercise) -> Vec
     lines
 }
 
-/// Grades the starter in a trial. Returns the IDs of the checks that the starter passes, or `None`
-/// if the starter does not compile. Changes the settings of `exercise` to permit the starter's code
+/// Grades the starter in a trial. Changes the settings of `exercise` to permit the starter's code
 /// that the policy objects to. Fails if the policy has refused the starter.
 async fn grade_starter(
     grader: &Grader,
     sources: Sources,
     package: &Package,
     exercise: &mut NewExercise,
-) -> Result<Option<BTreeSet<CheckId>>, AdoptError> {
+) -> Result<RunResults, AdoptError> {
     let results = grader.check(package, sources, &Scope::All).await?;
     exercise.settings.allow_findings(&results);
 
     match results {
-        RunResults::Graded { checks, .. } => {
-            let passed = checks.into_iter().filter(|check| check.verdict.is_pass());
-            Ok(Some(passed.map(|check| check.id).collect()))
-        }
-        RunResults::BuildFailed { .. } => Ok(None),
+        RunResults::Graded { .. } | RunResults::BuildFailed { .. } => Ok(results),
         RunResults::Unfinished { reason } => Err(HostError::Unsupported { reason }.into()),
         RunResults::Refused { .. } | RunResults::Missing => {
             let problems = grade::reference_problems(results);
             Err(TrialError::StarterRejected { problems }.into())
         }
+    }
+}
+
+/// Returns the number of checks that the starter passes, or `None` if it does not compile.
+fn count_passes_of_starter(results: &RunResults) -> Option<usize> {
+    match results {
+        RunResults::Graded { checks, .. } => Some(count_passes(checks)),
+        _ => None,
     }
 }
 

@@ -13,7 +13,7 @@ use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::progress::Event;
-use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
@@ -57,6 +57,8 @@ pub struct Outcome {
     pub(super) findings: Vec<Finding>,
     /// Whether the sources failed to compile.
     pub(super) build_failed: bool,
+    /// The compiler's errors in the library and the programs.
+    pub(super) errors: Vec<CompileError>,
     /// The runner program that this crate shares with similar crates, if `verify` compiled them
     /// together as a batch.
     pub(super) version: Option<Version>,
@@ -203,6 +205,7 @@ impl<'a> Job<'a> {
         Ok(Outcome {
             differences: (self.case.judge)(&results),
             cached: self.cached.is_some(),
+            errors: results.errors().to_vec(),
             build_failed: matches!(results, RunResults::BuildFailed { .. }),
             version: batches.version(self.number),
             findings: match &results {

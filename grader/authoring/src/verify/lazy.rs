@@ -20,7 +20,6 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::CheckKind;
-use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -40,24 +39,30 @@ mod solution;
 mod summary;
 mod types;
 
-use experiment::{Comparisons, Experiment, Passes, Subject};
-pub(super) use summary::Summary;
+pub(super) use experiment::Passes;
+use experiment::{Comparisons, Experiment, Subject};
 
 /// The results of the lazy solutions of one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Study {
+#[serde(default)]
+pub(crate) struct Study {
     /// The best wholly lazy solution, if there is any.
     best: Option<Best>,
+    /// The functions of the starter that no check calls.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    untested: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<Warning>,
 }
 
 /// The wholly lazy solution with the highest mark.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Best {
+struct Best {
     /// The checks that the solution passes, without the lints.
     passes: Passes,
-    /// The percentage of the points that checks give.
-    pub(crate) mark: Points,
+    /// The lints that the grader would count for the solution.
+    #[serde(default, skip_serializing_if = "Passes::is_empty")]
+    lints: Passes,
     /// Whether lazy bodies pass every check other than the lints.
     passes_every_check: bool,
     /// Whether a body repeats an answer of the reference.
@@ -69,14 +74,14 @@ pub(crate) struct Best {
 impl Best {
     /// Returns whether this work makes the exercise invalid. Repeated answers do not, since they
     /// pass every exercise that has one test for each function.
-    pub(crate) fn is_invalidating(&self) -> bool {
+    fn is_invalidating(&self) -> bool {
         self.passes_every_check && !self.repeats_answers
     }
 }
 
 /// Grades the lazy solutions of an exercise, unless the results are cached. The reference must pass
 /// its checks.
-pub(super) async fn study(
+pub(crate) async fn study(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
@@ -92,7 +97,7 @@ pub(super) async fn study(
         && subject.agrees_with(&comparisons)
     {
         if let Some(best) = &mut study.best {
-            best.mark = subject.mark_with_lints(&best.passes).await?;
+            best.lints = subject.list_earned_lints(&best.passes).await?;
         }
         return Ok(study);
     }
@@ -122,6 +127,7 @@ pub(super) async fn study(
     // 4. Describe the results.
     let mut study = Study {
         best: None,
+        untested: list_untested(&experiment, &alone),
         warnings: describe_functions(&subject, &alone, together.as_ref()),
     };
     study.warnings.extend(capping);
@@ -151,27 +157,6 @@ pub(super) async fn study(
         cache.insert_value(key, &(&study, subject.comparisons.take()));
     }
     Ok(study)
-}
-
-/// Returns the best wholly lazy work for an exercise, if there is any. The starter is lazy work too,
-/// and passes the checks `passed_by_starter`. The reference must pass its checks.
-pub(crate) async fn find_best(
-    grader: &Grader,
-    package: &Package,
-    rules: &CourseRules,
-    passed_by_starter: &Passes,
-) -> Result<Option<Best>, RunError> {
-    let mut subject = read_subject(grader, package, rules);
-    answers::add_bodies(&mut subject).await?;
-    if !subject.functions.is_empty()
-        && let Ok(experiment) = Experiment::prepare(&subject).await?
-        && let Some(together) = all_functions::find(&experiment).await?
-    {
-        let mut best = describe_best(&subject, &together).await?;
-        best.mark = best.mark.max(subject.mark(passed_by_starter));
-        return Ok(Some(best));
-    }
-    Ok(None)
 }
 
 fn read_subject<'a>(
@@ -219,7 +204,7 @@ fn cache_key(subject: &Subject<'_>) -> Key {
     let inputs = format!("{results_key} {functions:?}");
     Key::new(
         reference.digest(),
-        &["lazy", env!("CARGO_PKG_VERSION"), &inputs],
+        &["lazy solutions", env!("CARGO_PKG_VERSION"), &inputs],
     )
 }
 
@@ -234,8 +219,8 @@ fn describe_failed_build(failure: &RunResults) -> Study {
     );
 
     Study {
-        best: None,
         warnings: vec![Warning::new("lazy-work", "not-graded", message)],
+        ..Study::default()
     }
 }
 
@@ -243,12 +228,12 @@ async fn describe_best(
     subject: &Subject<'_>,
     together: &all_functions::Findings,
 ) -> Result<Best, RunError> {
-    let mark = subject.mark_with_lints(&together.passes).await?;
+    let lints = subject.list_earned_lints(&together.passes).await?;
     let checks = subject.counted_checks();
 
     Ok(Best {
         passes: together.passes.clone(),
-        mark,
+        lints,
         passes_every_check: checks.iter().all(|id| together.passes.contains(id)),
         repeats_answers: together
             .bodies
@@ -256,6 +241,17 @@ async fn describe_best(
             .any(|(&function, &body)| subject.functions[function].is_answer(body)),
         bodies: solution::describe(&subject.functions, &together.bodies),
     })
+}
+
+/// Returns the names of the starter's functions that no check calls.
+fn list_untested(experiment: &Experiment<'_>, alone: &one_function::Findings) -> Vec<String> {
+    let mut names = Vec::new();
+    for &index in alone.survivors.keys() {
+        if experiment.is_untested(index) {
+            names.push(experiment.subject.functions[index].name.clone());
+        }
+    }
+    names
 }
 
 /// Returns a warning for each function whose lazy body loses no points, or is noticed only by tests.

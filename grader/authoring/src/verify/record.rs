@@ -1,4 +1,5 @@
-//! The file `exercises/ID/.verified.lock`, which has the inputs of the last successful `verify`.
+//! The file `exercises/ID/.verified.lock`, which has the inputs of the last successful `verify`, and
+//! the weaknesses that this run found.
 //!
 //! A course leaves out hidden files. So a record is in no cache key, class or handout.
 //!
@@ -11,6 +12,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::Weaknesses;
 use super::crates::Crates;
 use super::samples::Sample;
 use super::warnings::FULL_MARKS;
@@ -34,16 +36,17 @@ const DIGITS: usize = 16;
 
 /// Everything that decides the results of an exercise's reference, starter, mutants and samples.
 /// Nothing in it depends on the host or on its release of Rust.
-#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// A digest of `inputs`. Without this line, git could merge two records into the record of a
     /// state that was never verified.
     digest: String,
     /// A digest of all general crates. An unused general crate is no input, but must exist.
-    #[serde(default)]
     general_crates: String,
     /// The digest or the version of each input, by its path or its description.
     inputs: BTreeMap<String, String>,
+    /// The weaknesses that the verification found.
+    pub weaknesses: Weaknesses,
 }
 
 impl Record {
@@ -52,7 +55,8 @@ impl Record {
         format!("exercises/{id}/.verified.lock")
     }
 
-    /// Returns the current inputs of `package`, which must have the checks of its extensions.
+    /// Returns the current inputs of `package`, which must have the checks of its extensions. The
+    /// record has no weaknesses yet.
     pub fn new(course: &Course, package: &Package) -> Self {
         let id = &package.exercise.id;
         let crates = Crates::of(course, &package.exercise);
@@ -91,6 +95,7 @@ impl Record {
             digest: digest_json(&inputs),
             general_crates: shorten(course.digest(&[GENERAL_MANIFEST])),
             inputs,
+            weaknesses: Weaknesses::default(),
         }
     }
 
@@ -109,6 +114,11 @@ impl Record {
     /// Returns whether both records have the same inputs. Their unused general crates may differ.
     pub fn fits(&self, other: &Self) -> bool {
         self.digest == other.digest && self.inputs == other.inputs
+    }
+
+    /// Returns whether both records have the same general crates, whether used or not.
+    pub fn has_general_crates_of(&self, other: &Self) -> bool {
+        self.general_crates == other.general_crates
     }
 
     /// Returns the names of the inputs that differ from those of the `earlier` record.
@@ -151,7 +161,7 @@ fn digest_sample(course: &Course, package: &Package, sample: &Sample) -> String 
 }
 
 /// Returns a digest of the settings that decide which checks run and which verdicts they give.
-/// Points are left out, because they can only cause warnings.
+/// Points are left out, because each run judges the stored weaknesses by the present points.
 fn digest_rules(course: &Course, package: &Package) -> String {
     let exercise = &package.exercise;
     let rubric = &package.rubric;

@@ -4,6 +4,7 @@ use super::case::{Outcome, VerifyCase};
 use super::mutants;
 use super::results::{self, Verdicts, score_results};
 use super::warnings::{self, FULL_MARKS, Warning};
+use super::weaknesses::PenalizedReference;
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -11,6 +12,8 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
+use moulinette_score::scorecard::ExerciseScore;
+use moulinette_submission::load::Sources;
 
 /// Returns the reference as a job for the command `verify`, which expects the reference to pass
 /// every check other than the lints of course.toml.
@@ -35,18 +38,31 @@ fn judge_reference(rules: &CourseRules, results: &RunResults) -> Vec<String> {
     results::differences(&required, &Verdicts::new(), rule)
 }
 
-/// Returns warnings if the `reference`, which has its expected results, loses points to penalties
-/// or to the lints of course.toml. The instructor chooses both, and neither makes a mark wrong.
-pub(super) fn warn_of_lost_points(
+/// Returns a line for each budget, with the measurement of the `reference` and the limit.
+pub(super) fn describe_budgets(reference: &Outcome) -> Vec<String> {
+    let mut lines = Vec::new();
+    for check in &reference.checks {
+        if let Some(measurement) = &check.measurement {
+            // Adding 0 turns a negative zero into 0.
+            let value = (measurement.value * 100.0).round() / 100.0 + 0.0;
+            lines.push(format!(
+                "{}: the reference measures {value} ({}), and the limit is {}",
+                check.id, measurement.unit, measurement.limit
+            ));
+        }
+    }
+    lines
+}
+
+/// Returns a warning for each lint of course.toml that the `reference`, which has its expected
+/// results, does not pass. The instructor chooses those lints, and none makes a mark wrong.
+pub(super) fn warn_of_lints(
     package: &Package,
     rules: &CourseRules,
     reference: &Outcome,
 ) -> Vec<Warning> {
-    let results = RunResults::graded(reference.checks.clone(), reference.findings.clone());
-    let score = score_results(package, rules, &results);
-
     let mut warnings = Vec::new();
-    for check in &score.checks {
+    for check in score_outcome(package, rules, reference).checks {
         if !check.verdict.is_pass() {
             let message = "the reference does not pass this lint; correct the reference, or the lint \
                 in course.toml";
@@ -54,41 +70,53 @@ pub(super) fn warn_of_lost_points(
             warnings.push(warning.with_detail(&check.detail));
         }
     }
+    warnings
+}
 
+/// Returns a warning if the `reference` loses points to penalties, which the instructor chooses.
+pub(super) fn warn_of_penalties(
+    package: &Package,
+    rules: &CourseRules,
+    reference: &Outcome,
+) -> Option<PenalizedReference> {
+    let score = score_outcome(package, rules, reference);
     let kinds = Vec::from_iter(score.penalties.iter().map(|penalty| penalty.kind));
     let mut penalized = score.findings;
     penalized.retain(|finding| kinds.contains(&finding.kind));
-    if !penalized.is_empty() {
-        let list = results::list_findings(&penalized);
-        let message = format!(
-            "the reference loses points; correct the reference, or the penalties in the rubric{list}"
-        );
-        warnings.push(Warning::new("reference", "penalties", message));
+    if penalized.is_empty() {
+        return None;
     }
-    warnings
+
+    let list = results::list_findings(&penalized);
+    let message = format!(
+        "the reference loses points; correct the reference, or the penalties in the rubric{list}"
+    );
+    Some(PenalizedReference {
+        penalties: *package.rubric.penalties(),
+        warning: Warning::new("reference", "penalties", message),
+    })
+}
+
+fn score_outcome(package: &Package, rules: &CourseRules, outcome: &Outcome) -> ExerciseScore {
+    let results = RunResults::graded(outcome.checks.clone(), outcome.findings.clone());
+    score_results(package, rules, &results)
 }
 
 /// Returns the template (the starter) as a job for the command `verify`, which expects the template
 /// to fail at least one check, and every check in `must_fail`. `must_fail` has the checks that no
 /// mutant or sample fails. Returns `None` if the template has no sources.
 ///
-/// If every check of the exercise names a requirement, the template must also compile, and may pass
-/// at most a third of the checks.
+/// If every check of the exercise names a requirement, the template may pass at most a third of
+/// the checks.
 pub(super) fn template_case<'p>(
     course: &Course,
     package: &'p Package,
     must_fail: Vec<CheckId>,
 ) -> Option<VerifyCase<'p>> {
-    let mut sources = reference::starter_on_solved_labs(course, package);
+    let sources = template_sources(course, package);
     if sources.files.is_empty() {
         return None;
     }
-
-    // A crate that is no exercise by itself may hold all the work of this exercise.
-    let exercises = course.entries("exercises");
-    let mut unsolved = reference::earlier(course, &package.exercise, "templates");
-    unsolved.retain(|id, _| !exercises.contains(id));
-    sources.path_crates.extend(unsolved);
 
     // Budgets are slow to measure, so they are left out unless the template must fail one.
     let must_fail_budget = must_fail.iter().any(|id| id.kind() == CheckKind::Budget);
@@ -104,6 +132,18 @@ pub(super) fn template_case<'p>(
         compiles: package.is_specified(),
         judge: Box::new(move |results| judge_template(package, &must_fail, results)),
     })
+}
+
+/// Returns the starter as a student has it who has solved the earlier exercises.
+pub(crate) fn template_sources(course: &Course, package: &Package) -> Sources {
+    let mut sources = reference::starter_on_solved_labs(course, package);
+
+    // A crate that is no exercise by itself may hold all the work of this exercise.
+    let exercises = course.entries("exercises");
+    let mut unsolved = reference::earlier(course, &package.exercise, "templates");
+    unsolved.retain(|id, _| !exercises.contains(id));
+    sources.path_crates.extend(unsolved);
+    sources
 }
 
 /// Returns the location of the case that [`template_case`] returns.
@@ -122,11 +162,8 @@ fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults
             messages.extend(describe_untested(package, must_fail, checks));
             messages
         }
-        RunResults::BuildFailed { .. } if !package.is_specified() => Vec::new(),
-        RunResults::BuildFailed { errors, .. } => {
-            let error = results::first_error(errors);
-            vec![format!("the template does not compile: {error}")]
-        }
+        // The author may accept a compile error, so that error is a warning.
+        RunResults::BuildFailed { .. } => Vec::new(),
         RunResults::Refused { findings } => {
             let reasons = results::list_findings(findings);
             vec![format!("the template is refused:{reasons}")]

@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_course::catalog::Package;
+use moulinette_engine::grade::score_alone;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::Lint;
-use moulinette_model::result::{ExerciseDigests, ExerciseResult, Session};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
 use moulinette_model::verdict::{Finding, Verdict};
-use moulinette_score as score;
-use moulinette_score::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::ExerciseScore;
 
 /// The verdict that each check must get. A check that is not listed must pass.
 pub(super) type Verdicts = BTreeMap<CheckId, Verdict>;
@@ -24,29 +23,6 @@ pub fn score_results(
 ) -> ExerciseScore {
     let mut scorecard = score_alone(package, rules, results.clone(), BTreeSet::new());
     scorecard.exercises.remove(0)
-}
-
-/// Returns the scorecard of work that is on time, and has only the exercise `package`.
-/// `placeholders` names the work's unwritten functions.
-pub(super) fn score_alone(
-    package: &Package,
-    rules: &CourseRules,
-    results: RunResults,
-    placeholders: BTreeSet<String>,
-) -> Scorecard {
-    // The fields that only describe a real grading, such as digests and times, stay empty.
-    let result = ExerciseResult {
-        exercise: &package.exercise,
-        rubric: &package.rubric,
-        checks: &package.checks,
-        folder: String::new(),
-        results,
-        placeholders,
-        digests: ExerciseDigests::default(),
-        wall_ms: 0.0,
-        cached: false,
-    };
-    score::score(&[result], rules, &Session::default())
 }
 
 /// Returns a message for each verdict in `results` that differs from the verdict in `wanted`. A

@@ -8,6 +8,7 @@ use moulinette_course::catalog::Package;
 use moulinette_model::rules::CourseRules;
 
 /// The faults and weaknesses that show in the files of an exercise.
+#[derive(Default)]
 pub struct Review {
     /// The faults, each of which makes the exercise invalid.
     pub problems: Vec<Problem>,

@@ -11,6 +11,7 @@ use super::Problem;
 use super::warnings::Warning;
 use crate::names::list_some;
 use crate::repository::{self, RepositoryError, lockfile};
+use crate::unknown_items::UnknownItems;
 use crate::{unknown_items, written};
 use moulinette_compile::kit::KitError;
 use moulinette_compile::kit::cargo_test::{CargoTest, CratePlace};
@@ -147,14 +148,21 @@ pub(super) async fn warn_of_unknown_items(
     let course = &grader.env.course;
     let names = unknown_items::unmentioned_names(course, package);
 
+    let items = unknown_items::find(grader, course, package, &names).await?;
+    Ok(describe_unknown_items(&items))
+}
+
+/// Returns a warning for each of the `items` that graded tests need and students cannot know of.
+pub(super) fn describe_unknown_items(items: &UnknownItems) -> Vec<Warning> {
     let mut warnings = Vec::new();
-    for (item, tests) in unknown_items::find(grader, course, package, &names).await? {
+    for (item, tests) in items {
         let message = "neither the starter nor the statement mentions an item that tests need, so \
             complete work may fail; ask for the item, or change the tests";
         let detail = format!("needed by {}", list_some(tests));
-        warnings.push(Warning::new("unknown-item", item, message).with_detail(detail));
+        let warning = Warning::new("unknown-item", item, message);
+        warnings.push(warning.with_detail(detail).blocking());
     }
-    Ok(warnings)
+    warnings
 }
 
 /// Returns the files that `init` writes for the exercise `package` alone.

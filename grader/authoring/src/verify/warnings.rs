@@ -3,6 +3,9 @@
 //! Each warning has a name, such as `lazy/Stack::len`. The author accepts a warning by listing its
 //! name with a reason in the table `[accepted_warnings]` of exercise.toml. Warnings with the same
 //! message are printed as one, under a pattern such as `lazy/*` that accepts them all.
+//!
+//! A *blocking* warning shows that students would get wrong marks. The exercise is not valid until
+//! that warning is accepted.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -20,7 +23,7 @@ pub(super) const FULL_MARKS: &str = "lazy-work/full-marks";
 /// The most lines of details that one warning shows.
 const MAX_DETAILS: usize = 8;
 
-/// A weakness of an exercise, which does not make the exercise invalid.
+/// A weakness of an exercise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Warning {
     /// The key that accepts the warning, as `KIND/SUBJECT`. The name has no line numbers or
@@ -30,6 +33,13 @@ pub(super) struct Warning {
     message: String,
     /// The facts that are particular to the subject.
     detail: Option<String>,
+    /// Whether the exercise is invalid until the warning is accepted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_blocking: bool,
+    /// The description of each cause, by its name. Accepting all causes accepts the warning, but
+    /// only until there is a further cause.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    causes: BTreeMap<String, String>,
 }
 
 impl Warning {
@@ -39,6 +49,8 @@ impl Warning {
             name: format!("{kind}/{subject}"),
             message: message.to_string(),
             detail: None,
+            is_blocking: false,
+            causes: BTreeMap::new(),
         }
     }
 
@@ -46,6 +58,23 @@ impl Warning {
     pub(super) fn with_detail(mut self, detail: impl ToString) -> Self {
         self.detail = Some(detail.to_string());
         self
+    }
+
+    /// Makes the exercise invalid until this warning is accepted.
+    pub(super) fn blocking(mut self) -> Self {
+        self.is_blocking = true;
+        self
+    }
+
+    /// Adds the description of each cause, by its name.
+    pub(super) fn with_causes(mut self, causes: BTreeMap<String, String>) -> Self {
+        self.causes = causes;
+        self
+    }
+
+    /// Returns the key that accepts this warning.
+    pub(super) fn name(&self) -> &str {
+        &self.name
     }
 
     fn subject(&self) -> &str {
@@ -81,25 +110,49 @@ impl Warnings {
         settings_path: String,
     ) -> Self {
         let mut stale = Vec::new();
-        for name in accepted.keys() {
-            let is_found = found
+        for pattern in accepted.keys() {
+            let mut names = found
                 .iter()
-                .any(|warning| matches_pattern(name, &warning.name));
-            if is_complete && !is_found {
-                stale.push(name.clone());
+                .flat_map(|warning| warning.causes.keys().chain([&warning.name]));
+            if is_complete && !names.any(|name| matches_pattern(pattern, name)) {
+                stale.push(pattern.clone());
             }
         }
 
-        found.retain(|warning| {
-            !accepted
-                .keys()
-                .any(|name| matches_pattern(name, &warning.name))
+        let is_accepted = |name: &str| accepted.keys().any(|it| matches_pattern(it, name));
+        found.retain_mut(|warning| {
+            let had_causes = !warning.causes.is_empty();
+            warning.causes.retain(|name, _| !is_accepted(name));
+            let are_causes_accepted = had_causes && warning.causes.is_empty();
+            !is_accepted(&warning.name) && !are_causes_accepted
         });
+
+        // The advice on how to accept a warning uses the first warning as its example.
+        found.sort_by_key(|warning| !warning.is_blocking);
         Self {
             open: found,
             stale,
             settings_path,
         }
+    }
+
+    /// Returns whether a warning that makes the exercise invalid is not accepted.
+    pub fn is_blocking(&self) -> bool {
+        self.open.iter().any(|warning| warning.is_blocking)
+    }
+
+    /// Returns the narrowest names that accept all blocking warnings, each with a description.
+    pub(crate) fn list_weak_spots(&self) -> BTreeMap<String, String> {
+        let mut spots = BTreeMap::new();
+        for warning in self.open.iter().filter(|warning| warning.is_blocking) {
+            if warning.causes.is_empty() {
+                // The part after the semicolon is advice.
+                let weakness = warning.message.split(';').next().unwrap_or_default();
+                spots.insert(warning.name.clone(), weakness.to_owned());
+            }
+            spots.extend(warning.causes.clone());
+        }
+        spots
     }
 
     /// Returns the lines to print, without indentation.
@@ -119,16 +172,28 @@ impl Warnings {
 
         let mut lines = Vec::new();
         for group in &groups {
+            let first = group[0];
+            let level = if first.is_blocking {
+                "error"
+            } else {
+                "warning"
+            };
             lines.push(format!(
-                "warning {:?}: {}",
+                "{level} {:?}: {}",
                 name_group(group),
-                group[0].message
+                first.message
             ));
             lines.extend(list_subjects(group));
+            lines.extend(list_causes(first));
         }
         if let Some(first) = groups.first() {
             let advice = describe_line(&name_group(first), path);
-            lines.push(format!("to accept a warning, {advice}"));
+            let kind = if self.is_blocking() {
+                "such an error"
+            } else {
+                "a warning"
+            };
+            lines.push(format!("to accept {kind}, {advice}"));
         }
 
         if !self.stale.is_empty() {
@@ -173,6 +238,19 @@ fn list_subjects(group: &[&Warning]) -> Vec<String> {
     lines
 }
 
+/// Returns the indented lines that name the causes of `warning`.
+fn list_causes(warning: &Warning) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (name, description) in warning.causes.iter().take(MAX_DETAILS) {
+        lines.push(format!("  {name:?}: {description}"));
+    }
+    if warning.causes.len() > MAX_DETAILS {
+        let others = warning.causes.keys().skip(MAX_DETAILS);
+        lines.push(format!("  also {}", list_some(others)));
+    }
+    lines
+}
+
 fn settings_path(exercise: &Exercise) -> String {
     format!("exercises/{}/exercise.toml", exercise.id)
 }
@@ -207,6 +285,25 @@ mod tests {
             ]
         );
         assert_eq!(lines(&["lazy/len"], true), [""; 0]);
+    }
+
+    #[test]
+    fn accepted_causes_accept_a_warning_until_it_has_a_further_cause() {
+        let compare = |accepted: &[&str], causes: &[&str]| {
+            let with_text = |names: &[&str]| {
+                BTreeMap::from_iter(names.iter().map(|it| (it.to_string(), String::new())))
+            };
+            let warning = Warning::new("lazy-work", "pass-mark", "it passes").blocking();
+            let found = vec![warning.with_causes(with_text(causes))];
+            Warnings::compare(&with_text(accepted), found, true, String::new())
+        };
+
+        assert_eq!(compare(&["lazy/a"], &["lazy/a"]).lines(), [""; 0]);
+        assert!(!compare(&["lazy-work/pass-mark"], &["lazy/a"]).is_blocking());
+
+        let further = compare(&["lazy/a"], &["lazy/a", "lazy/b"]);
+        assert!(further.is_blocking());
+        assert_eq!(Vec::from_iter(further.list_weak_spots().keys()), ["lazy/b"]);
     }
 
     #[test]

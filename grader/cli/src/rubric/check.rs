@@ -6,12 +6,14 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use walkdir::WalkDir;
 
-use super::shares;
+use super::{changes, shares};
 use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
+use moulinette_model::budget::Limit;
 use moulinette_model::deadlines::describe_late_rule;
 use moulinette_model::exact::Exact;
+use moulinette_model::exercise::BudgetUnit;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::points::{Points, Weight};
@@ -24,10 +26,13 @@ use moulinette_score as score;
 const MAX_FILES: usize = 5;
 /// Maximum number of checks that a warning names.
 const MAX_CHECKS: usize = 5;
+/// The highest limit of a growth budget that gives no warning.
+const MAX_USUAL_EXPONENT: f64 = 4.0;
 
 /// Runs the command `rubric check`: validates all rubrics and assignments, even if `--assignment`
 /// selects only one. Prints warnings, and returns a short report of the settings that are easily
-/// misread: files, dates, the late rule, the pass mark and the caps.
+/// misread: files, dates, the late rule, the pass mark and the caps. In a git checkout, the report
+/// also has the effect of the edits since the last commit.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
 
@@ -64,6 +69,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     lines.push(super::describe_pass_mark(rules));
     lines.extend(describe_caps(&catalog));
     lines.extend(describe_compile_penalty(rules));
+    lines.extend(changes::describe(&course, &catalog, common));
 
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
@@ -88,12 +94,21 @@ fn uncounted_critical_warning(course: &Course, package: &Package) -> Option<Stri
     ))
 }
 
-/// Returns a warning for each budget of `package` that counts, but needs no check.
+/// Returns a warning for each budget of `package` that counts but needs no check, and for each limit
+/// of growth that is probably a typing error.
 fn budget_warnings(package: &Package) -> Vec<String> {
     let rubric = &package.rubric;
     let mut warnings = Vec::new();
     for budget in &package.exercise.budgets {
         let id = budget.check_id();
+        let limit = rubric.limit(&id).map_or(0.0, Limit::number);
+        if budget.kind == BudgetUnit::Growth && limit > MAX_USUAL_EXPONENT {
+            warnings.push(format!(
+                "`{id}` of {} has the limit {limit}, which even cubic code meets; the limit is the {}",
+                package.exercise.id,
+                budget.explain_limit()
+            ));
+        }
         if rubric.needed_by(&id).is_empty() && !rubric.voided().contains_key(&id) {
             warnings.push(format!(
                 "`{id}` of {} needs no check, so an empty function may earn its points; select a \

@@ -8,13 +8,27 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::scale::Scale;
 use moulinette_report as report;
 
-/// Returns the lines of one table for each exercise of `catalog` that has samples. Only a course in
-/// a folder has samples.
+/// Returns the lines of one table for each exercise of `catalog` that has samples.
 pub(super) fn tables(
     course: &Course,
     catalog: &Catalog,
     common: &Common,
 ) -> Result<Vec<String>, CliError> {
+    let ids = Vec::from_iter(catalog.packages.keys().cloned());
+    let mut lines = Vec::new();
+    for (id, samples) in score(course, catalog, &ids, common)? {
+        lines.extend(table(&id, &samples, catalog.rules.scale));
+    }
+    Ok(lines.iter().map(|line| report::sanitize(line)).collect())
+}
+
+/// Scores the samples of the exercises `ids` of `catalog`. Only a course in a folder has samples.
+pub(super) fn score(
+    course: &Course,
+    catalog: &Catalog,
+    ids: &[ExerciseId],
+    common: &Common,
+) -> Result<Vec<(ExerciseId, SampleMarks)>, CliError> {
     let Some(root) = &common.course else {
         return Ok(Vec::new());
     };
@@ -24,16 +38,16 @@ pub(super) fn tables(
     }
 
     // An expected.toml also lists the checks that `catalog` leaves out.
-    let ids = Vec::from_iter(catalog.packages.keys().cloned());
-    let (course, _) = selection::with_listings(&course, &ids, common)?;
-    let whole = Catalog::read_with_extensions(&course, &ids)?;
+    let (course, _) = selection::with_listings(&course, ids, common)?;
+    let whole = Catalog::read_with_extensions(&course, ids)?;
 
-    let mut lines = Vec::new();
-    for (id, package) in &catalog.packages {
+    let mut scored = Vec::new();
+    for id in ids {
+        let package = &catalog.packages[id];
         let samples = marks::score_all(&course, package, &whole.packages[id], &catalog.rules);
-        lines.extend(table(id, &samples, catalog.rules.scale));
+        scored.push((id.clone(), samples));
     }
-    Ok(lines.iter().map(|line| report::sanitize(line)).collect())
+    Ok(scored)
 }
 
 /// Returns a heading and a line for each of the `samples`, or nothing if there are no samples.
@@ -63,6 +77,12 @@ fn table(id: &ExerciseId, samples: &SampleMarks, scale: Scale) -> Vec<String> {
         lines.push(format!("  Left out: {name} {reason}"));
     }
     lines
+}
+
+/// Formats the mark of `sample`, and says whether it is capped.
+pub(super) fn show_mark(sample: &SampleMark) -> String {
+    let tag = if sample.is_capped { " (capped)" } else { "" };
+    show_range(sample) + tag
 }
 
 /// Formats the mark of `sample`, with its upper bound if that bound is higher.

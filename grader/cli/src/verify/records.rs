@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 
 use crate::{CliError, Common, output};
+use moulinette_authoring::verify::Weaknesses;
 use moulinette_authoring::verify::record::Record;
 use moulinette_course::Origin;
 use moulinette_course::catalog::Package;
@@ -41,15 +42,10 @@ impl<'a> Records<'a> {
             .is_some_and(|it| it.fits(&self.current))
     }
 
-    fn are_equal(&self) -> bool {
-        self.stored.as_ref() == Some(&self.current)
-    }
-
-    /// Returns whether `package` was found valid in its current state, so that no code need run.
-    pub(super) fn is_verified(&self, grader: &Grader, package: &Package) -> bool {
-        if !self.fit() {
-            return false;
-        }
+    /// Returns the weaknesses of `package` if it was found valid in its current state, so that no
+    /// code need run.
+    pub(super) fn find_verified(&self, grader: &Grader, package: &Package) -> Option<&Weaknesses> {
+        let stored = self.stored.as_ref().filter(|it| it.fits(&self.current))?;
 
         // A record outlasts an edit of the general crates that its exercise does not use. But if
         // cargo cannot find such a crate, no kit builds, and a verification must report the cause.
@@ -58,7 +54,8 @@ impl<'a> Records<'a> {
             env.kit
                 .can_resolve(&env.course, &package.exercise, &env.toolchain)
         };
-        self.are_equal() || resolve().unwrap_or(false)
+        let can_build = stored.has_general_crates_of(&self.current) || resolve().unwrap_or(false);
+        can_build.then_some(&stored.weaknesses)
     }
 
     /// Returns a line with the inputs that have changed, if any are known. A failed check cannot
@@ -68,12 +65,14 @@ impl<'a> Records<'a> {
         (!list.is_empty()).then(|| format!("changed since {} was last valid: {list}", self.id))
     }
 
-    /// Records that a full verification has found the exercise valid.
-    pub(super) fn write(&self, common: &Common) -> Result<(), CliError> {
-        if self.are_equal() {
+    /// Records that a full verification has found the exercise valid, with these `weaknesses`.
+    pub(super) fn write(&self, weaknesses: &Weaknesses, common: &Common) -> Result<(), CliError> {
+        let mut record = self.current.clone();
+        record.weaknesses = weaknesses.clone();
+        if self.stored.as_ref() == Some(&record) {
             return Ok(());
         }
-        self.report("wrote", self.current.write(self.root, self.id), common)
+        self.report("wrote", record.write(self.root, self.id), common)
     }
 
     /// Removes a record that fits, because the record would hide wrong results from `--changed`.

@@ -17,12 +17,13 @@ use crate::rust::tokens::has_any_word;
 use crate::starters::portable_manifest::{PortableManifest, starter_id};
 use crate::starters::published_starters;
 use crate::suite::listing::Listing;
-use crate::suite::{Suite, Test};
+use crate::suite::{COMPILES, Suite, Test};
 use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::lint::Lint;
+use moulinette_model::points::Points;
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
@@ -110,6 +111,15 @@ impl Package {
                 check.id.kind() == CheckKind::Lint || self.exercise.is_completion_check(&check.id);
             needs_no_requirement || !check.requirements.is_empty()
         })
+    }
+
+    /// Returns the points that work with compile errors loses after its broken functions were
+    /// replaced, or `None` if work must compile. Statements and marks both follow this rule.
+    pub fn penalty_for_compile_errors(&self) -> Option<Points> {
+        let mut tests = self.suite.tests.iter();
+        let has_no_test = tests.any(|it| it.program.is_none() && it.name == COMPILES);
+        let penalty = self.rubric.penalties().for_deferred_errors();
+        penalty.filter(|_| !has_no_test)
     }
 
     /// Returns the exercise's lints, without those whose check was removed from the package.

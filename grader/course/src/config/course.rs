@@ -191,6 +191,7 @@ fn to_rules(
 
     // Lints of the whole course cannot name a requirement, hence the empty list.
     lints::validate(&file.lint, &[], source);
+    lints::validate_points(&file.lint, source);
     let languages = parse_languages(file.languages, source);
     let letters = parse_letters(file.letter, percentages, source);
     let zone = file.time_zone.map(|name| find_zone(&name, source));

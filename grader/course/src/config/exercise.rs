@@ -62,6 +62,7 @@ pub fn exercise(
         validate_side_functions(&exercise, source);
         validate_budgets(&exercise, source);
         lints::validate(&exercise.lints, &exercise.requirements, source);
+        lints::refuse_points(&exercise.lints, source);
         Some(exercise)
     })
 }

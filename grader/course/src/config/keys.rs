@@ -9,6 +9,7 @@ use serde_json::Value;
 use toml::de::DeValue;
 
 use super::file_schemas;
+use moulinette_model::ids::ExerciseId;
 
 /// The remedy for a budget's limit outside `[budget_limits]`.
 pub(super) const BUDGET_LIMIT_ADVICE: &str =
@@ -52,14 +53,32 @@ pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) 
         return Some(format!("`{key}` belongs {}", own_places.join(" or ")));
     }
 
+    let mut elsewhere = Vec::new();
     for (file, schema) in file_schemas() {
         let other_places = places(&schema, "", key);
-        if !other_places.is_empty() {
-            let place = other_places.join(" or ");
-            return Some(format!("`{key}` belongs in {file}, {place}"));
+        if is_table(&schema["properties"][key]) {
+            // At the top of a file, a table would take the keys below it.
+            elsewhere.push(format!("at the end of {file}"));
+        } else if !other_places.is_empty() {
+            elsewhere.push(format!("in {file}, {}", other_places.join(" or ")));
         }
     }
-    None
+    if !elsewhere.is_empty() {
+        return Some(format!("`{key}` belongs {}", elsewhere.join(", or ")));
+    }
+
+    // The keys of `[weights]` are the IDs of exercises, which no schema lists.
+    let is_exercise = key
+        .parse::<ExerciseId>()
+        .is_ok_and(|id| id.number().is_some());
+    let has_weights = own_schema["properties"].get("weights").is_some();
+    (is_exercise && has_weights)
+        .then(|| "the weight of an exercise belongs below a line `[weights]`".to_owned())
+}
+
+/// Returns whether `schema` describes a table, or an array of tables.
+fn is_table(schema: &Value) -> bool {
+    schema.get("items").unwrap_or(schema)["type"] == "object"
 }
 
 /// Returns the top-level key of `schema` whose last words are `key`.

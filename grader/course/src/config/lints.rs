@@ -14,6 +14,7 @@ use crate::diagnostic::Diagnostic;
 use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint};
+use moulinette_model::points::Points;
 
 /// Validates the `[[lint]]` tables of one file, `exercise.toml` or `course.toml`. A lint may name
 /// only a requirement among `requirements`, those of the same file. Problems are reported to
@@ -41,6 +42,38 @@ pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mu
 
         validate_keys(lint, &path, source);
         validate_names(lint, &path, source);
+    }
+}
+
+/// Requires the `points` of the `lints` of course.toml to leave points for the rubrics' criteria.
+pub(super) fn validate_points(lints: &[Lint], source: &mut Source<'_>) {
+    let mut total = Points::ZERO;
+    for (index, lint) in lints.iter().enumerate() {
+        let Some(points) = lint.points else {
+            continue;
+        };
+
+        let path = format!("lint.{index}.points");
+        total = [total, points].into_iter().sum();
+        if total >= Points::FULL {
+            let remedy = "give the lints fewer than 100 points together";
+            source.report(&path, "the lints leave no points for the exercise", remedy);
+        }
+        if lint.criterion_id().is_none() {
+            let remedy = "use a short name of letters, digits and `-`";
+            source.report(&path, "the lint's ID cannot name a criterion", remedy);
+        }
+    }
+}
+
+/// Reports the `points` of any of the `lints` of an exercise.toml.
+pub(super) fn refuse_points(lints: &[Lint], source: &mut Source<'_>) {
+    for (index, lint) in lints.iter().enumerate() {
+        if lint.points.is_some() {
+            let message = "only a lint in course.toml has `points`";
+            let remedy = "select the lint in a criterion of the exercise's rubric";
+            source.report(&format!("lint.{index}.points"), message, remedy);
+        }
     }
 }
 

@@ -26,7 +26,9 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::verdict_rules::VerdictRules;
 
 mod budgets;
+mod course_lints;
 mod selectors;
+mod void;
 
 pub use budgets::explain_limits;
 pub(crate) use selectors::selects;
@@ -53,9 +55,10 @@ pub struct RubricFile {
     /// Penalties that differ from the defaults in course.toml.
     #[serde(default)]
     penalties: PenaltyOverrides,
-    /// Checks that count for nobody: the reason, which students see, by check ID.
+    /// Checks that count for nobody: the reason, which students see, by selector, such as a check's
+    /// ID or `R5`.
     #[serde(default)]
-    void: BTreeMap<CheckId, Text>,
+    void: BTreeMap<String, Text>,
     /// The limit of each budget, by check ID: a growth exponent, a multiple of the reference's time,
     /// or a count.
     #[serde(default)]
@@ -187,9 +190,14 @@ pub(crate) fn rubric_with_skipped(
             }
         }
 
-        let mut voided = file.void;
+        let mut tables = file.criterion;
+        let lint_tables = course_lints::to_tables(&rules.lints, &tables, known);
+        let lint_criteria = Vec::from_iter(lint_tables.iter().map(|table| table.id.clone()));
+        tables.extend(lint_tables);
+
+        let mut voided = void::select(file.void, known, source);
         let mut weightless = file.weightless;
-        let mut criteria = build_criteria(file.criterion, known, &voided, &mut weightless, source);
+        let mut criteria = build_criteria(tables, known, &voided, &mut weightless, source);
         for id in &weightless {
             let reason = Text::from_fn(|language| locale::with(language, || tr!("weight-zero")));
             voided.entry(id.clone()).or_insert(reason);
@@ -215,6 +223,7 @@ pub(crate) fn rubric_with_skipped(
 
         // A criterion whose checks all weigh 0 must not dilute the points of hand marks and bonuses.
         criteria.retain(|it| it.manual || it.checks.iter().any(|(id, _)| !weightless.contains(id)));
+        course_lints::keep_points(&mut criteria, |it| lint_criteria.contains(&it.id));
         let Ok(rubric) = Rubric::new(file.exercise, criteria, penalties) else {
             source.report("", "no points remain", "give some check a weight above 0");
             return None;
@@ -223,7 +232,7 @@ pub(crate) fn rubric_with_skipped(
         let rubric = rubric
             .with_critical(critical)
             .with_budget_needs(budget_needs);
-        let rubric = void_checks(rubric, voided, known, source)?;
+        let rubric = void::apply(rubric, voided, source)?;
         Some(rubric.with_verdict_rules(VerdictRules {
             limits: file.budget_limits,
             weightless,
@@ -435,38 +444,4 @@ fn remedy_for(error: &RubricError) -> &'static str {
         }
         RubricError::OwnedTwice { .. } => "list its ID in exactly one criterion",
     }
-}
-
-/// Validates the table `[void]`, and returns the rubric in which the `voided` checks count for
-/// nobody. `voided` maps each check to the instructor's reason, and `known` lists the exercise's
-/// checks.
-///
-/// Mistakes are reported to `source`, the file being validated. Returns `None` if no points would
-/// remain.
-fn void_checks(
-    rubric: Rubric,
-    voided: BTreeMap<CheckId, Text>,
-    known: Known<'_>,
-    source: &mut Source<'_>,
-) -> Option<Rubric> {
-    for (id, reason) in &voided {
-        let path = format!("void.{id}");
-        source.require_text(&path, reason);
-
-        let is_known = known.checks.iter().any(|check| check.id == *id);
-        if !is_known {
-            let fallback = "write the ID that reports give the check";
-
-            // Suggest a similar ID, or say that the test is skipped, if either applies.
-            let remedy = known.remedy_for(&id.to_string(), fallback);
-            source.report(&path, format!("unknown check `{id}`"), &remedy);
-        }
-    }
-
-    let voided_rubric = rubric.void(voided);
-    if voided_rubric.is_none() {
-        let remedy = "void fewer checks, or leave the exercise out";
-        source.report("void", "no points remain", remedy);
-    }
-    voided_rubric
 }

@@ -57,11 +57,7 @@ pub(crate) fn parse<F: DeserializeOwned + JsonSchema, T>(
         problems: Vec::new(),
     };
 
-    for error in &syntax_errors {
-        let remedy =
-            "correct the TOML; quote strings, write decimals as `2.5`, and give each key once";
-        source.push(error.span(), error.message(), remedy);
-    }
+    source.report_syntax_errors(&syntax_errors);
 
     if syntax_errors.is_empty()
         && let Some(parsed) = source.deserialize(table)
@@ -82,6 +78,55 @@ pub(crate) fn parse<F: DeserializeOwned + JsonSchema, T>(
 }
 
 impl Source<'_> {
+    /// Reports the parser's `errors`, or else the mistyped table that has caused them.
+    fn report_syntax_errors(&mut self, errors: &[toml::de::Error]) {
+        // After one wrong header, each right header of that table is a duplicate.
+        let is_duplicate = |error: &toml::de::Error| error.message().starts_with("duplicate key");
+        if !errors.is_empty() && errors.iter().all(is_duplicate) {
+            self.report_wrong_headers();
+            if !self.is_valid() {
+                return;
+            }
+        }
+
+        for error in errors {
+            let location = error.span().map(|span| Location::of(self.text, span));
+            let line = location.and_then(|it| self.text.lines().nth(it.line - 1));
+            let remedy = if line.is_some_and(has_unusual_space) {
+                "this line has a no-break space or another unusual space; type an ordinary space"
+            } else {
+                "correct the TOML; quote strings, write decimals as `2.5`, and give each key once"
+            };
+            self.push(error.span(), error.message(), remedy);
+        }
+    }
+
+    /// Reports each unknown top-level table. If there is none, reports each table that can be
+    /// repeated, but was first written with single brackets.
+    fn report_wrong_headers(&mut self) {
+        let mut unknown = Vec::new();
+        let mut single = Vec::new();
+        for (key, value) in self.root.get_ref().as_table().into_iter().flatten() {
+            let name = key.get_ref().to_string();
+            let value = value.get_ref();
+            match self.schema["properties"].get(&name) {
+                None if value.is_table() || value.is_array() => unknown.push(name),
+                Some(schema) if schema.get("items").is_some() && value.is_table() => {
+                    single.push(name);
+                }
+                _ => {}
+            }
+        }
+
+        for name in &unknown {
+            self.report_unknown_key(name);
+        }
+        for name in single.iter().filter(|_| unknown.is_empty()) {
+            let message = format!("`{name}` can be repeated, so its header has two brackets");
+            self.push(self.key_span(name), message, &format!("write `[[{name}]]`"));
+        }
+    }
+
     /// Deserializes the file, and reports its unknown keys. Returns `None` after reporting a
     /// missing key or a value of the wrong type.
     fn deserialize<F: DeserializeOwned>(&mut self, table: Spanned<DeTable<'_>>) -> Option<F> {
@@ -284,6 +329,12 @@ impl Source<'_> {
         }
         self.problems.push(problem);
     }
+}
+
+/// Returns whether `line` has a space that TOML does not accept, before any string or comment.
+fn has_unusual_space(line: &str) -> bool {
+    let mut outside_texts = line.chars().take_while(|c| !matches!(c, '"' | '\'' | '#'));
+    outside_texts.any(|c| c.is_whitespace() && !c.is_ascii())
 }
 
 /// Returns the element of a table or an array at `key`, which is an index for an array.

@@ -13,6 +13,7 @@ use moulinette_model::points::Points;
 use moulinette_model::rubric::{Rubric, Rule};
 use moulinette_model::rules::CourseRules;
 
+mod edits;
 mod slips;
 mod verdict_rules;
 

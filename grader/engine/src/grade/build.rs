@@ -66,7 +66,7 @@ impl<'a> BuildPhase<'a> {
     /// Creates the build phase for work that gets a mark, whose jobs go through `queue`.
     pub(super) fn for_student(grader: &'a Grader, package: &'a Package, queue: Queue) -> Self {
         Self {
-            defers_errors: package.rubric.verdict_rules().defers_errors,
+            defers_errors: package.penalty_for_compile_errors().is_some(),
             ..Self::with_queue(grader, package, queue)
         }
     }

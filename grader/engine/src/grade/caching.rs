@@ -32,7 +32,7 @@ impl Grader {
             return key;
         }
 
-        // Errors are deferred only if the starter compiles.
+        // No cached result may hide the error of `check_starter`.
         let starter = moulinette_compile::reference::starter(&self.env.course, package);
         Key::new(starter.digest(), &["deferred errors", &key.to_string()])
     }
@@ -151,9 +151,9 @@ impl Grader {
         skipped_budgets::equals_new_grading(&results, &package.rubric).then_some(results)
     }
 
-    /// Checks that the exercise's reference passes its public tests, and then calls `run`, which
-    /// grades the submission's exercise. The results are `Unfinished` if the request is cancelled
-    /// or reaches its deadline first.
+    /// Checks the exercise's reference and starter, and then calls `run`, which grades the
+    /// submission's exercise. The results are `Unfinished` if the request is cancelled or reaches
+    /// its deadline first.
     ///
     /// Concurrent calls with the same cache `key` share one run. If that run fails or is stopped,
     /// one of the waiting calls takes over.
@@ -181,7 +181,7 @@ impl Grader {
         let mut has_run_here = false;
         let shared_results = shared.get_or_try_init(|| async {
             has_run_here = true;
-            self.check_reference(package).await?;
+            tokio::try_join!(biased; self.check_reference(package), self.check_starter(package))?;
             run(options).await
         });
         let results = request

@@ -8,9 +8,8 @@ use super::{Build, BuildMode, BuildPhase};
 use crate::run::RunError;
 use moulinette_compile::deferral::remove_broken_code;
 use moulinette_compile::diagnostics::MAX_SHOWN_ERRORS;
+use moulinette_compile::program_stand_in;
 use moulinette_compile::programs::Built;
-use moulinette_compile::{program_stand_in, reference};
-use moulinette_course::suite::COMPILES;
 use moulinette_host::scheduler::Phase;
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::locale::msg;
@@ -36,7 +35,7 @@ impl BuildPhase<'_> {
             .await?;
         let mut errors = list_errors(&result);
         shorten_errors(&mut result);
-        if errors.is_empty() || !self.may_defer(&errors).await? {
+        if errors.is_empty() || !self.may_defer(&errors) {
             return Ok((result, submitted));
         }
 
@@ -84,24 +83,13 @@ impl BuildPhase<'_> {
         Ok((result, result_sources))
     }
 
-    /// Returns whether the exercise lets work with these `errors` be graded in part.
-    async fn may_defer(&self, errors: &[CompileError]) -> Result<bool, RunError> {
-        let package = self.package;
-        let mut tests = package.suite.tests.iter();
-        let tests_only_compilation = tests.any(|it| it.program.is_none() && it.name == COMPILES);
-
+    /// Returns whether work with these `errors` may be graded in part.
+    fn may_defer(&self, errors: &[CompileError]) -> bool {
         // Work that contradicts the declarations of `[completion]` gets a provisional mark instead.
-        let completion = package.exercise.completion.as_ref();
+        let completion = self.package.exercise.completion.as_ref();
         let lacks_completion =
             completion.is_some_and(|it| errors.iter().any(|error| it.is_contradicted_by(error)));
-        if !self.defers_errors || tests_only_compilation || lacks_completion {
-            return Ok(false);
-        }
-
-        // If the starter does not compile, making it compile may be the task.
-        let course = &self.context().await?.env.course;
-        let starter = reference::starter(course, package);
-        Ok(starter.files.is_empty() || self.locate_errors(starter).await?.is_empty())
+        self.defers_errors && !lacks_completion
     }
 
     /// Returns `admitted` without the code that has `errors`, or `None` if no code can be removed.

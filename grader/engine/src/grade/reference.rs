@@ -25,8 +25,8 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The validations of references that this process has finished or is running, by the path of the
-/// file that records a success. Each cell is set once the reference has passed its public tests.
+/// The validations that this process has finished or is running, by the path of the file that
+/// records a success. Each cell is set once its validation has succeeded.
 ///
 /// Concurrent gradings wait for the same validation. The map also remembers a success if the kit is
 /// read-only, so that no file can be written.
@@ -129,29 +129,34 @@ impl Grader {
             return None;
         }
 
-        let stamp = self.stamp_path(package);
-        let mut checks = CHECKS.lock().unwrap_or_else(PoisonError::into_inner);
-        let passed = Arc::clone(checks.entry(stamp.clone()).or_default());
+        let layers = isolation::active_layers(&self.env.sandbox);
+        let settings = format!("{:?} {layers:?}", public_tests_and_lints(package));
+        let stamp = self.stamp_path(package, &settings);
+        let passed = shared_validation(stamp.clone());
         if passed.initialized() || stamp.exists() {
             return None;
         }
         Some(PendingCheck { stamp, passed })
     }
 
-    /// Returns the path of the file which records that the reference has passed these tests, with
-    /// this kit and this sandbox.
-    fn stamp_path(&self, package: &Package) -> PathBuf {
+    /// Returns the path of the file which records that a validation with these `settings` has
+    /// succeeded with this kit.
+    pub(super) fn stamp_path(&self, package: &Package, settings: &str) -> PathBuf {
         let kit = &self.env.kit;
-        let layers = isolation::active_layers(&self.env.sandbox);
-        let settings = format!("{:?} {layers:?}", public_tests_and_lints(package));
         let package_digest = blake3::hash(package.key.as_bytes());
-        let key = Key::new(package_digest, &[kit.key(), &settings]).to_string();
+        let key = Key::new(package_digest, &[kit.key(), settings]).to_string();
 
         // The command `kit prune` recognises current files by the keys of the exercise and the kit.
         let id = &package.exercise.id;
         let name = format!("{id}-{}-{}-{key:.16}.passed", package.key, kit.key());
         kit.directory().join("baselines").join(name)
     }
+}
+
+/// Returns the cell that is set once the validation with this `stamp` has succeeded in this process.
+pub(super) fn shared_validation(stamp: PathBuf) -> Arc<OnceCell<()>> {
+    let mut checks = CHECKS.lock().unwrap_or_else(PoisonError::into_inner);
+    Arc::clone(checks.entry(stamp).or_default())
 }
 
 /// Returns the reference's `results` without the results of lints. A finding in the reference makes

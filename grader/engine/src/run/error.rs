@@ -9,6 +9,7 @@ use moulinette_course::checks;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
 use moulinette_model::verdict::{Finding, Verdict};
 use sandbox::{SandboxError, Termination};
 
@@ -40,6 +41,16 @@ pub enum RunError {
         problems: Vec<String>,
         /// The policy's findings, if the policy refused the reference while its tests were listed.
         refusals: Vec<Finding>,
+    },
+    /// The untouched starter would earn points by having its compile errors replaced.
+    #[error(
+        "the course is broken: `templates/{exercise}` does not compile, and would earn {percentage} % with its errors replaced, so no mark is given\ncorrect the starter; or, if making it compile is the task, add `compile_error = 100` below `[penalties]` in rubrics/{exercise}.toml"
+    )]
+    Starter {
+        /// The exercise whose starter does not compile.
+        exercise: ExerciseId,
+        /// The starter's percentage, after the penalty for compile errors.
+        percentage: Points,
     },
     /// A check or a budget of a `checks.rs` goes wrong on the reference.
     #[error("{file}: `{name}` has a mistake, so no mark is given\n  {reason}")]

@@ -22,6 +22,8 @@ use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use moulinette_model::verdict::{CLOSE_LIMIT, LOW_LIMIT, Verdict};
 use sandbox::{Job, Launcher, Outcome, Profile, SandboxError};
 
+mod reference_growth;
+
 /// The glibc settings that keep freed memory in a bench's process. By default glibc may return the
 /// memory after every operation, and the time then goes into page faults, whose cost depends on the
 /// host. These are the values to which glibc raises the thresholds by itself in a long-running
@@ -120,12 +122,38 @@ impl Measuring<'_> {
                 Some(mut check_run) if check_run.record.id == id => {
                     set_unit_and_limit(&mut check_run.record, budget, self.limit(budget));
                     self.excuse_low_limit(budget, &mut check_run.record)?;
+                    if let Some(measurement) = &mut check_run.record.measurement {
+                        self.add_reference(budget, measurement);
+                    }
                     check_runs.push(check_run);
                 }
                 _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
             }
         }
         Ok(check_runs)
+    }
+
+    /// Adds the reference's figures to the `measurement` of a submission.
+    fn add_reference(&self, budget: &Budget, measurement: &mut Measurement) {
+        match budget.kind {
+            BudgetUnit::Time => measurement.reference = Some(1.0),
+            BudgetUnit::Count | BudgetUnit::Allocations => {
+                measurement.reference = measurement.points.first().map(|point| point.reference);
+            }
+            BudgetUnit::Growth => {
+                // These figures are only shown, so a failure to measure them must not cost a mark.
+                let measure = || self.measure_reference(budget).ok()?.measurement;
+                let reference = reference_growth::read_or_measure(self.context, budget, measure);
+                reference_growth::add(reference.as_ref(), measurement);
+            }
+        }
+    }
+
+    /// Measures the reference in the place of the submission.
+    fn measure_reference(&self, budget: &Budget) -> Result<CheckRecord, JudgeError> {
+        let mut runs = self.run_judge(self.baseline, &self.reference_scratch, &[], &[budget])?;
+        let incomplete = || JudgeError::Incomplete(self.context.kit.judge().to_owned());
+        Ok(runs.pop().ok_or_else(incomplete)?.record)
     }
 
     /// Makes `record` inconclusive if both the submission and the reference miss the budget's limit.
@@ -173,13 +201,8 @@ impl Measuring<'_> {
                 let points = record.measurement.iter().flat_map(|it| &it.points);
                 Ok(points.map(|it| it.reference).find(|count| *count > limit))
             }
-            // The plot has one sample of the reference at each size, which is too noisy to decide.
-            BudgetUnit::Growth => {
-                let mut runs =
-                    self.run_judge(self.baseline, &self.reference_scratch, &[], &[budget])?;
-                let incomplete = || JudgeError::Incomplete(self.context.kit.judge().to_owned());
-                read_missed_growth(runs.pop().ok_or_else(incomplete)?.record)
-            }
+            // A stored figure says nothing about the host's present load.
+            BudgetUnit::Growth => read_missed_growth(self.measure_reference(budget)?),
         }
     }
 
@@ -336,13 +359,14 @@ fn to_check_run(
         submission: point.submission,
         reference: point.reference,
     };
-    // The caller fills in the unit and the limit.
+    // The caller fills in the unit, the limit and the reference.
     let measurement = figures.map(|figures| Measurement {
         unit: String::new(),
         value: figures.value,
         low: figures.low,
         high: figures.high,
         limit: 0.0,
+        reference: None,
         samples: figures.samples,
         points: figures.points.into_iter().map(point).collect(),
     });

@@ -152,6 +152,7 @@ mod tests {
                 low: 2.0,
                 high: 2.0,
                 limit: 1.5,
+                reference: None,
                 samples: 1,
                 points: Vec::new(),
             });

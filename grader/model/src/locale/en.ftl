@@ -75,6 +75,7 @@ lacks-edition-student = Student: use the `edition` of the starter's Cargo.toml
 lacks-upload-instructor = Instructor: ask for another upload, or make the lower mark final with `{ $refuse }`
 extra-crates-notice = { $exercise } was compiled with crates that were allowed on request: { $names }
 weight-zero = no points in the rubric
+lint-criterion = Code style: { $name }
 hand-marked = Marked by hand: { $exercise } { $title }: { $points }
 hand-awaited = To be marked by hand: { $exercise } { $title } ({ $points })
 hand-comment = { $place }: { $text }
@@ -104,6 +105,7 @@ gates-undecided =
 gates-met = Gates met: { $gates }
 gate = Gate { $gate }: { $text }
 gate-mark-below = the mark is below { $threshold }
+gate-grade-submitted = { $reason }; exercises that were not submitted count as 0, so to judge only the others, run `{ $command }`
 gate-unrounded-mark-below = the mark is below { $threshold } before rounding
 gate-critical = critical checks fail in { $names }
 gate-regressions = checks no longer pass in { $names }
@@ -265,6 +267,9 @@ budget-growth-figures = growth exponent { $value } (between { $low } and { $high
 budget-time-limit = at most { $time } times as long as the reference solution
 budget-time = it took { $time } times as long as the reference solution
 budget-time-figures = time ratio { $value } (between { $low } and { $high }); the limit is { $limit }
+budget-with-reference = { $figures }; the reference solution has { $reference }
+budget-count-figures = { $count }; the limit is { $limit }
+budgets-heading = Budgets, compared with the reference solution
 budget-allocations-limit =
     { $count ->
         [0] no memory allocation

@@ -79,6 +79,7 @@ lacks-edition-student = Étudiant : reprenez la valeur de `edition` du Cargo.to
 lacks-upload-instructor = Enseignant : demandez un autre rendu, ou rendez la borne basse définitive avec `{ $refuse }`
 extra-crates-notice = { $exercise } a été compilé avec des crates autorisées sur demande : { $names }
 weight-zero = aucun point dans le barème
+lint-criterion = Style du code : { $name }
 hand-marked = Noté à la main : { $exercise } { $title } : { $points }
 hand-awaited = À noter à la main : { $exercise } { $title } ({ $points })
 hand-comment = { $place } : { $text }
@@ -108,6 +109,7 @@ gates-undecided =
 gates-met = Conditions remplies : { $gates }
 gate = Condition { $gate } : { $text }
 gate-mark-below = la note est inférieure à { $threshold }
+gate-grade-submitted = { $reason } ; les exercices non rendus comptent pour 0 ; pour ne juger que les autres, lancez `{ $command }`
 gate-unrounded-mark-below = la note est inférieure à { $threshold } avant arrondi
 gate-critical = des vérifications critiques échouent dans { $names }
 gate-regressions = des vérifications ne réussissent plus dans { $names }
@@ -273,6 +275,9 @@ budget-growth-figures = exposant de croissance { $value } (entre { $low } et { $
 budget-time-limit = au plus { $time } fois le temps de la solution de référence
 budget-time = { $time } fois le temps de la solution de référence
 budget-time-figures = rapport des temps { $value } (entre { $low } et { $high }) ; la limite est de { $limit }
+budget-with-reference = { $figures } ; la solution de référence obtient { $reference }
+budget-count-figures = { $count } ; la limite est de { $limit }
+budgets-heading = Budgets, comparés à la solution de référence
 budget-allocations-limit =
     { $count ->
         [0] aucune allocation de mémoire

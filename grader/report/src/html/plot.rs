@@ -1,4 +1,4 @@
-//! Plots the cost of a submission against the reference's, for a failed budget.
+//! Plots the cost of a submission against the reference's, for a budget.
 
 use std::error::Error;
 use std::ops::Range;

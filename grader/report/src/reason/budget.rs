@@ -45,19 +45,38 @@ pub(super) fn actual(measurement: &Measurement) -> String {
     }
 }
 
-/// States the figures of a timed budget with their uncertainty. Empty for a count, which is exact.
-pub(super) fn figures(measurement: &Measurement) -> String {
-    let message = match measurement.unit.as_str() {
-        "exponent" => "budget-growth-figures",
-        "ratio" => "budget-time-figures",
-        _ => return String::new(),
+/// States the submission's figure, the limit and the reference's figure. A time comes with its
+/// uncertainty.
+pub(crate) fn figures(measurement: &Measurement) -> String {
+    let limit = measurement.limit;
+    let timed = |message| {
+        tr!(
+            message,
+            value = decimal(measurement.value),
+            low = decimal(measurement.low),
+            high = decimal(measurement.high),
+            limit = limit
+        )
+    };
+    let figures = match measurement.unit.as_str() {
+        "exponent" => timed("budget-growth-figures"),
+        "ratio" => timed("budget-time-figures"),
+        _ => tr!(
+            "budget-count-figures",
+            count = actual(measurement),
+            limit = limit
+        ),
+    };
+
+    let reference = match measurement.reference {
+        Some(value) if measurement.is_of_time() => decimal(value),
+        Some(count) => tr!("number", value = count),
+        None => return figures,
     };
     tr!(
-        message,
-        value = decimal(measurement.value),
-        low = decimal(measurement.low),
-        high = decimal(measurement.high),
-        limit = measurement.limit
+        "budget-with-reference",
+        figures = figures,
+        reference = reference
     )
 }
 

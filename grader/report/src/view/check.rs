@@ -184,6 +184,23 @@ pub(crate) fn measurement<'c>(
     timing.checks.get(&check.id)?.measurement.as_ref()
 }
 
+/// Returns each budget of `exercise` that has passed, with its figures.
+pub(crate) fn passed_budgets<'c>(
+    card: &'c Scorecard,
+    exercise: &'c ExerciseScore,
+) -> Vec<(&'c CheckScore, &'c Measurement)> {
+    let passed = exercise.checks.iter().filter(|it| it.verdict.is_pass());
+    passed
+        .filter_map(|check| Some((check, measurement(card, exercise, check)?)))
+        .collect()
+}
+
+/// Returns the line that compares the `measurement` of a budget with its limit and the reference.
+pub(crate) fn budget_line(check: &CheckScore, measurement: &Measurement) -> String {
+    let figures = reason::budget::figures(measurement);
+    escape::line(&tr!("labelled", label = check.id, text = figures))
+}
+
 /// Returns the escaped lines of a counterexample.
 pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
     example.steps.iter().flat_map(step)

@@ -44,7 +44,9 @@ fn accept(example: &Example, lines: &str) {
 
 /// Returns the names of the warnings in the `report` of `verify`.
 fn warnings(report: &str) -> Vec<&str> {
-    let lines = report.lines().filter(|it| it.starts_with("  warning \""));
+    let lines = report
+        .lines()
+        .filter(|it| it.starts_with("  warning \"") || it.starts_with("  error \""));
     lines.filter_map(|line| line.split('"').nth(1)).collect()
 }
 
@@ -54,11 +56,11 @@ fn weakly_tested_functions_are_named_until_they_are_accepted() {
     let starter = "pub fn given(n: u8) -> u8 { n / 2 }";
     example.write("course/templates/lists", &[("src/lib.rs", starter)]);
 
-    let report = example.run("verify --case lazy").expect(0).stdout;
+    let report = example.run("verify --case lazy").expect(1).stdout;
 
     assert_eq!(
         warnings(&report),
-        ["lazy/*", "lazy-work/pass-mark"],
+        ["lazy-work/pass-mark", "lazy/*"],
         "{report}"
     );
     let lines = [
@@ -71,7 +73,10 @@ fn weakly_tested_functions_are_named_until_they_are_accepted() {
     ];
     assert_has(&report, &lines);
 
-    accept(&example, "'lazy/sort' = 'Marked by hand.'");
+    accept(
+        &example,
+        "'lazy/sort' = 'Marked by hand.'\n'lazy-work/bodies' = 'Few tests.'",
+    );
     let report = example.run("verify --case lazy").expect(0).stdout;
     assert!(!report.contains("`sort`: "), "{report}");
     assert_has(&report, &["`square`: "]);
@@ -83,6 +88,8 @@ fn full_marks_for_an_empty_main_must_be_accepted() {
         "fn main() { for line in std::io::stdin().lines() { println!(\"{}\", line.unwrap()) } }";
     let example = course("", &[("src/main.rs", echo)]);
     example.write("course/exercises/lists/cases", &[("empty.stdin", "")]);
+    let starter = "fn main() { todo!() }";
+    example.write("course/templates/lists", &[("src/main.rs", starter)]);
 
     let report = example.run("verify").expect(1).stdout;
 
@@ -128,10 +135,10 @@ pub fn tail(values: &mut [u8]) -> &[u8] { &values[1..] }"#;
 #[test] fn measures() { assert_eq!(lengths("a bcd")["bcd"], 3); }"#;
     let example = course("", &[("src/lib.rs", library), ("tests/all.rs", tests)]);
 
-    let report = example.run("verify --case lazy").expect(0).stdout;
+    let report = example.run("verify --case lazy").expect(1).stdout;
 
     assert_has(&report, &["lazy work gets 100 %, with `fib` as `{ 55 }`"]);
-    assert_eq!(warnings(&report), ["lazy-work/full-marks"]);
+    assert_eq!(warnings(&report), ["lazy-work/pass-mark"]);
 }
 
 #[test]
@@ -140,7 +147,7 @@ fn doctest_of_an_item_that_nobody_was_asked_for_is_named() {
         pub fn triple(n: u8) -> u8 { n * 3 }";
     let example = course("", &[("src/lib.rs", library)]);
 
-    let report = example.run("verify").expect(0).stdout;
+    let report = example.run("verify").expect(1).stdout;
 
-    assert_has(&report, &["unknown-item/triple"]);
+    assert_has(&report, &["error \"unknown-item/triple\""]);
 }

@@ -181,15 +181,6 @@ fn the_report_starts_with_the_error_and_every_gate_fails() {
 }
 
 #[test]
-fn work_must_compile_if_the_starter_does_not() {
-    let example = deferring_course("");
-    assert_eq!(submit(&example, BROKEN_TWO).0["mark"], 40.0);
-
-    example.write("course/templates/lists", &[("src/lib.rs", BROKEN_TWO)]);
-    assert_eq!(example.card("student").0["mark"], 0.0);
-}
-
-#[test]
 fn a_lacking_crate_keeps_the_mark_provisional() {
     let example = deferring_course("");
     let manifest = format!("{MANIFEST}[dependencies]\nabsent = '1'\n");

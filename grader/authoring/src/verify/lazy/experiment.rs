@@ -27,7 +27,7 @@ use moulinette_submission::load::Sources;
 const MAX_SEPARATE_BODIES: usize = 4;
 
 /// The IDs of the checks that a solution passes.
-pub(super) type Passes = BTreeSet<CheckId>;
+pub(in crate::verify) type Passes = BTreeSet<CheckId>;
 
 /// Pairs of results, each with the sign of the first mark minus the second.
 pub(super) type Comparisons = BTreeSet<(Passes, Passes, i8)>;
@@ -64,14 +64,12 @@ impl Subject<'_> {
 
     /// Returns the percentage of work that `passes` these checks and has no penalties.
     pub(super) fn mark(&self, passes: &Passes) -> Points {
-        let results = RunResults::graded(self.records(passes), Vec::new());
-        score_results(self.package, self.rules, &results).percentage
+        mark(self.package, self.rules, passes)
     }
 
-    /// Like [`Self::mark`], but the work also passes the lints, if the grader would count them.
-    pub(super) async fn mark_with_lints(&self, passes: &Passes) -> Result<Points, RunError> {
-        let (mut lints, others): (Vec<_>, Vec<_>) = self
-            .records(passes)
+    /// Returns the lints that the grader would count for tidy work that `passes` these checks.
+    pub(super) async fn list_earned_lints(&self, passes: &Passes) -> Result<Passes, RunError> {
+        let (mut lints, others): (Vec<_>, Vec<_>) = list_records(self.package, passes)
             .into_iter()
             .partition(|record| record.id.kind() == CheckKind::Lint);
         for lint in &mut lints {
@@ -80,23 +78,7 @@ impl Subject<'_> {
         self.grader
             .require_progress(self.package, &mut lints, &others)
             .await?;
-
-        let mut with_lints = passes.clone();
-        with_lints.extend(passes_among(&lints));
-        Ok(self.mark(&with_lints))
-    }
-
-    fn records(&self, passes: &Passes) -> Vec<CheckRecord> {
-        let mut records = Vec::new();
-        for check in &self.package.checks {
-            let verdict = if passes.contains(&check.id) {
-                Verdict::Passed
-            } else {
-                Verdict::Failed
-            };
-            records.push(record(check.id.clone(), verdict, ""));
-        }
-        records
+        Ok(passes_among(&lints))
     }
 
     /// Returns the checks that lazy solutions run: all but the lints, whatever their points.
@@ -170,6 +152,13 @@ impl<'a> Experiment<'a> {
     /// Returns the indices of the bodies in the combined program, by the index of their function.
     pub(super) fn combined(&self) -> &BTreeMap<usize, Vec<usize>> {
         &self.program.bodies
+    }
+
+    /// Returns whether the starter has the function `index`, and no check is seen to call it.
+    pub(super) fn is_untested(&self, index: usize) -> bool {
+        let is_observed = self.combined().contains_key(&index);
+        let is_called = self.baseline.values().any(|run| run.calls.contains(&index));
+        self.subject.functions[index].is_in_starter && is_observed && !is_called
     }
 
     /// Returns the counted checks that the combined program can run, which are all but the budgets.
@@ -259,6 +248,25 @@ impl<'a> Experiment<'a> {
             other => Err(other),
         }
     }
+}
+
+/// Returns the percentage of work that `passes` these checks of `package`, and has no penalties.
+pub(super) fn mark(package: &Package, rules: &CourseRules, passes: &Passes) -> Points {
+    let results = RunResults::graded(list_records(package, passes), Vec::new());
+    score_results(package, rules, &results).percentage
+}
+
+fn list_records(package: &Package, passes: &Passes) -> Vec<CheckRecord> {
+    let mut records = Vec::new();
+    for check in &package.checks {
+        let verdict = if passes.contains(&check.id) {
+            Verdict::Passed
+        } else {
+            Verdict::Failed
+        };
+        records.push(record(check.id.clone(), verdict, ""));
+    }
+    records
 }
 
 fn passes_among(records: &[CheckRecord]) -> Passes {

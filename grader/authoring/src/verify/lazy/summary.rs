@@ -1,91 +1,117 @@
-//! Decides what `verify` says about the lazy solutions of an exercise.
+//! Decides what `verify` says about the lazy work of an exercise, under the present rubric.
 
+use std::collections::BTreeMap;
+
+use super::experiment::mark;
 use super::{Best, Study};
 use crate::verify::Problem;
-use crate::verify::reference_and_template::passes_all;
-use crate::verify::results::score_results;
+use crate::verify::starter_result::StarterResult;
 use crate::verify::warnings::{self, FULL_MARKS, Warning};
 use moulinette_course::catalog::Package;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::run_results::{CheckRecord, RunResults};
 
 /// The findings about lazy work, which includes the untouched starter.
 #[derive(Default)]
 pub(in crate::verify) struct Summary {
-    /// The line with the highest mark of wholly lazy work.
+    /// The highest percentage of wholly lazy work, if lazy solutions were graded.
+    pub(in crate::verify) mark: Option<Points>,
+    /// The line that gives that percentage.
     pub(in crate::verify) line: Option<String>,
     pub(in crate::verify) problem: Option<Problem>,
     pub(in crate::verify) warnings: Vec<Warning>,
 }
 
 impl Study {
-    /// Sums up this study. `starter` has the starter's results, and is empty if there are none.
+    /// Sums up this study and the result of the `starter`.
     pub(in crate::verify) fn summarize(
-        self,
+        &self,
         package: &Package,
         rules: &CourseRules,
-        starter: &[CheckRecord],
+        starter: &StarterResult,
     ) -> Summary {
         let mut summary = Summary {
-            warnings: self.warnings,
+            warnings: self.warnings.clone(),
             ..Summary::default()
         };
-        let mut mark = mark_of_starter(package, rules, starter);
-        if let Some(best) = &self.best {
-            summary.line = Some(describe(best, mark));
-            mark = mark.max(best.mark);
-        }
-
-        // A starter that passes everything is reported with the other faults of starters.
-        let exercise = &package.exercise;
-        let is_accepted = exercise.accepted_warnings.contains_key(FULL_MARKS);
-        if passes_all(starter) && !is_accepted {
-            return summary;
-        }
 
         let best = self.best.as_ref();
-        let passes_every_check =
-            passes_all(starter) || best.is_some_and(|it| it.passes_every_check);
-        if best.is_some_and(Best::is_invalidating) && !is_accepted {
+        let of_starter = mark(package, rules, &starter.passes);
+        let of_bodies = best.map(|best| mark(package, rules, &(&best.passes | &best.lints)));
+        let highest = of_starter.max(of_bodies.unwrap_or(Points::ZERO));
+        summary.mark = best.map(|_| highest);
+        summary.line = best
+            .zip(of_bodies)
+            .map(|(best, of_bodies)| describe(best, of_bodies, of_starter));
+
+        let exercise = &package.exercise;
+        let accepts_full_marks = exercise.accepted_warnings.contains_key(FULL_MARKS);
+        let has_full_marks = starter.passes_all
+            || best.is_some_and(|best| best.passes_every_check)
+            || highest >= Points::FULL;
+        let reaches_pass_mark = rules.passes(&highest.into()) && highest > Points::ZERO;
+
+        if has_full_marks && accepts_full_marks {
+            let warning = Warning::new("lazy-work", "full-marks", "lazy work gets full marks");
+            summary.warnings.push(warning);
+        } else if starter.passes_all {
+            // This is reported with the other faults of starters.
+        } else if best.is_some_and(Best::is_invalidating) {
             let advice = warnings::describe_acceptance(FULL_MARKS, exercise);
             let message = format!(
                 "lazy work gets full marks; strengthen the checks (after editing adopted crates, \
                  repeat `new course`), or {advice}"
             );
             summary.problem = Some(Problem::new(format!("exercises/{}", exercise.id), message));
-        } else if passes_every_check || mark >= Points::FULL {
-            let message =
-                "lazy work gets full marks; give points to checks that need other answers";
-            summary
-                .warnings
-                .push(Warning::new("lazy-work", "full-marks", message));
-        } else if rules.passes(&mark.into()) && mark > Points::ZERO {
+        } else if reaches_pass_mark {
             let message = format!(
-                "lazy work gets {mark} %, and the pass mark is {} %; give more points to checks \
+                "lazy work gets {highest} %, and the pass mark is {} %; give more points to checks \
                  that need other answers",
                 rules.pass_mark
             );
-            summary
-                .warnings
-                .push(Warning::new("lazy-work", "pass-mark", message));
+            let warning = Warning::new("lazy-work", "pass-mark", message).blocking();
+            let causes = self.list_causes(starter, of_bodies > Some(of_starter));
+            summary.warnings.push(warning.with_causes(causes));
+        } else {
+            // At the pass mark, these functions are among the causes of that warning.
+            for function in &self.untested {
+                let name = format!("lazy/{function}");
+                summary.warnings.retain(|warning| warning.name() != name);
+
+                let message = "no check calls a function of the starter; add a test";
+                let warning = Warning::new("lazy", function, message);
+                summary.warnings.push(warning.blocking());
+            }
         }
         summary
     }
+
+    /// Returns the reasons for which lazy work reaches the pass mark, by name. `bodies_gain` says
+    /// whether lazy bodies earn more than the `starter`.
+    fn list_causes(&self, starter: &StarterResult, bodies_gain: bool) -> BTreeMap<String, String> {
+        let mut causes = BTreeMap::new();
+        if bodies_gain {
+            let description = "bodies that do no work, such as a constant, pass checks";
+            causes.insert("lazy-work/bodies".to_owned(), description.to_owned());
+        }
+        for function in &self.untested {
+            let description = "no check calls this function of the starter";
+            causes.insert(format!("lazy/{function}"), description.to_owned());
+        }
+        for check in &starter.passes {
+            let description = "the untouched starter passes this check";
+            causes.insert(format!("starter/{check}"), description.to_owned());
+        }
+        causes
+    }
 }
 
-/// Returns the percentage that the starter's results earn, without penalties.
-fn mark_of_starter(package: &Package, rules: &CourseRules, starter: &[CheckRecord]) -> Points {
-    let results = RunResults::graded(starter.to_vec(), Vec::new());
-    score_results(package, rules, &results).percentage
-}
-
-/// Returns the line that gives the higher of the marks of `best` and of the starter.
-fn describe(best: &Best, starter_mark: Points) -> String {
-    let Best { mark, bodies, .. } = best;
-    if starter_mark > *mark {
+/// Returns the line that gives the higher of two marks: that of `best`, and that of the starter.
+fn describe(best: &Best, mark: Points, starter_mark: Points) -> String {
+    let bodies = &best.bodies;
+    if starter_mark > mark {
         format!("lazy work gets {starter_mark} %, with the untouched starter")
-    } else if *mark == Points::ZERO {
+    } else if mark == Points::ZERO {
         "lazy work gets 0 %".to_owned()
     } else if bodies.is_empty() {
         format!(

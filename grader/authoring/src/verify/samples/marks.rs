@@ -8,6 +8,7 @@ use crate::verify::results::{self, Verdicts};
 use moulinette_compile::programs::list_placeholders;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_engine::grade::score_alone;
 use moulinette_engine::run::checks::record;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::Points;
@@ -97,7 +98,7 @@ fn score(
     let sources = to_sources(files, &package.suite.test_work);
     let placeholders = list_placeholders(&package.exercise, &sources);
 
-    let card = results::score_alone(package, rules, results, placeholders);
+    let card = score_alone(package, rules, results, placeholders);
     Ok(SampleMark {
         name: sample.short_name().to_owned(),
         about: expected.about,

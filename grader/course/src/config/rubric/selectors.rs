@@ -122,7 +122,7 @@ pub fn list_critical(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
 /// Each of `selectors` is a selector, such as `budget/*`, paired with a value. Returns the value of
 /// the most specific selector that matches `check`, or several values if equally specific selectors
 /// match.
-fn best_matches<'a, T>(
+pub(super) fn best_matches<'a, T>(
     check: &CheckInfo,
     selectors: impl IntoIterator<Item = (&'a String, T)>,
 ) -> Vec<T> {
@@ -206,6 +206,12 @@ pub(super) fn assign_checks<'c>(
                 remedy = format!(
                     "start the test's doc comment with its requirement, as in \
                      `/// {requirement}: what it checks`; or {remedy}"
+                );
+            }
+            if check.id.kind() == CheckKind::Lint {
+                remedy = format!(
+                    "if the `[[lint]]` is in course.toml, give it its points for all exercises \
+                     there, as in `points = 5`; or {remedy}"
                 );
             }
             source.report("", message, &remedy);
