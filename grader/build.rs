@@ -1,19 +1,17 @@
 //! Packs the files that the program embeds, and computes the digest of the engine.
 
 use std::collections::BTreeSet;
-use std::error::Error;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::{env, fs, io};
+use std::{env, fs};
 
-#[path = "model/src/clutter.rs"]
-pub mod clutter;
+#[path = "build/pack.rs"]
+pub mod pack;
+
+use pack::{COURSE, Result, collect_files, pack, read, watch};
 
 /// The files that every course needs: the judge, the runner and the versions of their crates.
 const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader/runner"];
-
-/// The folders of the built-in course.
-const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 
 /// The pages for students, in each language: the policy and the guide.
 const PAGES: [&str; 4] = [
@@ -35,8 +33,6 @@ const SCORE: &str = "moulinette-score";
 /// The start of a test module inside a source file.
 const TEST_MODULE: &str = "\n#[cfg(test)]\nmod tests {";
 
-type Result<T> = std::result::Result<T, Box<dyn Error>>;
-
 fn main() {
     if let Err(error) = run() {
         println!("cargo::error={error}");
@@ -52,12 +48,18 @@ fn run() -> Result<()> {
 
     // The runtimes are the `judge` and `runner` crates, which every course needs.
     // `pack` joins the files at or below the given paths into one blob.
-    fs::write(out.join("runtimes.bin"), pack(root, &RUNTIMES)?)?;
+    fs::write(
+        out.join("runtimes.bin"),
+        pack(root, &RUNTIMES, Path::to_owned)?,
+    )?;
 
     // Without the built-in course, the blob is empty.
     let has_course = env::var_os("CARGO_FEATURE_COURSE").is_some();
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
-    fs::write(out.join("course.bin"), pack(root, course_folders)?)?;
+    fs::write(
+        out.join("course.bin"),
+        pack(root, course_folders, Path::to_owned)?,
+    )?;
 
     // Each sandboxed job starts this program again. Relocating an unoptimised build each time
     // would take a tenth of a grading. Optimised builds keep their random addresses.
@@ -80,34 +82,6 @@ fn run() -> Result<()> {
     let digest = hasher.finish();
     println!("cargo::rustc-env=MOULINETTE_ENGINE_DIGEST={digest:016x}");
 
-    Ok(())
-}
-
-/// Returns a blob of the files at or below `parts`, in the format of
-/// `moulinette_course::files::embedded`.
-fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
-    let mut files = Vec::new();
-    for part in parts {
-        let path = root.join(part);
-        watch(&path);
-        collect_files(&path, &path, &mut files)?;
-    }
-    files.sort();
-
-    let mut blob = Vec::new();
-    for file in &files {
-        let path = file.strip_prefix(root)?.to_string_lossy();
-        push_field(&mut blob, path.as_bytes())?;
-        push_field(&mut blob, &read(file)?)?;
-    }
-    Ok(blob)
-}
-
-/// Appends the length of `field`, as four bytes in little-endian order, and then `field` itself.
-fn push_field(blob: &mut Vec<u8>, field: &[u8]) -> Result<()> {
-    let length = u32::try_from(field.len())?;
-    blob.extend(length.to_le_bytes());
-    blob.extend(field);
     Ok(())
 }
 
@@ -220,34 +194,4 @@ fn is_test_file(path: &Path) -> bool {
     let is_in_tests_folder = path.iter().any(|name| name == "tests");
     let names = ["tests.rs", "testing.rs", "fixtures.rs"];
     is_in_tests_folder || names.iter().any(|name| path.ends_with(name))
-}
-
-/// Adds the files at or below `path`, except clutter. The walk has started at `root`.
-fn collect_files(root: &Path, path: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
-    if !path.is_dir() {
-        files.push(path.to_owned());
-        return Ok(());
-    }
-
-    for entry in fs::read_dir(path).map_err(|error| cannot_read(path, &error))? {
-        let child = entry?.path();
-        // Editors leave links that point nowhere.
-        if !clutter::is_clutter(root, &child) && child.exists() {
-            collect_files(root, &child, files)?;
-        }
-    }
-    Ok(())
-}
-
-fn read(path: &Path) -> Result<Vec<u8>> {
-    fs::read(path).map_err(|error| cannot_read(path, &error))
-}
-
-fn cannot_read(path: &Path, error: &io::Error) -> Box<dyn Error> {
-    format!("cannot read `{}`: {error}", path.display()).into()
-}
-
-/// Makes cargo run this script again when anything at or below `path` changes.
-fn watch(path: &Path) {
-    println!("cargo::rerun-if-changed={}", path.display());
 }

@@ -19,10 +19,14 @@ pub const ENGINE_DIGEST: &str = env!("MOULINETTE_ENGINE_DIGEST");
 // Inlining could leave a second copy of the course in the program, which a handout would not erase.
 #[inline(never)]
 pub fn embedded() -> Embedded {
-    // As statics, these megabytes would also be copied into the crate's metadata on every build.
-    let runtimes = include_bytes!(concat!(env!("OUT_DIR"), "/runtimes.bin"));
-    let course = include_bytes!(concat!(env!("OUT_DIR"), "/course.bin"));
+    // As a static, these megabytes would also be copied into the crate's metadata on every build.
+    with_course(include_bytes!(concat!(env!("OUT_DIR"), "/course.bin")))
+}
 
+/// Returns the runtimes that are built into this program, and the packed `course`.
+#[inline(never)]
+pub fn with_course(course: &'static [u8]) -> Embedded {
+    let runtimes = include_bytes!(concat!(env!("OUT_DIR"), "/runtimes.bin"));
     Embedded {
         runtimes: Blob::new(runtimes),
         // The optimizer must not rely on the content, since a handout erases it after compilation.
@@ -30,15 +34,16 @@ pub fn embedded() -> Embedded {
     }
 }
 
-/// Runs the command that the process's arguments name, and returns its exit status.
-pub fn main() -> ExitCode {
+/// Runs the command that the process's arguments name, with the `embedded` files. Returns the exit
+/// status.
+pub fn main(embedded: Embedded) -> ExitCode {
     // The sandbox starts its helper processes from this same executable.
     if let Some(status) = sandbox::run_if_child() {
         return status;
     }
 
     moulinette_cli::main(Program {
-        embedded: embedded(),
+        embedded,
         engine_digest: ENGINE_DIGEST,
         english_policy: include_str!(concat!(env!("OUT_DIR"), "/POLICY.md")),
         french_policy: include_str!(concat!(env!("OUT_DIR"), "/policy.fr.md")),

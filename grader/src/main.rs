@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    moulinette::main()
+    moulinette::main(moulinette::embedded())
 }

@@ -8,8 +8,8 @@ use crate::Course;
 use crate::catalog::Catalog;
 use crate::files::embedded::Blob;
 
-/// Returns the built-in course, read from the repository. Unit tests do not embed it, so that an
-/// edit of the course does not recompile them.
+/// Returns the built-in course, read from the repository, with the rubrics of `tests/rubrics`. Unit
+/// tests do not embed it, so that an edit of the course does not recompile them.
 ///
 /// # Panics
 ///
@@ -17,8 +17,16 @@ use crate::files::embedded::Blob;
 pub fn built_in_course() -> Course {
     static COURSE: LazyLock<Course> = LazyLock::new(|| {
         let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
+        let root = package.join("../..");
         // The repository has runtimes of its own.
-        Course::read(&package.join("../.."), Blob::default()).expect("the repository is a course")
+        let mut course = Course::read(&root, Blob::default()).expect("the repository is a course");
+
+        for name in course.entries("rubrics") {
+            if let Ok(text) = fs_err::read_to_string(root.join("tests/rubrics").join(&name)) {
+                course.insert(format!("rubrics/{name}"), text);
+            }
+        }
+        course
     });
     COURSE.clone()
 }

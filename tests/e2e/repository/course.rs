@@ -35,6 +35,7 @@ fn points_of(rubric: &Rubric, selected: impl Fn(&CheckId) -> bool) -> Exact {
 }
 
 #[test]
+#[ignore = "is a rule for the shipped rubrics, which `.ci/run rubrics` tests"]
 fn work_that_passes_no_hidden_check_stays_under_40() {
     for mut package in packages() {
         package.drop_extensions(checkout()).unwrap();
@@ -106,5 +107,23 @@ fn the_completions_list_the_general_crates() {
             completions.contains(&name),
             "add {name} to reference/docs/completions.md"
         );
+    }
+}
+
+#[test]
+#[ignore = "is a rule for the shipped rubrics, which `.ci/run rubrics` tests"]
+fn the_rubrics_have_the_current_schemas() {
+    for (kind, example) in [("course", "course"), ("rubric", "ex00")] {
+        let name = format!("{kind}.schema.json");
+        let current = crate::support::moulinette(["schema", kind])
+            .expect(0)
+            .stdout;
+        assert!(
+            read(&format!("rubrics/{name}")) == current,
+            "run `cargo run -- schema {kind} > rubrics/{name}`"
+        );
+
+        let text = read(&format!("rubrics/{example}.toml"));
+        assert!(text.starts_with(&format!("#:schema ./{name}\n")));
     }
 }

@@ -148,12 +148,13 @@ fn every_exercise_has_its_folders() {
             "{folder}/ has a folder for each exercise"
         );
     }
-    let rubrics: Vec<String> = names(&repository().join("rubrics"))
-        .into_iter()
-        .filter(|name| !["concepts.toml", "course.toml"].contains(&name.as_str()))
-        .collect();
-    let expected: Vec<String> = exercises.iter().map(|id| format!("{id}.toml")).collect();
-    assert_eq!(rubrics, expected, "rubrics/ has a file for each exercise");
+    let rubrics = names(&repository().join("rubrics"));
+    for id in &exercises {
+        assert!(
+            rubrics.contains(&format!("{id}.toml")),
+            "{id} has no rubric"
+        );
+    }
     let catalog = Catalog::read(checkout(), &[]).expect("the course is valid");
     for package in catalog.packages.values() {
         assert_eq!(check_layout(checkout(), package), []);
@@ -258,7 +259,8 @@ fn the_engine_calls_score_only_after_results_are_stored() {
         users,
         [
             "grader/engine/src/grade.rs",
-            "grader/engine/src/grade/grading.rs"
+            "grader/engine/src/grade/grading.rs",
+            "grader/engine/src/grade/lone_exercise.rs"
         ]
     );
 }

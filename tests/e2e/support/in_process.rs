@@ -23,7 +23,7 @@ pub fn sandbox() -> ProcessSandbox {
 
 /// Returns a grader for the built-in course that uses the shared kit and caches no results.
 pub fn grader(sandbox: Arc<dyn Sandbox>) -> Grader {
-    let course = Course::embedded(moulinette::embedded());
+    let course = Course::embedded(support::embedded());
     let cache = cache::root(Some(support::cache())).expect("the cache is usable");
     let toolchain = Toolchain::locate("rustc".as_ref(), &cache).expect("rustc is installed");
     let toolchain = toolchain

@@ -25,6 +25,7 @@ use moulinette_host::permissions;
 use serde_json::Value;
 use tempfile::TempDir;
 
+mod embedded;
 pub mod git_server;
 mod grading;
 pub mod in_process;
@@ -36,6 +37,7 @@ mod site;
 mod watcher;
 mod weak_host;
 
+pub use embedded::embedded;
 pub use grading::{Grade, grade};
 pub use marker::Marker;
 pub use own_files::OwnFiles;
@@ -167,10 +169,26 @@ pub fn repository() -> &'static Path {
         .expect("this package is a folder of it")
 }
 
-/// Returns the repository's course with its samples.
+/// Returns the path of the rubric or the course.toml `name` that the tests use.
+pub fn rubric_path(name: &str) -> PathBuf {
+    repository().join("tests/rubrics").join(name)
+}
+
+/// Copies the rubric or the course.toml `name` that the tests use into the folder `rubrics`.
+pub fn copy_rubric(name: &str, rubrics: &Path) {
+    fs::create_dir_all(rubrics).expect("a folder can be made");
+    fs::copy(rubric_path(name), rubrics.join(name)).expect("a file can be copied");
+}
+
+/// Returns the repository's course with its samples. The course has the tests' rubrics, unless
+/// `MOULINETTE_TESTS_SHIPPED_RUBRICS` is set.
 pub fn checkout() -> &'static Course {
     static COURSE: LazyLock<Course> = LazyLock::new(|| {
-        Course::embedded(moulinette::embedded())
+        let files = match env::var_os("MOULINETTE_TESTS_SHIPPED_RUBRICS") {
+            Some(_) => moulinette::embedded(),
+            None => embedded(),
+        };
+        Course::embedded(files)
             .with_samples(repository())
             .expect("the samples are readable")
     });

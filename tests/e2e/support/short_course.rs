@@ -75,11 +75,9 @@ pub fn create(budgets: bool) -> TempDir {
     ] {
         copy(&repository().join(folder), &course.path().join(folder));
     }
-    fs::create_dir(course.path().join("rubrics")).expect("a folder can be made");
-    for rules in ["rubrics/concepts.toml", "rubrics/course.toml"] {
-        fs::copy(repository().join(rules), course.path().join(rules))
-            .expect("a file can be copied");
-    }
+    super::copy_rubric("course.toml", &course.path().join("rubrics"));
+    let concepts = "rubrics/concepts.toml";
+    fs::copy(repository().join(concepts), course.path().join(concepts)).expect("it can be copied");
     fs::write(course.path().join("rubrics/ex00.toml"), rubric(budgets)).expect("written");
     let exercise = course.path().join("exercises/ex00");
     rewrite(&exercise.join("exercise.toml"), |text| {

@@ -25,7 +25,7 @@ const SELF_CONTAINED: [&str; 5] = ["--help", "doctor", "kit clean", "show --poli
 /// The program's parser of arguments.
 static PARSER: LazyLock<clap::Command> = LazyLock::new(|| {
     let program = Program {
-        embedded: moulinette::embedded(),
+        embedded: crate::support::embedded(),
         engine_digest: "",
         english_policy: "",
         french_policy: "",

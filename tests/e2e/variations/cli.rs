@@ -92,11 +92,10 @@ pub fn small_course(exercise: &str) -> TempDir {
     for folder in folders.iter().chain(&runtimes) {
         copy(&repository().join(folder), &course.path().join(folder));
     }
-    fs::create_dir(course.path().join("rubrics")).expect("a folder can be made");
-    for rubric in ["concepts.toml", "course.toml", &format!("{exercise}.toml")] {
-        let path = Path::new("rubrics").join(rubric);
-        fs::copy(repository().join(&path), course.path().join(&path))
-            .expect("a file can be copied");
+    for rubric in ["course.toml", &format!("{exercise}.toml")] {
+        crate::support::copy_rubric(rubric, &course.path().join("rubrics"));
     }
+    let concepts = "rubrics/concepts.toml";
+    fs::copy(repository().join(concepts), course.path().join(concepts)).expect("it can be copied");
     course
 }

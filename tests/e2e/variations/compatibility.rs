@@ -513,7 +513,7 @@ fn a_built_in_rubric_that_comes_with_an_upgrade_is_previewed() {
         &repository().join("reference/ex00"),
         &site.path("in/ada/ex00"),
     );
-    let rules = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
+    let rules = fs::read_to_string(crate::support::rubric_path("course.toml")).unwrap();
     site.write(
         "earlier/course.toml",
         rules.replace("letter = \"A\"", "letter = \"S\""),

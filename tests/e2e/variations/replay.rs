@@ -222,8 +222,7 @@ fn the_reference_sees_no_more_files_than_the_submission() {
 
     // The check belongs to an extension.
     let rubrics = student.0.path().join("rubrics");
-    let settings =
-        fs::read_to_string(crate::support::repository().join("rubrics/course.toml")).unwrap();
+    let settings = fs::read_to_string(crate::support::rubric_path("course.toml")).unwrap();
     fs::create_dir(&rubrics).unwrap();
     fs::write(
         rubrics.join("course.toml"),

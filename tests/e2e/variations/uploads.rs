@@ -138,7 +138,7 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
 #[test]
 #[ignore = "builds five kits"]
 fn the_summary_of_the_sample_student_fits_100_lines() {
-    let summary = run(repository(), "grade tests/submissions/student")
+    let summary = run(repository(), "grade tests/submissions/student --course .")
         .expect(0)
         .stdout;
     assert!(summary.lines().count() <= 100, "{summary}");

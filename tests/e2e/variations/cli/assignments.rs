@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::json;
 
 use super::small_course;
-use crate::support::{Sample, command, copy, finish, grade, moulinette, repository, scratch};
+use crate::support::{Sample, command, copy, finish, grade, moulinette, scratch};
 
 fn edit(path: &Path, from: &str, to: &str) {
     let text = fs::read_to_string(path).expect("the file exists");
@@ -27,7 +27,7 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
         &work.path().join("ex00"),
     );
     // The built-in assignments list ex02 too, but have no dates.
-    let built_in = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
+    let built_in = fs::read_to_string(crate::support::rubric_path("course.toml")).unwrap();
     let course = built_in
         + "\n[[assignment]]\nname = 'one'\nexercises = ['ex00', 'ex01']\ndue = 2026-10-24T23:59:00\n"
         + "[[assignment]]\nname = 'two'\nexercises = ['ex02']\nrelease = 2026-11-01\n";

@@ -7,7 +7,7 @@ use std::path::Path;
 use tempfile::TempDir;
 
 use super::{small_course, snapshot};
-use crate::support::{Outcome, Sample, command, finish, grade, repository, scratch};
+use crate::support::{Outcome, Sample, command, finish, grade, scratch};
 
 /// Grades a sample with a course in which one file was edited.
 fn with_edited(file: &str, edit: impl Fn(&str) -> String) -> Outcome {
@@ -91,7 +91,8 @@ fn an_invalid_value_is_shown_with_its_line() {
 
 #[test]
 fn a_rubric_with_an_unknown_check_shows_the_line() {
-    let original = fs::read_to_string(repository().join("rubrics/ex00.toml")).expect("it is there");
+    let original =
+        fs::read_to_string(crate::support::rubric_path("ex00.toml")).expect("it is there");
     let (at, owner) = line(&original, "checks = [");
     let renamed = owner.replacen('[', "[\"spec/no_such_check\", ", 1);
     let outcome = with_edited("rubrics/ex00.toml", |text| {
@@ -146,7 +147,7 @@ fn an_invalid_rubrics_directory_is_refused() {
             .expect(2)
     };
     assert!(call().stderr.contains("holds no rubric"));
-    let rubric = repository().join("rubrics/ex00.toml");
+    let rubric = crate::support::rubric_path("ex00.toml");
     symlink(&rubric, place.path().join("EX00.toml")).expect("a link can be made");
     assert!(call().stderr.contains("EX00.toml` matches no rubric"));
     fs::rename(

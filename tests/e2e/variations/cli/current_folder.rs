@@ -22,6 +22,11 @@ fn copy_of_repository(parts: &str) -> Site {
     for part in parts.split(' ') {
         copy(&repository().join(part), &site.path(part));
     }
+    for name in crate::support::names(&site.path("rubrics")) {
+        if crate::support::rubric_path(&name).is_file() {
+            crate::support::copy_rubric(&name, &site.path("rubrics"));
+        }
+    }
     site
 }
 
@@ -278,7 +283,7 @@ fn a_class_keeps_its_course_inside_another_course() {
 #[test]
 fn any_edit_makes_a_copy_differ_from_the_built_in_course() {
     let site = copy_of_repository("exercises reference rubrics templates");
-    let difference = || moulinette::embedded().first_difference(&site.path(""));
+    let difference = || crate::support::embedded().first_difference(&site.path(""));
     site.write("reference/ex00/target/output", "");
     site.write("rubrics/.ex00.toml.swp", "");
     site.write("rubrics/ex00.toml~", "");

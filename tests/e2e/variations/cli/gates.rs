@@ -4,7 +4,9 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::process::Command;
 
-use crate::support::{PROGRAM, Sample, cache, copy, finish, grade, repository, run, scratch};
+use crate::support::{
+    PROGRAM, Sample, Site, assert_contains, cache, copy, finish, grade, run, scratch,
+};
 
 /// Returns a sample that is capped, but above the pass mark.
 fn capped() -> Sample {
@@ -91,7 +93,7 @@ fn the_generated_script_follows_the_pass_mark_and_fails_on_critical_checks() {
     let bin = root.join(".moulinette/local/moulinette-handout/bin");
     fs::create_dir_all(&bin).unwrap();
     symlink(PROGRAM, bin.join("moulinette")).unwrap();
-    let rules = fs::read_to_string(repository().join("rubrics/course.toml")).unwrap();
+    let rules = fs::read_to_string(crate::support::rubric_path("course.toml")).unwrap();
     fs::create_dir(root.join("later")).unwrap();
     let rules = rules.replace("pass_mark = 50", "pass_mark = 70");
     fs::write(root.join("later/course.toml"), rules).unwrap();
@@ -143,4 +145,71 @@ fn a_folder_selects_its_exercise_but_an_archive_does_not() {
         assert_eq!(mark(name), mark("hw.tar"), "{name}: {contents}");
         assert!(mark(name) > Some(0.0) && mark(name) < Some(50.0));
     }
+}
+
+#[test]
+fn the_students_script_starts_a_baseline_and_fails_on_a_regression() {
+    let place = scratch();
+    let root = place.path();
+    run(root, "init . ex00").expect(0);
+    let bin = root.join(".moulinette/local/moulinette-handout/bin");
+    fs::create_dir_all(&bin).unwrap();
+    symlink(PROGRAM, bin.join("moulinette")).unwrap();
+    let settings = "ASSIGNMENT=''\nGRADE_OPTIONS=(-e ex00 --baseline card.json --output card.json)";
+    fs::write(root.join(".moulinette/settings.sh"), settings).unwrap();
+
+    let perfect = Sample::named("ex00", "perfect");
+    for (sample, status) in [(&perfect, 0), (&capped(), 1), (&capped(), 1), (&perfect, 0)] {
+        // Only the baseline outlasts a run of the workflow.
+        let _ = fs::remove_dir_all(root.join("target"));
+        fs::remove_dir_all(root.join("ex00/src")).unwrap();
+        copy(&sample.directory().join("src"), &root.join("ex00/src"));
+
+        let mut script = Command::new("bash");
+        script.args([".moulinette/grade.sh", "--format", "github"]);
+        script.current_dir(root);
+        script.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
+        finish(script).expect(status);
+        assert!(root.join("target/moulinette/scorecard.json").exists());
+    }
+}
+
+#[test]
+fn a_failed_threshold_gives_the_command_for_the_submitted_exercises() {
+    let site = Site::new();
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &site.path("work/ex00"),
+    );
+
+    let report = site.run("grade work --fail-under 80").expect(1).stdout;
+    let report = Vec::from_iter(report.split_whitespace()).join(" ");
+    let advice = "grade work ex00 --fail-under 80/100";
+    assert_contains(&report, advice);
+    site.run(advice).expect(0);
+}
+
+#[test]
+fn a_passed_budget_shows_the_references_figures() {
+    let site = Site::new();
+    copy(
+        &Sample::named("ex00", "perfect").directory(),
+        &site.path("ex00"),
+    );
+    site.run("grade ex00 -o card.json --report html=card.html")
+        .expect(0);
+
+    let checks = &site.json("card.json")["timing"]["exercises"]["ex00"]["checks"];
+    let growth = &checks["budget/merge-growth"]["measurement"];
+    assert!(growth["reference"].is_number(), "{growth}");
+    assert!(growth["points"][1]["reference"].as_f64().unwrap() > 0.0);
+    assert!(checks["budget/compare-allocations"]["measurement"]["reference"].is_number());
+
+    let explained = site.run("explain card.json").expect(0).stdout;
+    for text in [explained, site.read("card.html")] {
+        let text = Vec::from_iter(text.split_whitespace()).join(" ");
+        assert_contains(&text, "budget/merge-growth: growth exponent");
+        assert_contains(&text, "the reference solution has");
+    }
+    assert_contains(&site.read("card.html"), "<polyline");
 }

@@ -3,12 +3,12 @@
 use std::fs;
 use std::path::Path;
 
-use crate::support::{Sample, assert_contains, copy, repository, run, scratch};
+use crate::support::{Sample, assert_contains, copy, run, scratch};
 
 /// Writes `r/course.toml`: the shipped one, between `top` and `bottom`.
 fn write_course(root: &Path, top: &str, bottom: &str) {
     let shipped =
-        fs::read_to_string(repository().join("rubrics/course.toml")).expect("the file exists");
+        fs::read_to_string(crate::support::rubric_path("course.toml")).expect("the file exists");
     fs::create_dir_all(root.join("r")).expect("a folder can be made");
     fs::write(
         root.join("r/course.toml"),
@@ -120,7 +120,7 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     copy(&capped.directory(), &root.join("in/ada/ex00"));
 
     // The cap turns 82 points into 49.98, which is rounded up to a pass out of 20.
-    let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
+    let rubric = fs::read_to_string(crate::support::rubric_path("ex00.toml")).unwrap();
     fs::write(
         root.join("r/ex00.toml"),
         format!("critical_cap = 60.95\n{rubric}"),
@@ -177,7 +177,7 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
 #[test]
 fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
     let folder = scratch();
-    let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
+    let rubric = fs::read_to_string(crate::support::rubric_path("ex00.toml")).unwrap();
     let rubric = rubric.replace(
         r#"merge-growth" = ["hidden/merge_handles_nodes_missing_from_one_clock"]"#,
         r#"merge-growth" = []"#,

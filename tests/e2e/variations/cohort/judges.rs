@@ -20,7 +20,7 @@ fn write_course(site: &Site) -> PathBuf {
     let judge = "course/exercises/ex26/judge.rs";
     site.write(judge, site.read(judge) + "// Another version.\n");
 
-    let course = Course::read(&site.path("course"), moulinette::embedded().runtimes)
+    let course = Course::read(&site.path("course"), crate::support::embedded().runtimes)
         .expect("it is readable");
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).expect("rustc is installed");
     let kit = Kit::locate(cache(), &course, &toolchain);
