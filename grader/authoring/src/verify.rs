@@ -143,7 +143,8 @@ impl fmt::Display for Tally {
 }
 
 /// Verifies one exercise, whose files have had the `review`: grades the cases that `selection`
-/// chooses. Returns the further problems and the counts of cases.
+/// chooses. Returns the further problems and the counts of cases. `earlier` are the weaknesses that
+/// the exercise had when it was last valid.
 ///
 /// Here a *case* is a crate with the results that it must get: the reference, the starter, a mutant
 /// (the reference with a deliberate mistake) or a sample submission.
@@ -153,6 +154,7 @@ pub async fn exercise(
     rules: &CourseRules,
     selection: Selection<'_>,
     review: &Review,
+    earlier: Option<&Weaknesses>,
 ) -> Result<Verification, RunError> {
     let course = &grader.env.course;
     let id = &package.exercise.id;
@@ -257,6 +259,9 @@ pub async fn exercise(
         weaknesses.lazy = lazy::study(grader, package, rules).await?;
     }
     weaknesses.warnings = warnings;
+    if let Some(earlier) = earlier {
+        weaknesses.find_regressions(earlier);
+    }
 
     let is_complete = is_reference_right && selection.is_everything();
     Ok(Verification {

@@ -12,7 +12,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::suite::COMPILES;
 use moulinette_host::input;
-use moulinette_model::gate::{GateOutcome, GateResult};
+use moulinette_model::gate::{Gate, GateOutcome, GateResult};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::percentage::Percentage;
@@ -185,8 +185,11 @@ impl Baseline {
     pub(super) fn reason_to_keep(&self, card: &Scorecard) -> Option<String> {
         // A baseline in which nothing passed is never met, and has nothing to lose.
         let has_passed_checks = self.card.exercises.iter().any(|it| it.passed() > 0);
-        if card.incomplete || (has_passed_checks && card.unmet_gates().is_some()) {
-            return Some("this grading did not succeed".to_owned());
+
+        // Progress below a threshold is worth keeping too, so the other gates do not matter.
+        let is_met = |it: &GateResult| it.gate == Gate::Baseline && it.outcome == GateOutcome::Met;
+        if card.incomplete || (has_passed_checks && !card.gates.iter().any(is_met)) {
+            return Some("this grading does not meet it".to_owned());
         }
 
         let mut left_out = Vec::new();

@@ -156,7 +156,7 @@ fn grade_and_report(args: &GradeArgs, common: &Common) -> Result<Exit, CliError>
     let redacted = args.output.redact(full_card.clone());
 
     // Decide which files may be written. The baseline is not overwritten if this grading is
-    // incomplete, misses a gate, or lacks an exercise in which the baseline passed a check.
+    // incomplete, has a regression, or lacks an exercise in which the baseline passed a check.
     let writable = protect_baseline(&redacted, baseline, baseline_outputs, common);
     if writable.can_save_last_card {
         // The command `explain` reads this copy.
@@ -389,9 +389,8 @@ struct Writable {
 /// command `explain` reads, and `baseline_outputs`, the output files that the caller found to be
 /// the baseline's file.
 ///
-/// The baseline must be kept if `card` is incomplete, does not meet a condition such as
-/// `--fail-under`, or lacks an exercise in which the baseline passed a check. Prints a note if that
-/// prevents a write.
+/// The baseline must be kept if `card` is incomplete, has a regression, or lacks an exercise in which
+/// the baseline passed a check. Prints a note if that prevents a write.
 fn protect_baseline(
     card: &Scorecard,
     baseline: Option<&Baseline>,

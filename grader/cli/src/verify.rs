@@ -257,7 +257,8 @@ fn verify_exercises(
             print_details(&review.problems)?;
         }
 
-        let work = verify::exercise(grader, package, &catalog.rules, selection, &review);
+        let earlier = records.as_ref().and_then(Records::earlier_weaknesses);
+        let work = verify::exercise(grader, package, &catalog.rules, selection, &review, earlier);
         let verification = session::run_interruptible(grader, work)??;
         selections.push(verification.has_graded);
 

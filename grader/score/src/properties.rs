@@ -386,7 +386,7 @@ proptest! {
         let [value, low, high, wall_ms, cpu_ms] = figures;
         let mut measured = records(&subject, &verdicts);
         for record in &mut measured {
-            let measurement = Measurement { unit: "ratio".to_owned(), value, low, high, limit: 2.0, samples: 9, points: Vec::new() };
+            let measurement = Measurement { unit: "ratio".to_owned(), value, low, high, limit: 2.0, reference: Some(1.0), samples: 9, points: Vec::new() };
             *record = CheckRecord { measurement: Some(measurement), wall_ms, cpu_ms, ..record.clone() };
         }
         let measured = graded(&subject, measured, found);

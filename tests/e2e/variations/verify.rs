@@ -346,7 +346,7 @@ fn verify_names_a_signature_of_the_starter_that_does_not_fit_the_tests() {
 
     let path = "course/templates/example/src/lib.rs";
     site.write(path, site.read(path).replace("u32", "u8"));
-    let output = site.run("verify --case template --course course").expect(0);
-    assert_contains(&output.stdout, "warning \"signature/unique\"");
-    assert_contains(&output.stdout, "Vec<u8>`, and the reference has");
+    let output = site.run("verify --case template --course course").expect(1);
+    assert_contains(&output.stdout, "error \"signature/unique\"");
+    assert_contains(&output.stdout, "Vec<u8>`, and reference/example has");
 }

@@ -51,6 +51,9 @@ pub(crate) struct Study {
     /// The functions of the starter that no check calls.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     untested: Vec<String>,
+    /// The functions of the starter that lose points with every lazy body.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) well_tested: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<Warning>,
 }
@@ -69,6 +72,14 @@ struct Best {
     repeats_answers: bool,
     /// The bodies that earn the mark, for a message. Empty if no check that passes calls any.
     bodies: String,
+}
+
+impl Study {
+    /// Returns whether a function loses no points with a lazy body.
+    pub(super) fn has_lazy_body(&self, function: &str) -> bool {
+        let name = format!("lazy/{function}");
+        self.warnings.iter().any(|warning| warning.name() == name)
+    }
 }
 
 impl Best {
@@ -128,6 +139,7 @@ pub(crate) async fn study(
     let mut study = Study {
         best: None,
         untested: list_untested(&experiment, &alone),
+        well_tested: list_well_tested(&subject, &alone),
         warnings: describe_functions(&subject, &alone, together.as_ref()),
     };
     study.warnings.extend(capping);
@@ -204,7 +216,7 @@ fn cache_key(subject: &Subject<'_>) -> Key {
     let inputs = format!("{results_key} {functions:?}");
     Key::new(
         reference.digest(),
-        &["lazy solutions", env!("CARGO_PKG_VERSION"), &inputs],
+        &["lazy study", env!("CARGO_PKG_VERSION"), &inputs],
     )
 }
 
@@ -249,6 +261,17 @@ fn list_untested(experiment: &Experiment<'_>, alone: &one_function::Findings) ->
     for &index in alone.survivors.keys() {
         if experiment.is_untested(index) {
             names.push(experiment.subject.functions[index].name.clone());
+        }
+    }
+    names
+}
+
+/// Returns the names of the starter's functions that lose points with every lazy body.
+fn list_well_tested(subject: &Subject<'_>, alone: &one_function::Findings) -> Vec<String> {
+    let mut names = Vec::new();
+    for (index, function) in subject.functions.iter().enumerate() {
+        if function.is_in_starter && !alone.survivors.contains_key(&index) {
+            names.push(function.name.clone());
         }
     }
     names

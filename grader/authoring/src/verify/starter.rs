@@ -53,8 +53,10 @@ pub(super) fn warn_of_signatures(
         let message = "tests do not compile with the starter, which has another signature than the \
             reference; correct the starter, or accept this if the change is the task";
         let detail = format!(
-            "the starter has `{}`, and the reference has `{}`",
-            difference.of_starter, difference.of_solution
+            "templates/{id} has `{}`, and reference/{id} has `{}`",
+            difference.of_starter,
+            difference.of_solution,
+            id = package.exercise.id
         );
         let warning = Warning::new("signature", &difference.name, message);
         warnings.push(warning.with_detail(detail).blocking());

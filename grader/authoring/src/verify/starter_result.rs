@@ -18,6 +18,9 @@ pub(super) struct StarterResult {
     /// The checks that the starter passes.
     #[serde(skip_serializing_if = "Passes::is_empty")]
     pub(super) passes: Passes,
+    /// The tests that the starter does not pass.
+    #[serde(skip_serializing_if = "Passes::is_empty")]
+    pub(super) failed_tests: Passes,
     /// Whether the starter passes every check that it ran, other than the lints.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) passes_all: bool,
@@ -27,9 +30,12 @@ pub(super) struct StarterResult {
 
 impl StarterResult {
     pub(super) fn new(checks: &[CheckRecord], errors: &[CompileError]) -> Self {
-        let passed = checks.iter().filter(|check| check.verdict.is_pass());
+        let (passed, mut failed): (Vec<_>, Vec<_>) =
+            checks.iter().partition(|it| it.verdict.is_pass());
+        failed.retain(|check| check.id.kind().is_test());
         Self {
-            passes: passed.map(|check| check.id.clone()).collect(),
+            passes: passed.iter().map(|check| check.id.clone()).collect(),
+            failed_tests: failed.iter().map(|check| check.id.clone()).collect(),
             passes_all: passes_all(checks),
             error: (!errors.is_empty()).then(|| first_error(errors)),
         }

@@ -3,6 +3,8 @@
 //! They are kept without marks and without regard to `[accepted_warnings]`. So a
 //! [record](super::record) can store them, and each later run judges them by the present settings.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::starter_result::StarterResult;
@@ -23,9 +25,28 @@ pub struct Weaknesses {
     /// The warnings that no edit of a rubric changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) warnings: Vec<Warning>,
+    /// The weaknesses that an edit has caused, after a verification that did not find them.
+    #[serde(skip_serializing_if = "Regressions::is_empty")]
+    pub(super) regressions: Regressions,
     pub(super) penalized_reference: Option<PenalizedReference>,
     pub(super) starter: StarterResult,
     pub(super) lazy: lazy::Study,
+}
+
+/// The ways in which the tests have become weaker than they once were.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Regressions {
+    /// The tests that the starter once failed, and now passes.
+    pub(super) tests: lazy::Passes,
+    /// The functions whose lazy bodies once lost points, and now lose none.
+    pub(super) functions: BTreeSet<String>,
+}
+
+impl Regressions {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// The warning that the reference loses points, which holds only under these penalties.
@@ -73,9 +94,23 @@ impl Weaknesses {
         warnings.extend(walk::describe_unknown_items(unknown_items));
         Self {
             warnings,
-            penalized_reference: None,
             starter: StarterResult::new(checks, results.errors()),
             lazy,
+            ..Self::default()
+        }
+    }
+
+    /// Notes the regressions since the last valid state, which had the `earlier` weaknesses. A
+    /// regression stays one until it is mended, so that its acceptance stays in use.
+    pub(super) fn find_regressions(&mut self, earlier: &Self) {
+        let once_failed = &earlier.starter.failed_tests | &earlier.regressions.tests;
+        self.regressions.tests = &once_failed & &self.starter.passes;
+
+        let once_tested = earlier.lazy.well_tested.iter();
+        for function in once_tested.chain(&earlier.regressions.functions) {
+            if self.lazy.has_lazy_body(function) {
+                self.regressions.functions.insert(function.clone());
+            }
         }
     }
 
@@ -104,7 +139,9 @@ impl Weaknesses {
             warnings.push(penalized.warning.clone());
         }
 
-        let lazy = self.lazy.summarize(package, rules, &self.starter);
+        let lazy = self
+            .lazy
+            .summarize(package, rules, &self.starter, &self.regressions);
         warnings.extend(lazy.warnings);
         Assessment {
             lazy_mark: lazy.mark,

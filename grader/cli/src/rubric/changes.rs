@@ -169,8 +169,13 @@ impl Version<'_> {
         let scored = samples::score(self.course, self.catalog, ids, self.common)?;
 
         let mut marks = Values::new();
-        for sample in scored.iter().flat_map(|(_, samples)| &samples.marks) {
-            marks.insert(sample.name.clone(), samples::show_mark(sample));
+        for (_, samples) in scored {
+            for sample in &samples.marks {
+                marks.insert(sample.name.clone(), samples::show_mark(sample));
+            }
+            for (name, reason) in samples.left_out {
+                marks.insert(name, format!("unknown, since it {reason}"));
+            }
         }
         Ok(marks)
     }

@@ -58,6 +58,11 @@ impl<'a> Records<'a> {
         can_build.then_some(&stored.weaknesses)
     }
 
+    /// Returns the weaknesses that the exercise had when it was last valid.
+    pub(super) fn earlier_weaknesses(&self) -> Option<&Weaknesses> {
+        self.stored.as_ref().map(|record| &record.weaknesses)
+    }
+
     /// Returns a line with the inputs that have changed, if any are known. A failed check cannot
     /// tell which file has the mistake.
     pub(super) fn describe_changes(&self) -> Option<String> {

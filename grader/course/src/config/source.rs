@@ -89,7 +89,7 @@ impl Source<'_> {
             }
         }
 
-        for error in errors {
+        for error in errors.iter().take(MAX_PROBLEMS) {
             let location = error.span().map(|span| Location::of(self.text, span));
             let line = location.and_then(|it| self.text.lines().nth(it.line - 1));
             let remedy = if line.is_some_and(has_unusual_space) {

@@ -95,6 +95,7 @@ fn the_limit_is_plotted_in_the_unit_of_the_costs() {
             low: 3.0,
             high: 3.0,
             limit: 2.0,
+            reference: None,
             samples: 1,
             points,
         };

@@ -272,6 +272,7 @@ fn measured(check: &str, verdict: Verdict, unit: &str, figures: [f64; 4]) -> Che
         low,
         high,
         limit,
+        reference: None,
         samples: 31,
         points: Vec::new(),
     });

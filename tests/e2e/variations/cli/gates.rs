@@ -1,4 +1,4 @@
-//! Gates say what they did, and a baseline survives a run that does not succeed.
+//! Gates say what they did, and a baseline survives a run with a regression.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -42,7 +42,7 @@ fn the_last_line_names_the_failed_gate() {
 }
 
 #[test]
-fn only_a_successful_run_replaces_its_baseline() {
+fn only_a_run_without_a_regression_replaces_its_baseline() {
     let place = scratch();
     let root = place.path();
     copy(
@@ -58,7 +58,6 @@ fn only_a_successful_run_replaces_its_baseline() {
         ("bad -e ex00 -o card.json", 1),
         ("bad -e ex00 -o good/../link.json", 1),
         ("bad -e ex00 --report json=card.json", 1),
-        ("good -e ex00 -e ex01 --fail-under 90 -o card.json", 1),
         ("good -e ex00 --no-cache --deadline 1ms -o card.json", 70),
         ("good -e ex01 -o card.json", 70),
         ("good -e ex00 --report junit=card.json", 2),
@@ -76,11 +75,13 @@ fn only_a_successful_run_replaces_its_baseline() {
         );
     }
     run(root, "grade bad -e ex00 --baseline card.json -o other.json").expect(1);
+
+    // Progress becomes the baseline, even below a threshold.
     run(
         root,
-        "grade good -e ex00 --baseline other.json -o other.json",
+        "grade good -e ex00 -e ex01 --fail-under 90 --baseline other.json -o other.json",
     )
-    .expect(0);
+    .expect(1);
     run(root, "grade bad -e ex00 --baseline other.json").expect(1);
 }
 
@@ -158,6 +159,18 @@ fn the_students_script_starts_a_baseline_and_fails_on_a_regression() {
     let settings = "ASSIGNMENT=''\nGRADE_OPTIONS=(-e ex00 --baseline card.json --output card.json)";
     fs::write(root.join(".moulinette/settings.sh"), settings).unwrap();
 
+    let run_script = || {
+        let mut script = Command::new("bash");
+        script.args([".moulinette/grade.sh", "--format", "github"]);
+        script.current_dir(root);
+        script.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
+        finish(script)
+    };
+
+    // The starter passes nothing, so it is no baseline.
+    run_script().expect(0);
+    assert!(!root.join("card.json").exists());
+
     let perfect = Sample::named("ex00", "perfect");
     for (sample, status) in [(&perfect, 0), (&capped(), 1), (&capped(), 1), (&perfect, 0)] {
         // Only the baseline outlasts a run of the workflow.
@@ -165,11 +178,7 @@ fn the_students_script_starts_a_baseline_and_fails_on_a_regression() {
         fs::remove_dir_all(root.join("ex00/src")).unwrap();
         copy(&sample.directory().join("src"), &root.join("ex00/src"));
 
-        let mut script = Command::new("bash");
-        script.args([".moulinette/grade.sh", "--format", "github"]);
-        script.current_dir(root);
-        script.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
-        finish(script).expect(status);
+        run_script().expect(status);
         assert!(root.join("target/moulinette/scorecard.json").exists());
     }
 }

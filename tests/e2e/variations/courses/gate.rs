@@ -192,12 +192,43 @@ fn the_weak_spots_of_an_adoption_do_not_hide_later_ones() {
 }
 
 #[test]
-fn a_function_without_a_test_fails_the_gate_below_the_pass_mark() {
+fn weaker_tests_fail_the_gate_below_the_pass_mark_too() {
     let site = adopted(TODO, TODO);
-    edit(&site, RULES, "pass_mark = 50", "pass_mark = 60");
-    edit(&site, COURSE_TESTS, "fn sum_adds", "#[ignore] fn sum_adds");
+    edit(&site, RULES, "pass_mark = 50", "pass_mark = 90");
 
-    assert_contains(&site.run(GATE).expect(1).stdout, "error \"lazy/sum\"");
+    let both_sums = "(stats::sum(&[1, 2, 4]), stats::sum(&[])), (7, 0)";
+    for (path, old, new, name) in [
+        (
+            COURSE_TESTS,
+            "fn sum_adds",
+            "#[ignore] fn sum_adds",
+            "lazy/sum",
+        ),
+        (COURSE_TESTS, both_sums, "stats::sum(&[]), 0", "lazy/sum"),
+        (STARTER, TODO, SUM, "starter/spec/sum_adds"),
+    ] {
+        let before = site.read(path);
+        edit(&site, path, old, new);
+        assert_contains(&site.run(GATE).expect(1).stdout, &format!("error {name:?}"));
+        site.write(path, before);
+    }
+
+    // A new test may pass with the starter, and an acceptance stays in use.
+    edit(&site, STARTER, TODO, SUM);
+    append(
+        &site,
+        COURSE_TESTS,
+        "#[test] fn given() { assert_eq!(stats::sum(&[2]), 2); }",
+    );
+    append(
+        &site,
+        SETTINGS,
+        "[accepted_warnings]\n'starter/spec/sum_adds' = 'It is given.'",
+    );
+    for _run in 0..2 {
+        let report = site.run("verify --course course").expect(0).stdout;
+        assert!(!report.contains("do not occur"), "{report}");
+    }
 }
 
 #[test]

@@ -299,7 +299,9 @@ fn targets_whose_tests_cannot_be_graded_are_refused() {
 
 #[test]
 fn verify_prints_the_findings_that_cost_the_reference_points() {
-    let course = course("", FILES);
+    let settings = "[accepted_warnings]\n'unknown-item/*' = 'The starter is empty.'\n\
+        'lazy-work/pass-mark' = 'There are few tests.'";
+    let course = course(settings, FILES);
     let rubric = format!(
         "{}[penalties]\nmissing_docs = {{ each = 1, cap = 5 }}",
         super::RUBRIC

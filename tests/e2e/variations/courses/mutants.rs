@@ -52,7 +52,8 @@ fn verify(course: &Example, lines: &[usize]) -> Outcome {
 fn generated_mutants_show_the_bugs_that_cargo_tests_miss() {
     let test = "#[test] fn one() { assert_eq!(lists::tested(), 1); }";
     let course = course(
-        "accepted_warnings.'lazy-work/full-marks' = 'The functions are constants.'",
+        "accepted_warnings.'lazy-work/full-marks' = 'The functions are constants.'\n\
+         accepted_warnings.'unknown-item/*' = 'The starter is empty.'",
         &[("src/lib.rs", &LINES.concat()), ("tests/all.rs", test)],
     );
 
@@ -74,7 +75,8 @@ pub(crate) fn course_with_samples() -> Example {
     let wrong = "pub fn double(n: u8) -> u8 { n }";
     let tests = "#[test] fn zero() { assert_eq!(lists::double(0), 0); }\n\
         #[test] fn more() { assert_eq!([3, 4].map(lists::double), [6, 8]); }";
-    let course = course("", &[("src/lib.rs", right), ("tests/all.rs", tests)]);
+    let settings = "accepted_warnings.'lazy-work/pass-mark' = 'There are only two tests.'";
+    let course = course(settings, &[("src/lib.rs", right), ("tests/all.rs", tests)]);
     course.write("course/templates/lists", &[("src/lib.rs", wrong)]);
 
     for (name, source, expected) in [
@@ -112,7 +114,7 @@ fn edits_of_the_rubrics_leave_the_course_valid() {
     };
 
     let voided = format!("{RUBRIC}[void]\n'spec/more' = 'Unfair.'");
-    verify_with("lists.toml", &voided, &["lazy-work/full-marks"]);
+    verify_with("lists.toml", &voided, &["lazy work gets 100 %"]);
 
     let reweighted = format!(
         "critical = ['spec/more']\ncritical_cap = '5%'\n{RUBRIC}weights.'spec/zero' = 3\n\

@@ -84,7 +84,7 @@ fn students_get_the_tests_and_the_author_learns_what_they_cannot_know() {
         ],
     );
 
-    let report = course.run("verify").expect(0).stdout;
+    let report = course.run("verify").expect(1).stdout;
     for (test, item) in [
         ("tests::of_method", "len"),
         ("tests::of_field", "items"),

@@ -431,7 +431,8 @@ fn bans_in_the_settings_of_clippy_must_match_something() {
 
 #[test]
 fn verify_requires_the_reference_to_pass_its_lints() {
-    let accepted = "[accepted_warnings]\n'lazy-work/full-marks' = 'There is only one test.'";
+    let accepted = "[accepted_warnings]\n'lazy-work/full-marks' = 'There is only one test.'\n\
+        'unknown-item/*' = 'The starter is empty.'";
     let Some(course) = with_lints(&format!("{LINTS}\n{accepted}")) else {
         return;
     };

@@ -8,7 +8,8 @@ moulinette:
       paths:
         - .moulinette/local/handout.tar.gz
       when: always
-    # The file of `--baseline`, if settings.sh has that gate. A regression leaves the file as it was.
+    # The file of `--baseline`, if settings.sh has that gate.
+    # A run with a regression leaves the file as it was.
     - key: moulinette-baseline-$CI_COMMIT_REF_SLUG
       paths:
         - card.json

@@ -19,7 +19,7 @@ first_baseline=''
 set -- "${GRADE_OPTIONS[@]}" "$@"
 while (($#)); do
   [[ $1 != --baseline=* ]] || set -- --baseline "${1#*=}" "${@:2}"
-  if [[ $1 == --baseline && $# -gt 1 ]]; then
+  if [[ $1 == --baseline && -n ${2-} ]]; then
     baseline=$2
     shift
   else
@@ -47,6 +47,10 @@ status=0
   --report "junit=$reports/junit.xml" \
   "${options[@]}" || status=$?
 
-# A scorecard without a mark is no baseline.
-if [[ -n $first_baseline ]] && ((status > 1)); then rm -f "$first_baseline"; fi
+# A scorecard without a mark or without a passed check is no baseline.
+if [[ -n $first_baseline ]]; then
+  if ((status > 1)) || ! grep -qs '"verdict": *"passed"' "$first_baseline"; then
+    rm -f "$first_baseline"
+  fi
+fi
 exit "$status"

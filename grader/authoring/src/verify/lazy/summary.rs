@@ -7,6 +7,7 @@ use super::{Best, Study};
 use crate::verify::Problem;
 use crate::verify::starter_result::StarterResult;
 use crate::verify::warnings::{self, FULL_MARKS, Warning};
+use crate::verify::weaknesses::Regressions;
 use moulinette_course::catalog::Package;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -23,12 +24,13 @@ pub(in crate::verify) struct Summary {
 }
 
 impl Study {
-    /// Sums up this study and the result of the `starter`.
+    /// Sums up this study, the result of the `starter`, and the `regressions` of both.
     pub(in crate::verify) fn summarize(
         &self,
         package: &Package,
         rules: &CourseRules,
         starter: &StarterResult,
+        regressions: &Regressions,
     ) -> Summary {
         let mut summary = Summary {
             warnings: self.warnings.clone(),
@@ -70,32 +72,64 @@ impl Study {
                 rules.pass_mark
             );
             let warning = Warning::new("lazy-work", "pass-mark", message).blocking();
-            let causes = self.list_causes(starter, of_bodies > Some(of_starter));
+            let causes = self.list_causes(starter, regressions, of_bodies > Some(of_starter));
             summary.warnings.push(warning.with_causes(causes));
         } else {
-            // At the pass mark, these functions are among the causes of that warning.
-            for function in &self.untested {
+            // At the pass mark, these weak spots are among the causes of that warning.
+            for (function, weakness) in self.list_weak_functions(regressions) {
                 let name = format!("lazy/{function}");
                 summary.warnings.retain(|warning| warning.name() != name);
 
-                let message = "no check calls a function of the starter; add a test";
+                let message = format!("{weakness}; add a test to reference/{}", exercise.id);
                 let warning = Warning::new("lazy", function, message);
                 summary.warnings.push(warning.blocking());
+            }
+            for test in &regressions.tests {
+                let message = format!(
+                    "the untouched starter now passes a test that it used to fail; restore the test \
+                     in reference/{id}, or take the solution out of templates/{id}",
+                    id = exercise.id
+                );
+                summary
+                    .warnings
+                    .push(Warning::new("starter", test, message).blocking());
             }
         }
         summary
     }
 
+    /// Returns the functions whose tests are too weak for a valid exercise, each with the weakness.
+    fn list_weak_functions<'a>(
+        &'a self,
+        regressions: &'a Regressions,
+    ) -> BTreeMap<&'a String, &'static str> {
+        let mut functions = BTreeMap::new();
+        for function in &regressions.functions {
+            functions.insert(
+                function,
+                "a lazy body of this function used to lose points, and now loses none",
+            );
+        }
+        for function in &self.untested {
+            functions.insert(function, "no check calls this function of the starter");
+        }
+        functions
+    }
+
     /// Returns the reasons for which lazy work reaches the pass mark, by name. `bodies_gain` says
     /// whether lazy bodies earn more than the `starter`.
-    fn list_causes(&self, starter: &StarterResult, bodies_gain: bool) -> BTreeMap<String, String> {
+    fn list_causes(
+        &self,
+        starter: &StarterResult,
+        regressions: &Regressions,
+        bodies_gain: bool,
+    ) -> BTreeMap<String, String> {
         let mut causes = BTreeMap::new();
         if bodies_gain {
             let description = "bodies that do no work, such as a constant, pass checks";
             causes.insert("lazy-work/bodies".to_owned(), description.to_owned());
         }
-        for function in &self.untested {
-            let description = "no check calls this function of the starter";
+        for (function, description) in self.list_weak_functions(regressions) {
             causes.insert(format!("lazy/{function}"), description.to_owned());
         }
         for check in &starter.passes {
