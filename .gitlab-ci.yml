@@ -39,6 +39,7 @@ verify:
           - "tests/browser/**/*"
           - "tests/compare/**/*"
           - "tests/e2e/**/*"
+          - "tests/rubrics/**/*"
           - "POLICY.md"
           - "docs/policy.fr.md"
           - "docs/students.md"

@@ -12,6 +12,7 @@ on:
       - "tests/browser/**"
       - "tests/compare/**"
       - "tests/e2e/**"
+      - "tests/rubrics/**"
       - "POLICY.md"
       - "docs/policy.fr.md"
       - "docs/students.md"

@@ -15,7 +15,11 @@ pub type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Returns a blob of the files at or below `parts`, in the format of
 /// `moulinette_course::files::embedded`. `choose_source` gives the file to read for each of them.
-pub fn pack(root: &Path, parts: &[&str], choose_source: impl Fn(&Path) -> PathBuf) -> Result<Vec<u8>> {
+pub fn pack(
+    root: &Path,
+    parts: &[&str],
+    choose_source: impl Fn(&Path) -> PathBuf,
+) -> Result<Vec<u8>> {
     let mut files = Vec::new();
     for part in parts {
         let path = root.join(part);

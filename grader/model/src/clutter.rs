@@ -55,7 +55,8 @@ pub fn is_generated(root: &Path, path: &Path) -> bool {
 
 /// Returns whether `path` is a `target` folder that lies beside a manifest, or that cargo has tagged.
 pub fn is_cargo_output(path: &Path) -> bool {
-    path.ends_with("target") && (path.with_file_name("Cargo.toml").exists() || path.join("CACHEDIR.TAG").exists())
+    path.ends_with("target")
+        && (path.with_file_name("Cargo.toml").exists() || path.join("CACHEDIR.TAG").exists())
 }
 
 /// Returns whether git or macOS keeps data of its own under this `name`.
@@ -68,8 +69,8 @@ pub fn is_backup(name: &str) -> bool {
     let is_auto_save = name.starts_with('#') && name.ends_with('#');
 
     let (original, extension) = name.rsplit_once('.').unwrap_or_default();
-    let is_copy_of_source =
-        BACKUP_EXTENSIONS.contains(&extension) && SOURCE_ENDINGS.iter().any(|it| original.ends_with(it));
+    let is_copy_of_source = BACKUP_EXTENSIONS.contains(&extension)
+        && SOURCE_ENDINGS.iter().any(|it| original.ends_with(it));
 
     name.ends_with('~') || is_auto_save || is_copy_of_source
 }

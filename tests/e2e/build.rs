@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-#[path = "../grader/build/pack.rs"]
+#[path = "../../grader/build/pack.rs"]
 pub mod pack;
 
 fn main() -> pack::Result<()> {
