@@ -54,6 +54,9 @@ pub(crate) struct Study {
     /// The functions of the starter that lose points with every lazy body.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) well_tested: Vec<String>,
+    /// The tests that call none of the student's functions.
+    #[serde(skip_serializing_if = "Passes::is_empty")]
+    pub(super) idle_tests: Passes,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<Warning>,
 }
@@ -140,6 +143,7 @@ pub(crate) async fn study(
         best: None,
         untested: list_untested(&experiment, &alone),
         well_tested: list_well_tested(&subject, &alone),
+        idle_tests: experiment.list_idle_tests(),
         warnings: describe_functions(&subject, &alone, together.as_ref()),
     };
     study.warnings.extend(capping);
@@ -216,7 +220,7 @@ fn cache_key(subject: &Subject<'_>) -> Key {
     let inputs = format!("{results_key} {functions:?}");
     Key::new(
         reference.digest(),
-        &["lazy study", env!("CARGO_PKG_VERSION"), &inputs],
+        &["study of lazy work", env!("CARGO_PKG_VERSION"), &inputs],
     )
 }
 

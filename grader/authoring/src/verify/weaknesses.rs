@@ -37,7 +37,8 @@ pub struct Weaknesses {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Regressions {
-    /// The tests that the starter once failed, and now passes.
+    /// The tests that the starter has come to pass. A new test counts only if it calls none of the
+    /// student's functions, since a starter's default answer may well be right for one input.
     pub(super) tests: lazy::Passes,
     /// The functions whose lazy bodies once lost points, and now lose none.
     pub(super) functions: BTreeSet<String>,
@@ -104,7 +105,8 @@ impl Weaknesses {
     /// regression stays one until it is mended, so that its acceptance stays in use.
     pub(super) fn find_regressions(&mut self, earlier: &Self) {
         let once_failed = &earlier.starter.failed_tests | &earlier.regressions.tests;
-        self.regressions.tests = &once_failed & &self.starter.passes;
+        let newly_idle = &self.lazy.idle_tests - &earlier.starter.passes;
+        self.regressions.tests = &(&once_failed | &newly_idle) & &self.starter.passes;
 
         let once_tested = earlier.lazy.well_tested.iter();
         for function in once_tested.chain(&earlier.regressions.functions) {

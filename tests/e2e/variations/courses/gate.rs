@@ -206,6 +206,12 @@ fn weaker_tests_fail_the_gate_below_the_pass_mark_too() {
         ),
         (COURSE_TESTS, both_sums, "stats::sum(&[]), 0", "lazy/sum"),
         (STARTER, TODO, SUM, "starter/spec/sum_adds"),
+        (
+            COURSE_TESTS,
+            "#[test]",
+            "#[test] fn later() {} #[test]",
+            "starter/spec/later",
+        ),
     ] {
         let before = site.read(path);
         edit(&site, path, old, new);

@@ -161,6 +161,13 @@ impl<'a> Experiment<'a> {
         self.subject.functions[index].is_in_starter && is_observed && !is_called
     }
 
+    /// Returns the tests that are seen to call none of the student's functions.
+    pub(super) fn list_idle_tests(&self) -> Passes {
+        let runs = self.baseline.iter();
+        let idle = runs.filter(|(check, run)| check.kind().is_test() && run.calls.is_empty());
+        idle.map(|(check, _)| check.clone()).collect()
+    }
+
     /// Returns the counted checks that the combined program can run, which are all but the budgets.
     pub(super) fn runnable(&self) -> impl Iterator<Item = &CheckId> {
         let counted = self.counted.iter();

@@ -86,8 +86,8 @@ impl Study {
             }
             for test in &regressions.tests {
                 let message = format!(
-                    "the untouched starter now passes a test that it used to fail; restore the test \
-                     in reference/{id}, or take the solution out of templates/{id}",
+                    "the untouched starter now passes this test; let the test in reference/{id} \
+                     check the student's work, or take the solution out of templates/{id}",
                     id = exercise.id
                 );
                 summary
