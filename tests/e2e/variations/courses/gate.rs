@@ -219,13 +219,8 @@ fn weaker_tests_fail_the_gate_below_the_pass_mark_too() {
         site.write(path, before);
     }
 
-    // A new test may pass with the starter, and an acceptance stays in use.
+    // An acceptance stays in use after the record has changed.
     edit(&site, STARTER, TODO, SUM);
-    append(
-        &site,
-        COURSE_TESTS,
-        "#[test] fn given() { assert_eq!(stats::sum(&[2]), 2); }",
-    );
     append(
         &site,
         SETTINGS,
@@ -235,6 +230,19 @@ fn weaker_tests_fail_the_gate_below_the_pass_mark_too() {
         let report = site.run("verify --course course").expect(0).stdout;
         assert!(!report.contains("do not occur"), "{report}");
     }
+}
+
+#[test]
+fn a_new_test_may_pass_with_the_default_answer_of_the_starter() {
+    let site = adopted("0", TODO);
+    edit(&site, RULES, "pass_mark = 50", "pass_mark = 90");
+    append(
+        &site,
+        COURSE_TESTS,
+        "#[test] fn zero() { assert_eq!(stats::sum(&[0]), 0); }",
+    );
+
+    site.run(GATE).expect(0);
 }
 
 #[test]
