@@ -44,6 +44,10 @@ const FILES: &[(&str, &str)] = &[
     ),
 ];
 
+/// The settings with which `verify` passes on [`FILES`].
+const ACCEPTED_WEAK_SPOTS: &str = "[accepted_warnings]\n'unknown-item/*' = 'The starter is empty.'\n\
+    'lazy-work/pass-mark' = 'There are few tests.'";
+
 const NAMES: &str = "kinds::plain more::plain group::nested panics explains fallible generated";
 
 fn all(verdict: &str) -> String {
@@ -191,7 +195,7 @@ fn an_exercise_without_tests_has_to_compile() {
 #[test]
 #[ignore = "slow"]
 fn a_list_that_lacks_a_test_is_an_error_of_the_course() {
-    let course = course("", FILES);
+    let course = course(ACCEPTED_WEAK_SPOTS, FILES);
     // The same files in another run would find their reference checked already.
     course.write(
         "course/reference/lists",
@@ -299,9 +303,7 @@ fn targets_whose_tests_cannot_be_graded_are_refused() {
 
 #[test]
 fn verify_prints_the_findings_that_cost_the_reference_points() {
-    let settings = "[accepted_warnings]\n'unknown-item/*' = 'The starter is empty.'\n\
-        'lazy-work/pass-mark' = 'There are few tests.'";
-    let course = course(settings, FILES);
+    let course = course(ACCEPTED_WEAK_SPOTS, FILES);
     let rubric = format!(
         "{}[penalties]\nmissing_docs = {{ each = 1, cap = 5 }}",
         super::RUBRIC
