@@ -1,6 +1,9 @@
 //! Without `--sandbox`, a host that cannot isolate code runs only the course's own code.
 
-use crate::support::{Outcome, Site, assert_contains, copy, finish_as_given, repository};
+use crate::support::{
+    Outcome, Site, assert_contains, copy, copy_rubric, finish_as_given, names, repository,
+    rubric_path,
+};
 
 const REFUSAL: &str = "this host cannot isolate other people's code";
 
@@ -15,6 +18,21 @@ fn run(site: &Site, arguments: &str) -> Outcome {
 fn new_course() -> Site {
     let site = Site::new();
     site.run("new course course").expect(0);
+    site
+}
+
+/// Returns a copy of the repository's course with the rubrics of the program under test.
+fn checkout_of_the_program() -> Site {
+    let site = Site::new();
+    let student = "tests/submissions/student";
+    for part in ["exercises", "reference", "rubrics", "templates", student] {
+        copy(&repository().join(part), &site.path(part));
+    }
+    for name in names(&site.path("rubrics")) {
+        if rubric_path(&name).is_file() {
+            copy_rubric(&name, &site.path("rubrics"));
+        }
+    }
     site
 }
 
@@ -102,7 +120,8 @@ fn a_class_remembers_the_choice_but_never_switches_the_sandbox_off() {
 #[test]
 fn the_built_in_courses_samples_are_found_in_its_checkout() {
     let site = Site::new();
-    let student = repository().join("tests/submissions/student");
+    let checkout = checkout_of_the_program();
+    let student = checkout.path("tests/submissions/student");
     run(&site, &format!("grade {} ex00", student.display())).expect(0);
 
     // Folders that only look like the course vouch for nothing.
