@@ -55,7 +55,11 @@ pub(super) fn describe(course: &Course, catalog: &Catalog, common: &Common) -> V
     match compare_with(&committed, &present) {
         Ok(lines) if lines.is_empty() => lines,
         Ok(lines) => [vec!["Changes since the last commit:".to_owned()], lines].concat(),
-        Err(_) => vec!["No changes are shown, because the last commit is not valid".to_owned()],
+        Err(error) => {
+            let heading = "The changes since the last commit cannot be shown:";
+            let details = error.message().lines().map(|line| format!("  {line}"));
+            Vec::from_iter(std::iter::once(heading.to_owned()).chain(details))
+        }
     }
 }
 

@@ -254,13 +254,16 @@ fn rubric_check_shows_the_changes_since_the_last_commit() {
     site.write(&format!("{sample}/expected.toml"), expected);
 
     // The course is a folder of the checkout, and not its root.
-    let commit = "-c user.name=Example -c user.email=ada@example.org commit -qm Start";
-    for arguments in ["init -q", "add course", commit] {
-        let mut git = Command::new("git");
-        git.args(arguments.split(' ')).current_dir(site.path(""));
-        git.env("GIT_CONFIG_GLOBAL", "/dev/null");
-        assert!(git.status().unwrap().success());
-    }
+    let commit_course = || {
+        let commit = "-c user.name=Example -c user.email=ada@example.org commit -qm Edit";
+        for arguments in ["init -q", "add course", commit] {
+            let mut git = Command::new("git");
+            git.args(arguments.split(' ')).current_dir(site.path(""));
+            git.env("GIT_CONFIG_GLOBAL", "/dev/null");
+            assert!(git.status().unwrap().success());
+        }
+    };
+    commit_course();
     let check = || site.run("rubric check --course course").expect(0).stdout;
     append(&site, RUBRIC, "# A comment.\n");
     assert!(!check().contains("last commit"));
@@ -276,6 +279,12 @@ fn rubric_check_shows_the_changes_since_the_last_commit() {
     ] {
         assert_contains(&changes, line);
     }
+
+    // A last commit that cannot be read is no error of the present course, but its cause is shown.
+    edit(&site, RULES, "pass_mark = 55", "scael = 20\npass_mark = 55");
+    commit_course();
+    edit(&site, RULES, "scael = 20\n", "");
+    assert_contains(&check(), "cannot be shown:\n  unknown key `scael`");
 }
 
 #[test]
