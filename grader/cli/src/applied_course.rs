@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::{CliError, Common, class_course, kit, output, seed, selection, session, update};
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_cohort::{Class, CohortError, Settings, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -26,7 +26,7 @@ pub(super) fn load_for(class: &Class, common: &Common) -> Result<Course, CliErro
         return present;
     }
 
-    choice::require_remembered_rubrics(&class.dir, common.rubrics.as_deref())?;
+    linked_folders::require_remembered_rubrics(&class.dir, common.rubrics.as_deref())?;
     let applied = AppliedCourse::read(class, common)?;
 
     let edits = match present {

@@ -1,9 +1,9 @@
-//! Fills in `--course` and `--rubrics` with the [`choice`] of the class that a command works on.
+//! Fills in `--course` and `--rubrics` with the [`linked_folders`] of the class that a command works on.
 
 use std::path::Path;
 
 use super::{CliError, Common, current_course, current_rubrics};
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_model::command_line;
 
 /// Returns a copy of the global options `common` with the course and the rubrics of `dir`, which is
@@ -11,10 +11,10 @@ use moulinette_model::command_line;
 ///
 /// # Errors
 ///
-/// Fails if [`recall_course`] or [`choice::choose_rubrics`] fails.
+/// Fails if [`recall_course`] or [`linked_folders::choose_rubrics`] fails.
 pub(super) fn recall(dir: &Path, common: &Common) -> Result<Common, CliError> {
     let mut common = recall_course(dir, common)?;
-    common.rubrics = choice::choose_rubrics(dir, common.rubrics.as_deref())?;
+    common.rubrics = linked_folders::choose_rubrics(dir, common.rubrics.as_deref())?;
     Ok(common)
 }
 
@@ -25,7 +25,7 @@ pub(super) fn recall(dir: &Path, common: &Common) -> Result<Common, CliError> {
 ///
 /// Fails if the remembered course is gone.
 pub(super) fn recall_course(dir: &Path, common: &Common) -> Result<Common, CliError> {
-    let course = choice::choose_course(dir, common.course.as_deref())?;
+    let course = linked_folders::choose_course(dir, common.course.as_deref())?;
     if course.is_some() || is_class(dir) {
         current_course::warn_if_unused(course.as_deref(), common);
     }

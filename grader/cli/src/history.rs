@@ -111,14 +111,19 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
         applied_course::load_for(class, common)
     })?;
     update.prepare(&scoring.course, &scoring.catalog)?;
-    scoring.remember(&mut update, common)?;
 
     // `history` has no options for Moodle or Canvas, so nothing is exported.
     let exports = ExportArgs::default().open(&args.dir)?;
-    if update.is_preview() {
-        update::preview(&mut update, &scoring.catalog, &exports)?;
-        return Err(update::ask_to_confirm_version());
+    if !args.confirm
+        && let Some(moved) = update.describe_moved_restoration(&scoring.catalog)?
+    {
+        output::print(&sanitize(&moved))?;
+        return Err(CliError::usage(
+            "another version of moulinette gave the marks of that state, and this version gives \
+             other marks; nothing was changed. Add `--confirm` to use these marks",
+        ));
     }
+    scoring.remember(&mut update, common)?;
 
     let command = format!("restore {number}");
     let students_without_mark =

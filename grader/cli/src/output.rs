@@ -6,7 +6,7 @@ use std::io::{self, IsTerminal, Write};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 
 use indicatif::MultiProgress;
 
@@ -17,8 +17,44 @@ use moulinette_report::sanitize;
 /// The lines of progress that are redrawn at the bottom of the terminal on standard error.
 pub(super) static LIVE_LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
+/// The lines that were [deferred](defer), or `None` if lines are printed at once.
+static DEFERRED: Mutex<Option<Vec<Deferred>>> = Mutex::new(None);
+
+/// A line that is printed only if the run turns out to have news.
+enum Deferred {
+    Output(String),
+    Progress(String),
+}
+
+/// Keeps back the output and the progress from now on. Unless [`release`] follows, they are never
+/// printed. Warnings and errors are printed at once.
+pub(super) fn defer() {
+    *lock_deferred() = Some(Vec::new());
+}
+
+/// Prints the lines that were [deferred](defer), and all later lines at once.
+pub(super) fn release() -> Result<(), CliError> {
+    let lines = lock_deferred().take();
+    for line in lines.unwrap_or_default() {
+        match line {
+            Deferred::Output(text) => print(&text)?,
+            Deferred::Progress(text) => progress(&text),
+        }
+    }
+    Ok(())
+}
+
+fn lock_deferred() -> MutexGuard<'static, Option<Vec<Deferred>>> {
+    DEFERRED.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 /// Prints `text` to standard output. A closed pipe, as with `| head`, is not an error.
 pub(super) fn print(text: &str) -> Result<(), CliError> {
+    if let Some(lines) = lock_deferred().as_mut() {
+        lines.push(Deferred::Output(text.to_owned()));
+        return Ok(());
+    }
+
     let mut out = io::stdout().lock();
     let newline = if text.ends_with('\n') { "" } else { "\n" };
     match write!(out, "{text}{newline}").and_then(|()| out.flush()) {
@@ -52,6 +88,10 @@ fn print_to_stderr(line: &str) {
 
 /// Prints a line of progress to standard error, above any live line. Ignores write failures.
 pub(super) fn progress(message: &str) {
+    if let Some(lines) = lock_deferred().as_mut() {
+        lines.push(Deferred::Progress(message.to_owned()));
+        return;
+    }
     let _ = LIVE_LINES.suspend(|| writeln!(io::stderr().lock(), "{}", sanitize(message)));
 }
 

@@ -11,7 +11,7 @@ use super::{
     last_card, output, selection, session,
 };
 use moulinette_cohort::Class;
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
@@ -224,7 +224,7 @@ fn recall_practice(
 /// class directory that contains the scorecard, if there is one.
 fn load_course(class_dir: Option<&Path>, common: &Common) -> Result<(Course, Common), CliError> {
     if let Some(dir) = class_dir
-        && choice::has_trusted_folders(dir)?
+        && linked_folders::has_trusted_folders(dir)?
     {
         let common = class_course::recall(dir, common)?;
         let course = applied_course::load_for(&Class::open(dir)?, &common)?;

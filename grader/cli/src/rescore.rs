@@ -4,17 +4,21 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use super::applied_course::AppliedCourse;
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
 use super::grading_args::GradingArgs;
 use super::stored_checks::{self, Scoring};
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, class_course, output, session, term};
-use moulinette_cohort::class::{choice, folder};
-use moulinette_cohort::{Class, FolderLink, Remarks};
+use moulinette_cohort::class::{folder, linked_folders};
+use moulinette_cohort::{Class, FolderLink, RemarkFilter, Stop, Update};
 use moulinette_course::catalog::read_rules;
 use moulinette_host::signals;
+use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_moodle::Address;
+use moulinette_report::sanitize;
 
 mod course_change;
 
@@ -27,13 +31,14 @@ pub(super) struct RescoreArgs {
     /// Replace the scorecards, reports and grades [default: only preview the changes]
     #[arg(long)]
     apply: bool,
-    /// Accept the remarks of this kind, or only those on one student, as in `unread:ada`; they then
-    /// hold no mark and are not listed, until there is new work; can be repeated
+    /// Say that the marks stand despite the remarks of this kind, or only for some students, as in
+    /// `unread:ada,bob`; this lasts until there is new work, and applies no edit that moves a final
+    /// mark; can be repeated
     #[arg(long, value_name = "KIND[:ID]")]
-    accept: Vec<Remarks>,
+    accept: Vec<RemarkFilter>,
     /// Take back `--accept`; can be repeated
     #[arg(long, value_name = "KIND[:ID]")]
-    unaccept: Vec<Remarks>,
+    unaccept: Vec<RemarkFilter>,
     #[command(flatten)]
     update: UpdateArgs,
     #[command(flatten)]
@@ -91,13 +96,13 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
 
 /// Makes the term `dir` remember the course and the rubrics that `common` names.
 fn remember_for_new_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
-    if let Ok(course) = choice::choose_course(dir, common.course.as_deref()) {
+    if let Ok(course) = linked_folders::choose_course(dir, common.course.as_deref()) {
         class_folder::remember(dir, FolderLink::Course, course.as_deref())?;
     }
 
     // With `--assignment`, the rubrics are meant for that assignment alone.
     if common.assignment.is_none() {
-        let rubrics = choice::choose_rubrics(dir, common.rubrics.as_deref())?;
+        let rubrics = linked_folders::choose_rubrics(dir, common.rubrics.as_deref())?;
         class_folder::remember(dir, FolderLink::Rubrics, rubrics.as_deref())?;
     }
     Ok(())
@@ -114,10 +119,10 @@ fn rescore_folder(
     let mut failures = Failures::default();
     if let Some(site) = site {
         let common = &Common {
-            rubrics: choice::choose_rubrics(&args.dir, common.rubrics.as_deref())?,
+            rubrics: linked_folders::choose_rubrics(&args.dir, common.rubrics.as_deref())?,
             ..common.clone()
         };
-        let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
+        let rubrics = linked_folders::describe_rubrics(common.rubrics.as_deref());
         output::print(&format!("Looking for new assignments, with {rubrics}."))?;
 
         // An invalid `course.toml` is reported once, and not for each class.
@@ -173,7 +178,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Without `--course` and `--rubrics`, use the folders that the class was graded with.
     let common = &stored_checks::recall(dir, common, class_course::for_grading)?;
-    let rubrics = choice::describe_rubrics(common.rubrics.as_deref());
+    let rubrics = linked_folders::describe_rubrics(common.rubrics.as_deref());
     let exports = args.exports.open(dir)?;
 
     let mut change = None;
@@ -211,22 +216,101 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    let scoring = Scoring::choose(&mut pending, common, |_| session::course(common))?;
+    let (mut scoring, mut has_graded) = set_up(&mut pending, args, change.as_ref(), common)?;
+
+    let mut stops = Vec::new();
+    if !decides_on_remarks || args.exports.has_file() {
+        stops.extend(pending.find_dropped_marks(args.exports.has_file())?);
+    }
+    let stops = pending.find_stops(&scoring.catalog, &[], &exports.review(), stops)?;
+    if args.apply && !stops.is_empty() {
+        return Err(update::refuse(&stops, None));
+    }
+
+    // The answer to a question applies no other edit on the side.
+    let mut waiting_edit = None;
+    if decides_on_remarks {
+        waiting_edit = pending.find_waiting_edit(&scoring.catalog)?;
+    }
+    if let Some(edit) = &waiting_edit {
+        let can_leave_out = !pending.has_other_checks();
+        pending.leave_out(edit.clone());
+        change = None;
+        (scoring, has_graded) = set_up(&mut pending, args, None, common)?;
+
+        if !can_leave_out || pending.find_waiting_edit(&scoring.catalog)?.is_some() {
+            return Err(CliError::Usage(format!(
+                "{edit}\nNothing was changed. Apply the edit first, with `{}`.",
+                advise_applying(&pending.class)
+            )));
+        }
+    }
+
+    let catalog = &scoring.catalog;
+    scoring.remember(&mut pending, common)?;
+    for remarks in &args.accept {
+        pending.accept(remarks, catalog)?;
+    }
+    for remarks in &args.unaccept {
+        pending.unaccept(remarks)?;
+    }
+
+    let ungraded_count = if args.apply {
+        update::finish(&mut pending, catalog, "rescore", &exports, common)?
+    } else {
+        let ungraded_count = update::preview(&mut pending, catalog, &exports)?;
+        conclude_preview(&stops, has_graded || change.is_some())?;
+        ungraded_count
+    };
+
+    if let Some(edit) = &waiting_edit {
+        let command = advise_applying(&pending.class);
+        pending.post_notice(Some(edit), &command)?;
+        output::print(&sanitize(&format!("\n{edit}\n`{command}` applies it.")))?;
+    }
+
+    // `sync` takes its own lock before that of the class, so the class is unlocked first.
+    let class = pending.into_class();
+    if args.apply
+        && let Some(address) = change.and_then(|change| change.new_address)
+    {
+        moulinette_moodle::write_address(dir, &address)?;
+    }
+
+    // Fail if the work of any student is left without a mark.
+    update::require_graded(ungraded_count, &class)
+}
+
+/// Brings the course, the roster and the instructor's files into `pending`, and grades the uploads
+/// whose verdicts these can change. Returns the scoring, and whether any verdict may have changed.
+fn set_up(
+    pending: &mut Update,
+    args: &RescoreArgs,
+    change: Option<&CourseChange>,
+    common: &Common,
+) -> Result<(Scoring, bool), CliError> {
+    // A synced class that leaves out an edit stays with its applied course.
+    let keeps_course = pending.leaves_out_edit();
+    let scoring = Scoring::choose(pending, common, |class| {
+        if keeps_course && class.state.is_synced() {
+            return Ok(AppliedCourse::read(class, common)?.course);
+        }
+        session::course(common)
+    })?;
     let Scoring {
         course, catalog, ..
     } = &scoring;
-    if let Some(change) = &change {
-        change.bring_into(&mut pending, course, args.grading, common)?;
+    if let Some(change) = change {
+        change.bring_into(pending, course, args.grading, common)?;
     }
 
-    let edited_roster = update::follow_edited_roster(&mut pending, &args.exports, catalog)?;
-    if let Some(path) = &edited_roster {
+    if let Some(path) = update::find_edited_roster(pending, &args.exports)? {
         output::print(&format!("Using the edited roster `{}`.", path.display()))?;
-        pending.class.read_roster_again(path, &catalog.rules)?;
+        pending.class.read_roster_again(&path, &catalog.rules)?;
     }
 
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
-    update::follow_worksheet(&mut pending, &args.exports, catalog)?;
+    update::follow_worksheet(pending, &args.exports, catalog)?;
 
     // A later due date can put other commits on time.
     let upload_count = pending.class.state.uploads.len();
@@ -252,65 +336,37 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
-    options.prepare(&mut pending, course, catalog, common)?;
-    pending.refuse_slips(catalog, &[])?;
-    if needs_grading {
-        scoring.require_grading_possible(&pending.class)?;
-    }
-    scoring.remember(&mut pending, common)?;
-
-    args.grading.host().remember(&mut pending.class.state);
+    args.update.prepare(pending, course, catalog, common)?;
+    let host = args.grading.host();
+    host.remember(&mut pending.class.state);
 
     // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
     // that the preview has shown.
     if needs_grading {
-        args.grading
-            .host()
-            .grade_again(&pending.class, course.clone(), catalog, common)?;
+        scoring.require_grading_possible(&pending.class)?;
+        host.grade_again(&pending.class, course.clone(), catalog, common)?;
+    }
+    Ok((scoring, needs_grading))
+}
+
+fn advise_applying(class: &Class) -> CommandLine {
+    advise!("rescore {} --apply", class.absolute_dir().display())
+}
+
+/// Prints the `stops` that `--apply` would meet, and the options that use the previewed marks.
+fn conclude_preview(stops: &[Stop], has_stored_results: bool) -> Result<(), CliError> {
+    let mut options = "--apply";
+    for stop in stops {
+        output::print(&sanitize(&format!("Check this first: {stop}")))?;
+        options = "--apply --confirm";
     }
 
-    for remarks in &args.accept {
-        pending.accept(remarks, catalog)?;
-    }
-    for remarks in &args.unaccept {
-        pending.unaccept(remarks)?;
-    }
-
-    let ungraded_count = if !pending.is_preview() {
-        update::finish(&mut pending, catalog, "rescore", &exports, common)?
+    let unwritten = if has_stored_results {
+        "No mark"
     } else {
-        let ungraded_count = update::preview(&mut pending, catalog, &exports)?;
-        if let Some(path) = edited_roster.as_ref().filter(|_| args.apply) {
-            return Err(update::ask_to_confirm_roster(path));
-        }
-        if args.apply && pending.moves_inherited_marks() {
-            return Err(update::ask_to_confirm_version());
-        }
-
-        let unwritten = if needs_grading || change.is_some() {
-            "No mark"
-        } else {
-            "Nothing"
-        };
-        let options = if edited_roster.is_some() || pending.moves_inherited_marks() {
-            "--apply --confirm"
-        } else {
-            "--apply"
-        };
-        output::print(&format!(
-            "{unwritten} was written. Add `{options}` to use these marks."
-        ))?;
-        ungraded_count
+        "Nothing"
     };
-
-    // `sync` takes its own lock before that of the class, so the class is unlocked first.
-    let class = pending.into_class();
-    if args.apply
-        && let Some(address) = change.and_then(|change| change.new_address)
-    {
-        moulinette_moodle::write_address(dir, &address)?;
-    }
-
-    // Fail if the work of any student is left without a mark.
-    update::require_graded(ungraded_count, &class)
+    output::print(&format!(
+        "{unwritten} was written. Add `{options}` to use these marks."
+    ))
 }

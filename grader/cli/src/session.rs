@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
 use super::{CliError, Common, Program, current_course, output, progress};
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
 use moulinette_compile::kit::Kit;
@@ -119,7 +119,7 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
 /// Returns `course` with the files in `folder`, if there is a folder, in place of its rubrics.
 pub(super) fn with_rubrics(course: Course, folder: Option<&Path>) -> Result<Course, CliError> {
     match folder {
-        Some(value) if value.as_os_str() == choice::NONE => Ok(course),
+        Some(value) if value.as_os_str() == linked_folders::NONE => Ok(course),
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
             "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
             directory.display()

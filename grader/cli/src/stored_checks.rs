@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use crate::{CliError, Common, Program, output, session, update};
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_cohort::{
     Class, Completion, FolderLink, Materials, PresentCourse, StoredScoring, Update,
 };
@@ -34,14 +34,14 @@ pub(super) fn recall(
         return recall(dir, common);
     }
     Ok(Common {
-        rubrics: choice::choose_rubrics(dir, common.rubrics.as_deref())?,
+        rubrics: linked_folders::choose_rubrics(dir, common.rubrics.as_deref())?,
         ..common.clone()
     })
 }
 
 /// Returns the error that the course which `dir` remembers is gone, if it is.
 fn find_lost_course(dir: &Path, common: &Common) -> Option<CliError> {
-    choice::choose_course(dir, common.course.as_deref())
+    linked_folders::choose_course(dir, common.course.as_deref())
         .err()
         .map(CliError::from)
 }
@@ -132,13 +132,9 @@ impl Scoring {
     /// `present` checks.
     fn announce(
         stored: StoredScoring,
-        update: &mut Update,
+        update: &Update,
         present: Option<&Catalog>,
     ) -> Result<Self, CliError> {
-        if stored.has_upgraded_rubric {
-            update.expect_upgraded_rubric();
-        }
-
         let class = &update.class;
         let changed = present.map(|catalog| list_changed_exercises(class, catalog).join(", "));
         let place = changed.map(|ids| format!(" for {ids}")).unwrap_or_default();

@@ -11,7 +11,7 @@ use crate::grading_args::GradingArgs;
 use crate::{
     CliError, Common, Exit, applied_course, class_course, cohort, output, selection, session, term,
 };
-use moulinette_cohort::class::{choice, folder};
+use moulinette_cohort::class::{folder, linked_folders};
 use moulinette_cohort::export::Withheld;
 use moulinette_cohort::{Class, FolderLink};
 use moulinette_course::catalog::read_rules;
@@ -173,8 +173,8 @@ fn require_remembered_in_all_classes(dir: &Path, common: &Common) -> Result<(), 
     }
 
     for dir in dirs {
-        let chosen = choice::choose_rubrics(&dir, common.rubrics.as_deref())?;
-        choice::require_remembered_rubrics(&dir, chosen.as_deref())?;
+        let chosen = linked_folders::choose_rubrics(&dir, common.rubrics.as_deref())?;
+        linked_folders::require_remembered_rubrics(&dir, chosen.as_deref())?;
     }
     Ok(())
 }

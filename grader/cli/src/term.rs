@@ -5,7 +5,7 @@ use std::path::Path;
 use jiff::Timestamp;
 
 use crate::{CliError, Common, class_folder, output, session};
-use moulinette_cohort::class::choice;
+use moulinette_cohort::class::linked_folders;
 use moulinette_cohort::term::{self, Term};
 use moulinette_cohort::{Class, CohortError};
 use moulinette_course::catalog::read_rules;
@@ -47,8 +47,8 @@ pub(super) fn follow_course(dir: &Path, common: &Common) -> Result<(), CliError>
 /// Reads the rules of the course that the term in `dir` remembers, with the term's rubrics.
 fn read_term_rules(dir: &Path, common: &Common) -> Result<CourseRules, CliError> {
     let remembered = Common {
-        course: choice::choose_course(dir, None)?,
-        rubrics: choice::choose_rubrics(dir, None)?,
+        course: linked_folders::choose_course(dir, None)?,
+        rubrics: linked_folders::choose_rubrics(dir, None)?,
         ..common.clone()
     };
     Ok(read_rules(&session::course(&remembered)?)?)

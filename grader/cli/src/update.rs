@@ -8,9 +8,10 @@ use clap::Args;
 use super::export::{ExportArgs, Exports};
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::statement;
-use moulinette_cohort::Concern;
+use moulinette_cohort::RemarkKind;
 use moulinette_cohort::{
-    AttentionList, Class, FolderLink, Materials, Roster, RosterFiles, Student, Update,
+    Class, FolderLink, Materials, RemarkList, Roster, RosterFiles, Stop, Student, Update,
+    WaitingEdit,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
@@ -29,8 +30,8 @@ pub(super) struct UpdateArgs {
     /// From now on, give work that lacks a completion the lower bound of its range as a final mark
     #[arg(long)]
     require_completions: bool,
-    /// Continue although an earlier run stopped and asked for this option, as it does before it
-    /// undoes a change or applies an edited roster
+    /// Go on although the run would stop, and apply the edits that would wait; run without this
+    /// option first, to see them
     #[arg(long)]
     pub(super) confirm: bool,
 }
@@ -163,36 +164,27 @@ pub(super) fn follow_worksheet(
     Ok(update.class.follow_worksheet(files, &catalog.rules)?)
 }
 
-/// Returns the path of the class's roster if that file was edited. `update` then becomes a preview,
-/// unless it is confirmed or the edit only adds students.
-pub(super) fn follow_edited_roster(
-    update: &mut Update,
+/// Returns the path of the class's roster if that file was edited, unless `update` leaves edits out.
+pub(super) fn find_edited_roster(
+    update: &Update,
     exports: &ExportArgs,
-    catalog: &Catalog,
 ) -> Result<Option<PathBuf>, CliError> {
-    let class = &update.class;
-    let edited = class.find_edited_roster(exports.worksheet(), &catalog.rules)?;
-    if edited.as_ref().is_some_and(|it| !it.only_adds_students) {
-        update.preview_unless_confirmed();
+    if update.leaves_out_edit() {
+        return Ok(None);
     }
-    Ok(edited.map(|it| it.path))
+    Ok(update.class.find_edited_roster(exports.worksheet())?)
 }
 
-/// Returns the error that ends the preview of the edited roster at `path`.
-pub(super) fn ask_to_confirm_roster(path: &Path) -> CliError {
-    CliError::Usage(format!(
-        "the roster `{}` was edited, so this run was only a preview; add `--confirm` to use these \
-         marks, or rename that file if it is now for another class",
-        path.display()
-    ))
-}
-
-/// Returns the error that ends the preview of marks which this version computes differently.
-pub(super) fn ask_to_confirm_version() -> CliError {
-    CliError::usage(
-        "another version of moulinette has graded the class, and this version or its rubrics score \
-         it differently, so this run was only a preview; add `--confirm` to use these marks",
-    )
+/// Returns the error that lists all `stops` of a run, and the `edit` that `--confirm` would apply too.
+pub(super) fn refuse(stops: &[Stop], edit: Option<&WaitingEdit>) -> CliError {
+    let mut text = "the run has stopped, and no mark was changed:".to_owned();
+    for stop in stops {
+        text += &format!("\n- {stop}");
+    }
+    if let Some(edit) = edit {
+        text += &format!("\n- {edit}");
+    }
+    CliError::Usage(text + "\nIf all of this is right as it is, add `--confirm`.")
 }
 
 /// Prints all that `update` would change. Returns the number of students whose work could not be
@@ -283,23 +275,32 @@ fn summary(class: &Class, figures: &Figures) -> String {
 }
 
 /// Returns the section "Needs attention" of the output, which starts with an empty line.
-pub(super) fn attention(attention: &AttentionList<'_>) -> String {
+pub(super) fn attention(attention: &RemarkList<'_>) -> String {
     if attention.is_empty() {
         "\nNothing needs attention.".to_owned()
     } else {
-        let hint = "`rescore` with `--accept KIND` dismisses remarks that you have checked.";
-        format!("\nNeeds attention:{}\n{hint}", list(attention))
+        let mut text = format!("\nNeeds attention:{}", list(attention));
+        if attention
+            .values()
+            .any(|listing| listing.questions.is_empty())
+        {
+            text += "\n`rescore` with `--accept KIND:ID` dismisses a remark that you have checked.";
+        }
+        text
     }
 }
 
 /// Formats the items of the `attention` list, each with the students that it concerns. Every item
 /// starts with a line break.
-pub(super) fn list(attention: &AttentionList<'_>) -> String {
+pub(super) fn list(attention: &RemarkList<'_>) -> String {
     let mut text = String::new();
     let mut previous = None;
-    for (item, students) in attention {
+    for (item, listing) in attention {
+        let students = &listing.students;
+
         // Nearly each upload has an error of its own, so these items share one heading.
-        let continues_group = item.concern == Concern::Uncompiled && previous == Some(item.concern);
+        let continues_group =
+            item.concern == RemarkKind::Uncompiled && previous == Some(item.concern);
         previous = Some(item.concern);
         if continues_group {
             text += "\n  and: ";
@@ -312,6 +313,14 @@ pub(super) fn list(attention: &AttentionList<'_>) -> String {
             text += &format!("{}\n    ", escape::line(&labels.join(", ")));
         }
         text += &escape::line(&item.text.text);
+
+        for (student, answers) in &listing.questions {
+            let line = format!("{}: {}", label(student), answers.text);
+            text += &format!("\n    - {}", escape::line(&line));
+        }
+        if let Some(advice) = &listing.for_all {
+            text += &format!("\n    {}", escape::line(&advice.text));
+        }
     }
     text
 }

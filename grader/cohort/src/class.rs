@@ -27,30 +27,34 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 pub(crate) mod acceptance;
 mod applied_course;
-pub mod choice;
 pub(crate) mod collected;
-mod download_age;
-pub mod edited_roster;
+mod derivation;
+mod edited_roster;
 mod enrolment;
 mod error;
 mod exercises;
+pub(crate) mod facts;
 pub mod folder;
 pub(crate) mod folder_link;
 pub mod history;
 pub(crate) mod intake;
 pub(crate) mod judgement;
+pub mod linked_folders;
 pub(crate) mod marker_files;
 pub(crate) mod materials;
+mod migration;
 pub(crate) mod passed_over;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
 pub(crate) mod setting_change;
 pub(crate) mod state;
 pub(crate) mod state_diff;
+mod stated_times;
 pub(crate) mod status;
 pub mod synced;
 pub(crate) mod teachers_grades;
 pub mod version;
+pub(crate) mod waiting;
 pub(crate) mod work_comparison;
 
 pub(super) use error::{ClassError, ResultsError};
@@ -77,7 +81,7 @@ pub enum Record {
     /// The results of the checks, before any rubric is applied.
     Graded(Box<Grading>),
     /// The host or the grader failed, for this reason.
-    Failed(#[serde(deserialize_with = "crate::attention::stored::one")] Message),
+    Failed(#[serde(deserialize_with = "read_reason")] Message),
 }
 
 /// The contents of a JSON file in the folder `results/` or `submissions/` of a class directory.
@@ -88,6 +92,21 @@ struct Stored<T> {
     /// student another student's mark.
     key: String,
     contents: T,
+}
+
+/// Reads the reason of a failure. The format of results allows a message, or only its English text.
+fn read_reason<'de, D: serde::Deserializer<'de>>(input: D) -> Result<Message, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged)]
+    enum Reason {
+        Text(String),
+        Message(Message),
+    }
+
+    Ok(match Reason::deserialize(input)? {
+        Reason::Text(text) => Message::from(text),
+        Reason::Message(message) => message,
+    })
 }
 
 impl Record {
@@ -145,7 +164,7 @@ impl Class {
         }
 
         Self::refuse_unsupported(dir)?;
-        let Some(state) = read_state(&path, remedy)? else {
+        let Some(state) = read_state(dir, remedy)? else {
             return Ok(None);
         };
         let dir = dir.to_owned();
@@ -158,6 +177,12 @@ impl Class {
         refuse_foreign_directory(dir)?;
         Self::refuse_unsupported(dir)?;
         lock_file(dir, LOCK, on_wait)
+    }
+
+    /// Returns the path of the class directory for an advised command, which must work from any folder.
+    pub fn absolute_dir(&self) -> PathBuf {
+        let resolved = self.dir.canonicalize();
+        resolved.unwrap_or_else(|_| self.dir.clone())
     }
 
     /// Returns the IDs of the graded exercises.
@@ -387,34 +412,41 @@ fn try_lock(file: &File) -> bool {
     !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
 }
 
-/// Reads `class.json`.
-fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
-    match storage::read(path) {
-        Ok(Some(bytes)) => parse_state(path, &bytes, remedy).map(Some),
+/// Reads `class.json` of the class in `dir`.
+fn read_state(dir: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
+    let path = dir.join(STATE_FILE);
+    match storage::read(&path) {
+        Ok(Some(bytes)) => parse_state(dir, &path, &bytes, remedy).map(Some),
         Ok(None) => Ok(None),
         Err(source) => Err(StorageError::Unreadable { source, remedy }),
     }
 }
 
-/// Parses `bytes`, the state that is stored at `path`.
+/// Parses `bytes`, the state of the class in `dir` that is stored at `path`.
 pub(super) fn parse_state(
+    dir: &Path,
     path: &Path,
     bytes: &[u8],
     remedy: Remedy,
 ) -> Result<ClassState, StorageError> {
-    let state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
+    let state: ClassState = match storage::parse_json(path, bytes, remedy.clone()) {
+        Ok(state) => state,
+        Err(error) if migration::is_needed(bytes) => {
+            migration::migrate(dir, bytes).map_err(|_| error)?
+        }
+        Err(error) => return Err(error),
+    };
 
     // The rest of the crate indexes the uploads without checking.
-    let upload_count = state.uploads.len();
-    for student in state.everyone() {
-        let mut attempts = student.attempts.iter();
-        if attempts.any(|attempt| attempt.upload >= upload_count) {
-            return Err(StorageError::AttemptWithoutUpload {
-                path: path.to_owned(),
-                remedy,
-            });
-        }
+    let count = state.uploads.len();
+    let mut attempts = state.everyone().flat_map(|student| &student.attempts);
+    if attempts.any(|attempt| attempt.upload >= count) || !state.facts.fit_uploads(count) {
+        return Err(StorageError::AttemptWithoutUpload {
+            path: path.to_owned(),
+            remedy,
+        });
     }
+    drop(attempts);
     Ok(state)
 }
 

@@ -21,7 +21,7 @@ pub(super) mod tests;
 
 use std::path::Path;
 
-use super::{Attention, CohortError, Concern, Row, Student, StudentId};
+use super::{CohortError, Remark, RemarkKind, Row, Student, StudentId};
 
 pub use crate::disk::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
@@ -58,10 +58,10 @@ pub enum Withheld {
 
 impl Withheld {
     /// Returns the kind of remark that exporting such marks accepts.
-    pub fn concern(self) -> Option<Concern> {
+    pub fn concern(self) -> Option<RemarkKind> {
         match self {
-            Self::Unsubmitted => Some(Concern::Unsubmitted),
-            Self::Late => Some(Concern::Late),
+            Self::Unsubmitted => Some(RemarkKind::Unsubmitted),
+            Self::Late => Some(RemarkKind::Late),
             Self::Provisional | Self::Overwrite => None,
         }
     }
@@ -69,7 +69,7 @@ impl Withheld {
 
 /// The CSV files from the LMS that a run will fill in with grades. The files are compared with the
 /// marks before the class's outputs are written, so that the outputs can list the conflicts.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Review {
     /// Moodle's worksheet, if one is given.
     pub worksheet: Option<Worksheet>,
@@ -102,7 +102,7 @@ impl Review {
 
     /// Returns a remark for each student whose mark conflicts with the LMS and is not exported.
     /// Each remark comes with the index of the student in `rows`.
-    pub(super) fn remarks(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
+    pub(super) fn remarks(&self, rows: &[Row<'_>]) -> Vec<(usize, Remark)> {
         let mut remarks = Vec::new();
         if let Some(worksheet) = &self.worksheet {
             remarks.extend(worksheet.recipients(rows, &self.allowed).conflicts(rows));

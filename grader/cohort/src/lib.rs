@@ -12,7 +12,7 @@
 //! | Module | Job | Entry point |
 //! |---|---|---|
 //! | `uploads` | Read a download and a roster, and match them | [`Input`], [`Roster`] |
-//! | [`class`] | Store the uploads, the state and its history | [`ClassState::add_and_match`] |
+//! | [`class`] | Store the uploads, the state and its history | [`ClassState::take_in`] |
 //! | [`grading`] | Grade the new uploads | [`Class::grade`], [`Slurm`] |
 //! | [`decisions`] | Read adjustments and hand marks | [`decisions::marking`] |
 //! | `scoring` | Compute each student's mark | [`Row`] |
@@ -33,13 +33,13 @@ use std::io;
 
 use moulinette_course::catalog::Invalid;
 
-mod attention;
 pub mod class;
 pub mod decisions;
 mod disk;
 pub mod export;
 pub mod grading;
 mod outputs;
+mod remark;
 mod scoring;
 pub mod similarity;
 mod spelling;
@@ -50,7 +50,6 @@ mod uploads;
 #[cfg(test)]
 mod model_test;
 
-pub use attention::{Attention, Concern};
 pub use class::folder_link::FolderLink;
 pub use class::intake::{Download, MIN_PRIVATE_SEED, random_seed};
 pub use class::materials::{Materials, PresentCourse, StoredScoring};
@@ -64,10 +63,11 @@ pub use grading::slurm::Slurm;
 pub use outputs::Published;
 pub use outputs::page::SIMILARITY_FOLDER;
 pub use outputs::sync_reports::Reports;
+pub use remark::{Remark, RemarkKind};
 pub use scoring::entry::Row;
-pub use scoring::review::AttentionList;
+pub use scoring::review::{Listing, RemarkList};
 pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
-pub use update::{News, Remarks, Update};
+pub use update::{News, RemarkFilter, Stop, Update, WaitingEdit};
 pub use uploads::found::{Author, Found, Platform, Stamp};
 pub use uploads::git::Collector;
 pub use uploads::input::Input;

@@ -259,7 +259,7 @@ impl Sequence {
         let Some(next) = expected else {
             assert!(
                 is_killed
-                    || matches!(&result, Err(error) if error.is_invalid_input() && error.to_string().contains("--confirm")),
+                    || matches!(&result, Err(error) if error.to_string().starts_with(fixture::WAITS)),
                 "{result:?}"
             );
             assert!(

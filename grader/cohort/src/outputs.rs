@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use super::{Attention, AttentionList, Class, CohortError, Concern, Row, export};
+use super::{Class, CohortError, Remark, RemarkKind, RemarkList, Row, export};
 use crate::disk::layout::APPLIED_RUBRICS;
 use crate::disk::ledger::{Writer, describe_copy};
 use crate::scoring::review;
@@ -36,7 +36,7 @@ pub struct Published<'a> {
     /// The figures that the class page shows.
     pub figures: Figures,
     /// The things that need attention.
-    pub attention: AttentionList<'a>,
+    pub attention: RemarkList<'a>,
 }
 
 /// Replaces the outputs of `class` from `draft` and the detached `rows`: each student's scorecard and
@@ -50,7 +50,7 @@ pub(super) fn publish<'a>(
     catalog: &Catalog,
     rows: Vec<Row<'static>>,
     draft: Draft,
-    notes: &[Attention],
+    notes: &[Remark],
     export: Option<&export::Review>,
     untouched: &[String],
 ) -> Result<Published<'a>, CohortError> {
@@ -71,9 +71,9 @@ pub(super) fn publish<'a>(
 
     // Tell the instructor about each file of theirs that was copied before being replaced.
     for (file, copy) in &writer.backups {
-        all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
+        all_notes.push(Remark::new(RemarkKind::Ignored, describe_copy(file, copy)));
     }
-    let attention = review::list(&class.state, catalog, &rows, &all_notes);
+    let attention = review::list(class, catalog, &rows, &all_notes);
 
     // Write the files that describe the whole class.
     let figures = draft.page.figures.clone();

@@ -10,14 +10,16 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use crate::CohortError;
-use crate::class::{folder, lock_file};
-use crate::disk::ledger;
+use crate::class::{folder, lock_file, waiting};
+use crate::disk::ledger::{self, Ledger};
 use crate::disk::storage::{self, Format, Remedy};
 use crate::outputs::{GRADES, PAGE, SPREADSHEET};
 use crate::uploads::roster_files;
+use crate::{Class, CohortError};
+use moulinette_model::advise;
 use moulinette_model::dates;
 use moulinette_model::language::Language;
+use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Weight;
 use moulinette_model::rules::CourseRules;
@@ -127,6 +129,38 @@ pub fn find_around(dir: &Path) -> Option<PathBuf> {
     is_term(&parent).then_some(parent)
 }
 
+/// Returns whether the gradebook of the term in `dir` has its marks on this `scale`.
+pub(crate) fn has_scale(dir: &Path, scale: Scale) -> bool {
+    Term::read(dir).is_ok_and(|term| term.is_some_and(|term| term.scale == scale))
+}
+
+/// Gives each class of the term in `dir` the marks that were typed into its column of the gradebook,
+/// before that file is replaced. They then wait like marks in the class's own `grades.csv`.
+fn keep_typed_marks(dir: &Path, except: Option<&Path>) -> io::Result<()> {
+    let bytes = storage::read(&dir.join(GRADES))?;
+    let ledger = Ledger::read(dir);
+    if bytes.is_none_or(|bytes| ledger.is_unedited(GRADES, &storage::digest(&bytes))) {
+        return Ok(());
+    }
+
+    for class_dir in folder::list_classes(dir)? {
+        let Ok(class) = Class::open(&class_dir) else {
+            continue;
+        };
+        let marks = class.read_typed_marks_of_term()?;
+        if marks.is_empty() || Some(class.absolute_dir().as_path()) == except {
+            continue;
+        }
+
+        let command = advise!("cohort --output {}", class.absolute_dir().display());
+        let mut notice = waiting::read(&class.dir).unwrap_or_default();
+        notice.text = msg!("remark-typed-mark", command = command.to_string());
+        notice.typed_marks.extend(marks);
+        notice.post(&class)?;
+    }
+    Ok(())
+}
+
 /// Returns whether the roster at `path` can serve a whole term. A submission time, an extension or
 /// the name of an upload belongs to one assignment.
 ///
@@ -155,6 +189,7 @@ pub fn has_repositories(path: &Path) -> Result<bool, CohortError> {
 pub fn write_gradebook(dir: &Path, now: Timestamp) -> Result<Summary, CohortError> {
     let _lock = lock_file(dir, LOCK, || ())?;
     let term = Term::read(dir)?.unwrap_or_default();
+    keep_typed_marks(dir, None)?;
     let gradebook = Gradebook::read(dir, &term, now)?;
     Ok(outputs::write(dir, &term, &gradebook, now)?)
 }
@@ -169,6 +204,8 @@ pub(crate) fn withdraw_gradebook_around(dir: &Path) -> io::Result<()> {
     let Some(term) = find_around(dir) else {
         return Ok(());
     };
+    keep_typed_marks(&term, Some(&dir.canonicalize()?))?;
+
     let files = [GRADES, SPREADSHEET, PAGE].map(str::to_owned);
     ledger::remove_outputs(&term, &files).map(drop)
 }

@@ -1,46 +1,51 @@
 //! The one way in which a class changes, shared by `cohort`, `rescore` and `history`.
 //!
-//! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which stops
-//! if that would undo an applied change. [`Update::finish`] then scores the students whose inputs
-//! have changed, announces the marks that move, takes away the outputs that become stale, records the
-//! state in the history and in `class.json`, and only then puts the new outputs in place.
+//! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which copies
+//! the instructor's files into the class. Two things can then keep the update from going on: its
+//! [stops](Update::find_stops), and [edits that wait](Update::find_waiting_edit).
+//!
+//! [`Update::finish`] scores the students whose inputs have changed, announces the marks that move,
+//! takes away the outputs that become stale, records the state in the history and in `class.json`,
+//! and only then puts the new outputs in place.
 
 use std::fs::File;
 use std::path::Path;
 
-use super::{Attention, Class, ClassState, CohortError, Concern, FolderLink, Settings, export};
+use super::{Class, ClassState, CohortError, FolderLink, Remark, RemarkKind, Settings, export};
 use crate::class::materials::Materials;
 use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
 use moulinette_model::message::Message;
 
-mod acceptance;
 mod announce;
+mod answers;
 pub(crate) mod commits;
 mod decisions;
+mod edits;
 mod error;
-mod export_slips;
 mod finish;
 mod prepare;
 mod restore;
 mod rubrics;
-mod slips;
 mod stale;
+mod stops;
 mod suggestions;
 mod synced;
 mod teachers_grades;
-mod upgrade;
+mod typed_marks;
 mod verdict_rules;
 
-pub use acceptance::Remarks;
+pub use answers::RemarkFilter;
+pub use edits::WaitingEdit;
 pub(super) use error::UpdateError;
+pub use stops::Stop;
 pub use synced::News;
 
 /// A change to a class that is under way.
 pub struct Update {
     /// The class with the changes so far.
     pub class: Class,
-    /// Whether the instructor allows all that needs `--confirm`, such as undoing applied changes.
+    /// Whether the instructor has given `--confirm`.
     pub confirmed: bool,
     /// The names of the files for an LMS that the caller writes after [`Self::finish`].
     pub planned_exports: Vec<&'static str>,
@@ -51,24 +56,14 @@ pub struct Update {
     saved_state: Option<ClassState>,
     /// The number of the state that is being restored, if this is `history --restore`.
     restored: Option<u32>,
-    /// The saved or restored state that the update starts from, if another version of moulinette has
-    /// computed its marks.
+    /// The restored state, if another version of moulinette has computed its marks.
     inherited_state: Option<ClassState>,
-    /// Takes over `inherited_state` if this version gives other marks. That needs `--confirm`.
-    moved_state: Option<ClassState>,
-    /// Whether a rubric may have points that an upgrade has brought, beside the instructor's edits.
-    has_upgraded_rubric: bool,
-    /// The name of an upload that an earlier version may have missed, or has read differently.
-    differently_read_upload: Option<String>,
+    /// The edit that this update leaves out.
+    left_out: Option<WaitingEdit>,
     /// Remarks on this update, for the attention list.
-    notes: Vec<Attention>,
+    notes: Vec<Remark>,
     /// The settings that have changed since the marks were last recorded.
     changes: Vec<Change>,
-    /// The changes that would undo an applied change, and so need `--confirm`.
-    undone: Vec<Change>,
-    /// A line of text for each adjustment whose points are unchanged although the scale changes,
-    /// say from 100 to 20. These adjustments need `--confirm`.
-    unconverted: Vec<String>,
     /// The open file that holds the lock on the class. `None` in a preview, which writes nothing.
     lock: Option<File>,
 }
@@ -93,24 +88,18 @@ impl Update {
         Self::new(class, saved, None)
     }
 
-    fn new(mut class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
-        class.note_passed_over();
-        let inherited_state = saved.as_ref().and_then(|_| upgrade::inherit(&class.state));
+    fn new(class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
         Self {
             class,
             confirmed: false,
             planned_exports: Vec::new(),
             export_review: None,
-            inherited_state,
-            moved_state: None,
-            has_upgraded_rubric: false,
-            differently_read_upload: None,
+            inherited_state: None,
+            left_out: None,
             saved_state: saved,
             restored: None,
             notes: Vec::new(),
             changes: Vec::new(),
-            undone: Vec::new(),
-            unconverted: Vec::new(),
             lock,
         }
     }
@@ -121,27 +110,8 @@ impl Update {
     }
 
     /// Adds a remark of the kind `concern` to the attention list of this update.
-    pub fn note(&mut self, concern: Concern, text: Message) {
-        self.notes.push(Attention::new(concern, text));
-    }
-
-    /// Turns the update into a preview if the class has marks, and `settings` would grade its uploads
-    /// again with other checks, another compiler or another version of moulinette. A confirmed update
-    /// stays as it is.
-    pub fn preview_if_other_checks(&mut self, settings: &Settings) {
-        let state = &self.class.state;
-        let has_marks = state.revision.number > 0;
-
-        if has_marks && !state.settings.has_checks_of(settings) {
-            self.preview_unless_confirmed();
-        }
-    }
-
-    /// Turns the update into a preview, unless it is confirmed.
-    pub fn preview_unless_confirmed(&mut self) {
-        if !self.confirmed {
-            self.lock = None;
-        }
+    pub fn note(&mut self, concern: RemarkKind, text: Message) {
+        self.notes.push(Remark::new(concern, text));
     }
 
     /// Sets the settings with which uploads are graded. Fails if the seed differs from the seed of
@@ -207,6 +177,12 @@ impl Update {
     /// Returns whether the update returns the class to an earlier state.
     pub fn is_restoring(&self) -> bool {
         self.restored.is_some()
+    }
+
+    /// Returns the number of the state that the class had before this update, or 0.
+    pub fn earlier_state_number(&self) -> u32 {
+        let saved = self.saved_state.as_ref();
+        saved.map_or(0, |state| state.revision.number)
     }
 
     fn has_unsaved_changes(&self) -> bool {

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::roster;
 use moulinette_cohort::decisions::marking::{Marking, Stage};
-use moulinette_cohort::{CohortError, Concern};
+use moulinette_cohort::{CohortError, RemarkKind};
 use moulinette_model::locale::tr;
 
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
@@ -68,15 +68,15 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
 
 /// Returns the ID of the message that names the decision which `concern` calls for, if any. The
 /// class page has the details, which may quote an adjustment and are not for assistants.
-fn describe(concern: Concern) -> Option<&'static str> {
+fn describe(concern: RemarkKind) -> Option<&'static str> {
     match concern {
-        Concern::Failed => Some("marking-decision-failed"),
-        Concern::Held => Some("marking-decision-held"),
-        Concern::Conflict => Some("marking-decision-conflict"),
-        Concern::Unmatched => Some("marking-decision-unmatched"),
-        Concern::Unsubmitted => Some("marking-decision-draft"),
-        Concern::Provisional => Some("marking-decision-provisional"),
-        Concern::Decision => Some("marking-decision-waiting"),
+        RemarkKind::Failed => Some("marking-decision-failed"),
+        RemarkKind::Held => Some("marking-decision-held"),
+        RemarkKind::Conflict => Some("marking-decision-conflict"),
+        RemarkKind::Unmatched => Some("marking-decision-unmatched"),
+        RemarkKind::Unsubmitted => Some("marking-decision-draft"),
+        RemarkKind::Provisional => Some("marking-decision-provisional"),
+        RemarkKind::Decision => Some("marking-decision-waiting"),
         _ => None,
     }
 }

@@ -19,10 +19,21 @@ pub struct Decisions {
     pub adjustments: BTreeMap<String, Vec<Adjustment>>,
     /// The number, from 1, of the attempt that counts in spite of the course's rule.
     pub choices: BTreeMap<String, usize>,
+    /// The true submission times of attempts.
+    pub times: BTreeMap<String, Vec<ChosenTime>>,
     /// The reasons why students are excused from the assignment.
     pub excused: BTreeMap<String, String>,
     /// The extensions of due dates.
     pub extensions: BTreeMap<String, Extension>,
+}
+
+/// The submission time that the instructor gives to one attempt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ChosenTime {
+    /// The number of the attempt, from 1, or `None` for the attempt that counted at the time.
+    pub attempt: Option<usize>,
+    /// The time at which the attempt was handed in.
+    pub time: Timestamp,
 }
 
 /// More time for one student.

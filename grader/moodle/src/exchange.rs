@@ -9,7 +9,7 @@ use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::class::synced;
-use moulinette_cohort::{Class, Concern, Stamp, Upload};
+use moulinette_cohort::{Class, RemarkKind, Stamp, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::owned;
 
@@ -62,7 +62,7 @@ struct Round {
     /// The uploads that are fetched, but not recorded yet.
     fetched: Vec<Upload>,
     /// The kinds of remarks that the instructor has accepted, but that are not recorded yet.
-    accepted: Vec<Concern>,
+    accepted: Vec<RemarkKind>,
 }
 
 impl<'a> Exchange<'a> {

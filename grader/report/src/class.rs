@@ -73,6 +73,10 @@ pub struct Attention {
     /// The IDs of the students whom the problem concerns. Empty if the problem concerns the whole
     /// class.
     pub students: Vec<String>,
+    /// If the problem is a question, each student's name with the answers and their marks.
+    pub answers: Vec<(String, String)>,
+    /// The way to answer for all these students at once.
+    pub for_all: Option<String>,
 }
 
 /// The data of the class page.

@@ -24,7 +24,8 @@ pub struct Marks {
     pub at_most: Option<Points>,
     letter: Option<String>,
     passed: bool,
-    exercises: BTreeMap<ExerciseId, Points>,
+    /// The marks of the exercises.
+    pub exercises: BTreeMap<ExerciseId, Points>,
 }
 
 impl Marks {

@@ -16,6 +16,8 @@ pub struct TermPage {
     pub scale: Scale,
     /// The time for which the totals hold, as it is shown.
     pub time: String,
+    /// What the classes wait for, such as an edit that is not applied.
+    pub notices: Vec<String>,
     /// The columns.
     pub assignments: Vec<Assignment>,
     /// The rows.
@@ -70,6 +72,7 @@ impl TermPage {
 
         let body = html! {
             p { (tr!("term-summary", count = count, total = self.students.len(), date = self.time)) }
+            @for notice in &self.notices { p.warning { (prose(notice)) } }
             section {
                 h2 { (tr!("term-marks", scale = self.scale)) }
                 (self.render_marks())

@@ -263,9 +263,18 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
 
         let again = Class::open(&class.dir).unwrap().state.uploads;
         assert_eq!(again.len(), class.state.uploads.len(), "{version}");
+
+        let state: Value =
+            serde_json::from_slice(&fs::read(class.dir.join("class.json")).unwrap()).unwrap();
+        let facts = state["facts"].as_array().unwrap().iter();
+        let download = facts
+            .filter_map(|fact| fact.get("download"))
+            .next_back()
+            .unwrap();
         assert_eq!(
-            again.iter().filter(|it| it.is_in_latest_download).count(),
-            3
+            download["uploads"].as_array().unwrap().len(),
+            3,
+            "{version}"
         );
     }
 }

@@ -107,8 +107,8 @@ impl EngineArgs {
             return Ok(());
         }
         Err(CliError::usage(
-            "the class has an edited roster, or was graded with other checks or tools; preview \
-             the new marks without `--tasks`, or add `--confirm` to use the new marks unseen",
+            "an edit needs graded uploads to be graded again; preview the new marks without \
+             `--tasks`, or add `--confirm` to use the new marks unseen",
         ))
     }
 

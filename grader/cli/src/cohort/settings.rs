@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::{CliError, Common, current_course, output, session};
-use moulinette_cohort::{ClassState, RosterFiles};
+use moulinette_cohort::{ClassState, RosterFiles, Stop};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::dates;
 use moulinette_model::text::list_first;
@@ -68,16 +68,8 @@ fn quote(path: &Path) -> String {
     format!("`{}`", path.display())
 }
 
-/// Fails if the built-in course would apply, although a folder directly below the current one holds
-/// an edited course.
-pub(super) fn refuse_forgotten_course(common: &Common) -> Result<(), CliError> {
-    let Some(folder) = current_course::find_edited_course_below(common) else {
-        return Ok(());
-    };
-    Err(CliError::Usage(format!(
-        "the built-in course would apply, but `{}` holds an edited course\n\
-         If that course is yours, name it with `--course`. To use the built-in course, add \
-         `--confirm`.",
-        folder.display()
-    )))
+/// Returns a stop if the built-in course would apply, although a folder directly below the current one
+/// holds an edited course.
+pub(super) fn find_forgotten_course(common: &Common) -> Option<Stop> {
+    current_course::find_edited_course_below(common).map(Stop::ForgottenCourse)
 }

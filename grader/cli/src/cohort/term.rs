@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use super::{CohortArgs, Target, grade_class, settings};
 use crate::class_folder::{self, Failures};
-use crate::{CliError, Common, Exit, class_course, output, selection, session};
+use crate::{CliError, Common, Exit, class_course, output, selection, session, update};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::term::{self, Term};
 use moulinette_cohort::{Class, Collector, FolderLink};
@@ -139,8 +139,11 @@ fn remember_defaults(
 ) -> Result<Defaults, CliError> {
     let is_new = !term::is_term(dir);
     let mut for_classes = class_course::for_grading(source, common)?;
-    if is_new && !args.class_options.confirm {
-        settings::refuse_forgotten_course(&for_classes)?;
+    if is_new
+        && !args.class_options.confirm
+        && let Some(stop) = settings::find_forgotten_course(&for_classes)
+    {
+        return Err(update::refuse(&[stop], None));
     }
 
     // With `--assignment`, the rubrics are meant for that assignment alone.
@@ -188,13 +191,22 @@ fn grade_one(
         dir,
         roster: args.roster.as_deref(),
         sandbox: defaults.sandbox.as_deref(),
+        removed: &[],
     };
     if folder::is_class(dir) {
-        // The term's list is for new classes. An existing class follows its own, with a preview.
+        // The term's list is for new classes. An existing class follows its own.
         target.roster = target.roster.filter(|_| common.assignment.is_some());
         return grade_class(args, target, collector, common);
     }
 
+    // A student who was taken out of the last week stays out, although the list may have them.
+    let classes = class_folder::list_classes(dir.parent().unwrap_or(dir))?;
+    let last_class = classes.last().and_then(|dir| Class::open(dir).ok());
+    let removed = last_class
+        .map(|it| it.state.list_removed())
+        .unwrap_or_default();
+
+    target.removed = &removed;
     target.roster = target.roster.or(defaults.list.as_deref());
     let common = Common {
         assignment: common.assignment.clone(),
@@ -213,8 +225,16 @@ fn grade_all(
     common: &Common,
 ) -> Result<Exit, CliError> {
     let mut classes = Vec::new();
+    let mut orphaned_exercises = Vec::new();
     for class_dir in class_folder::list_classes(dir)? {
-        if !Class::open(&class_dir).is_ok_and(|class| class.state.is_synced()) {
+        let class = Class::open(&class_dir).ok();
+        if let Some(class) = &class
+            && let Some(name) = &class.state.assignment
+            && defaults.rules.assignment(name).is_none()
+        {
+            orphaned_exercises.extend(class.exercises());
+        }
+        if !class.is_some_and(|class| class.state.is_synced()) {
             classes.push((class_dir, None));
         }
     }
@@ -228,7 +248,14 @@ fn grade_all(
     for assignment in defaults.rules.assignments.iter().filter(|_| collects) {
         let class_dir = folder::find_class(dir, &assignment.name);
         let is_due = assignment.due.is_some_and(|due| due <= Timestamp::now());
-        if is_due && assignment.moodle.is_none() && !folder::is_class(&class_dir) {
+
+        // A renamed assignment gets no second class, since only the first has its decisions.
+        let may_be_renamed = assignment
+            .exercises
+            .iter()
+            .all(|id| orphaned_exercises.contains(id));
+        if is_due && !may_be_renamed && assignment.moodle.is_none() && !folder::is_class(&class_dir)
+        {
             classes.push((class_dir, Some(assignment.name.clone())));
         }
     }

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::disk::storage;
-use crate::{Attention, ClassState, Concern, Student, StudentId};
+use crate::{ClassState, Remark, RemarkKind, Student, StudentId};
 use moulinette_model::message::Message;
 
 /// The instructor's acceptance of one remark.
@@ -14,23 +14,19 @@ use moulinette_model::message::Message;
 pub(crate) struct Acceptance {
     /// The student whom the remark concerns, or `None` for a remark on the whole class.
     pub(crate) student: Option<StudentId>,
-    pub(crate) concern: Concern,
+    pub(crate) concern: RemarkKind,
     /// A digest of the remark and of the student's attempts.
     digest: String,
 }
 
 impl ClassState {
     /// Returns the acceptance that `remark` on the present work of `student` needs.
-    pub(crate) fn name_acceptance(
-        &self,
-        student: Option<&Student>,
-        remark: &Attention,
-    ) -> Acceptance {
+    pub(crate) fn name_acceptance(&self, student: Option<&Student>, remark: &Remark) -> Acceptance {
         let mut parts = Vec::new();
         collect_facts(&remark.text, &mut parts);
 
         // A remark that names its commit is not about any other work.
-        let author = student.filter(|_| remark.concern != Concern::Unverified);
+        let author = student.filter(|_| remark.concern != RemarkKind::Unverified);
 
         // The keys of an upload's files would change when an exercise is added to the class.
         for attempt in author.iter().flat_map(|student| &student.attempts) {
@@ -43,7 +39,7 @@ impl ClassState {
         parts.extend(last_synced_upload.map(|index| index.to_string()));
 
         // An absentee who gets more time may still hand in work.
-        if let Some(student) = student.filter(|_| remark.concern == Concern::Absent) {
+        if let Some(student) = student.filter(|_| remark.concern == RemarkKind::Absent) {
             parts.push(student.extension_days.to_string());
             parts.extend(student.due.map(|due| due.to_string()));
             if let Some(extension) = &student.extension {
@@ -60,7 +56,7 @@ impl ClassState {
     }
 
     /// Returns whether the instructor has accepted `remark` on the present work of `student`.
-    pub(crate) fn is_accepted(&self, student: Option<&Student>, remark: &Attention) -> bool {
+    pub(crate) fn is_accepted(&self, student: Option<&Student>, remark: &Remark) -> bool {
         !self.accepted.is_empty()
             && self
                 .accepted

@@ -15,7 +15,7 @@ pub enum ClassError {
     TooOld(#[from] TooOld),
     #[error(
         "another version of moulinette gave the marks of `{dir}`, and this version gives other \
-         marks; preview them with `{rescore}`, then add `--apply --confirm`",
+         marks; preview them with `{rescore}`, then add `--apply`",
         rescore = advise!("rescore {}", dir.display())
     )]
     MovedMarks { dir: PathBuf },

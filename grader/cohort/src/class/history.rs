@@ -52,11 +52,16 @@ impl Heading {
 
 /// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
-    let (bytes, _) = read_bytes(dir, number)?;
+    let bytes = read_json(dir, number)?;
     let path = history_file(dir, number);
     version::refuse_too_old(&path, &bytes, "choose a later state").map_err(ClassError::from)?;
 
-    Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)
+    Ok(parse_state(dir, &path, &bytes, Remedy::ChooseAnotherState)?)
+}
+
+/// Returns the state with this `number` as `class.json` had it.
+pub(super) fn read_json(dir: &Path, number: u32) -> Result<Vec<u8>, CohortError> {
+    read_bytes(dir, number).map(|(bytes, _)| bytes)
 }
 
 /// Reads the description of the state with this `number` from the history of the class in `dir`.

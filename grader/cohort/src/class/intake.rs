@@ -1,18 +1,20 @@
-//! Adds a download and a roster to a class, and decides whose uploads are whose.
+//! Adds a download and a roster to a class, as [facts](super::facts).
 //!
 //! Uploads are copied into the class directory, and grading reads only these copies. A later run
 //! therefore needs no earlier download, and other machines need nothing but the class directory.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use crate::uploads::attempts::{self, Arrival};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::facts::{DownloadFact, Fact};
+use super::stated_times::Occasion;
 use crate::uploads::input::UploadError;
-use crate::uploads::roster::Line;
-use crate::uploads::{matching, work};
-use crate::{Class, ClassState, CohortError, Found, Input, Platform, Roster, RosterFiles};
-use crate::{StudentId, Upload};
+use crate::uploads::work;
+use crate::{Class, ClassState, CohortError, Found, Input, Platform, Roster, RosterFiles, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
 use moulinette_model::rules::CourseRules;
@@ -29,8 +31,8 @@ pub struct Download {
     pub(crate) uploads: Vec<Upload>,
     /// The names of the files and folders that belong to no upload.
     pub(crate) ignored: Vec<String>,
-    /// The value of [`Upload::oldest_possible_download`] for the uploads that are new.
-    pub(crate) oldest_possible_number: Option<u32>,
+    /// The time at which the download was made, if known.
+    pub(crate) made_at: Option<Timestamp>,
 }
 
 /// Returns a random seed of 64 bits, which is at least [`MIN_PRIVATE_SEED`].
@@ -77,7 +79,7 @@ impl Class {
         }
 
         Ok(Download {
-            oldest_possible_number: self.find_oldest_possible_download(&uploads),
+            made_at: input.made_at,
             uploads,
             ignored: input.ignored.clone(),
         })
@@ -90,7 +92,6 @@ impl Class {
             key: self.store_submission(submission)?,
             other_files: self.store_other_files(&submission.other_files)?,
             work: work::digest_sources(submission, &self.exercises()),
-            other_texts: work::digest_other_texts(&submission.other_files, &self.exercises()),
             other_work: work::digest_other_work(&submission.other_files, &self.exercises()),
             ..describe_upload(found)
         })
@@ -106,13 +107,17 @@ impl Class {
         files: RosterFiles<'_>,
         rules: &CourseRules,
     ) -> Result<(), CohortError> {
-        let earlier = self.state.latest_roster().filter(Roster::has_worksheet);
-        if earlier.is_none() {
+        let has_worksheet = self
+            .state
+            .roster
+            .as_ref()
+            .is_some_and(Roster::has_worksheet);
+        if !has_worksheet {
             return Ok(());
         }
 
-        if let Some(roster) = files.read(earlier.as_ref(), rules, &self.exercises())? {
-            self.state.match_again(None, Some(roster), false);
+        if let Some(roster) = files.read(&self.state, rules, &self.exercises())? {
+            self.state.add_facts(None, Some(roster), false);
         }
         Ok(())
     }
@@ -132,73 +137,43 @@ fn describe_upload(found: Found) -> Upload {
 }
 
 impl ClassState {
-    /// Adds a download and a roster to the class, and matches all uploads with students again.
+    /// Adds a download and a roster to the class, and derives the students again.
     ///
-    /// A roster that is given without a download corrects the time of each student's latest upload.
-    pub fn add_and_match(&mut self, download: Option<Download>, roster: Option<Roster>) {
-        let corrects_times = download.is_none() && roster.is_some();
-        self.match_again(download, roster, corrects_times);
+    /// If the roster comes without a download, a changed time corrects that of the student's latest
+    /// upload.
+    pub fn take_in(&mut self, download: Option<Download>, roster: Option<Roster>) {
+        let is_correction = download.is_none() && roster.is_some();
+        self.add_facts(download, roster, is_correction);
     }
 
-    /// Adds `download` and `roster`, if given. Then works out again which uploads belong to which
-    /// student, and when each attempt was submitted.
-    ///
-    /// `corrects_times` says that the instructor gave a roster without a download. The roster's
-    /// times then replace the stored times of the students' latest uploads.
-    fn match_again(
+    fn add_facts(
         &mut self,
         download: Option<Download>,
         roster: Option<Roster>,
-        corrects_times: bool,
+        is_correction: bool,
     ) {
         let earlier_zone = self.roster_zone();
+        let has_input = download.is_some() || roster.is_some();
         if let Some(roster) = roster {
             self.add_roster(roster);
         }
-        let zone = self.roster_zone();
 
-        // The instructor means to change the stored times if a roster is given alone, or is now
-        // read in another time zone. If the earlier times needed no zone, only a zone that the
-        // instructor named counts.
+        // If the earlier times needed no zone, only a zone that the instructor named counts.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
-        let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
-        let are_times_meant_to_change = corrects_times || has_other_zone;
+        let has_other_zone =
+            self.roster_zone() != earlier_zone && (earlier_zone.is_some() || is_zone_given);
 
-        // Otherwise, list the students whose time comes from Moodle's worksheet, so that their
-        // stored times are kept. The worksheet may be newer than the download. A later time in it
-        // then belongs to an upload that the class lacks.
-        let dated_by_lms = if are_times_meant_to_change {
-            BTreeSet::new()
-        } else {
-            self.select_students(Line::is_dated_by_worksheet)
+        let mut occasion = Occasion {
+            is_correction: is_correction || has_other_zone,
+            ..Occasion::default()
         };
-
-        let mut arrival = Arrival {
-            download: self.next_download(),
-            corrects_times,
-            are_times_meant_to_change,
-            dated_by_lms,
-            with_added_exercise: BTreeSet::new(),
-            drafts: self.select_students(Line::is_draft),
-            late_in_lms: self.select_students(Line::is_late_in_moodle),
-            has_download: download.is_some(),
-        };
-
-        // Add the uploads that the class does not have yet.
         if let Some(download) = download {
-            self.add_uploads(download, &mut arrival);
+            self.add_download(download, &mut occasion);
         }
-
-        // The members of a team can change between downloads. So give each earlier upload the
-        // authors of the current upload with the same name.
-        self.update_authors();
-
-        // Match the uploads to students, give each attempt its time, and select those that count.
-        let mut students = matching::students(&self.uploads, self.roster.as_ref());
-        attempts::set_submission_times(&mut students, &mut self.uploads, &arrival);
-        attempts::note_returned(&students, &mut self.uploads);
-        self.replace_students(students);
-        self.select_attempts();
+        if has_input && self.roster.is_some() {
+            self.record_times(&occasion);
+        }
+        self.derive();
     }
 
     /// Returns the name of the time zone in which the roster was read, if its times depend on a
@@ -217,69 +192,82 @@ impl ClassState {
         last.unwrap_or(0) + 1
     }
 
-    /// Returns the students whose line in the roster `matches`.
-    fn select_students(&self, matches: impl Fn(&Line) -> bool) -> BTreeSet<StudentId> {
-        let lines = self.roster.iter().flat_map(|roster| &roster.lines);
-        let selected = lines.filter(|line| matches(line));
-        selected.map(|line| line.student.id.clone()).collect()
+    /// Records `download`, and adds the uploads that the class does not have yet. Tells `occasion`
+    /// what the download has.
+    fn add_download(&mut self, download: Download, occasion: &mut Occasion) {
+        let number = self.next_download();
+        let mut fact = DownloadFact {
+            made_at: download.made_at,
+            ignored: download.ignored,
+            ..DownloadFact::default()
+        };
+        for upload in download.uploads {
+            let index = self.add_upload(upload, number, occasion);
+            fact.uploads.insert(index);
+        }
+        self.update_authors(&fact);
+
+        let is_resubmission_possible = number > 1 && self.roster.is_some();
+        if is_resubmission_possible {
+            self.repeat_returned_uploads(&mut fact, number);
+        }
+        occasion.uploads.clone_from(&fact.uploads);
+
+        if self.is_news(&fact) {
+            self.facts.add(Fact::Download(fact));
+        }
     }
 
-    /// Records `download` as the latest download, and adds the uploads that the class does not have
-    /// yet. Afterwards, exactly its uploads are marked `is_in_latest_download`.
-    ///
-    /// `arrival.download` is the number of this download. `arrival.with_added_exercise` receives
-    /// the indices of the known uploads that gain the files of an exercise which was added to the
-    /// class.
-    fn add_uploads(&mut self, download: Download, arrival: &mut Arrival) {
-        self.forget_passed_over(&download);
-        let uploads = download.uploads;
-        self.ignored_paths = download.ignored;
-
-        // An upload that is read again no longer shows which version read it first.
-        self.inherited_downloads = self.count_inherited_downloads();
-
-        // Forget an earlier upload that could not be read, if this download has one of the same
-        // name, or from the same participant in Moodle, whose name may now be spelled differently.
-        let is_brought_again = |old: &Upload| {
-            let mut uploads = uploads.iter();
-            uploads.any(|new| new.name == old.name || new.found.has_participant_of(&old.found))
+    /// Returns whether `download` says anything that the latest download has not. A later download
+    /// with the same contents shows that the absentees have still handed in nothing.
+    fn is_news(&self, download: &DownloadFact) -> bool {
+        let Some(latest) = self.facts.latest_download() else {
+            return true;
         };
-        self.uploads
-            .retain(|old| old.error.is_none() || !is_brought_again(old));
-        for old in &mut self.uploads {
-            old.is_in_latest_download = false;
+        let has_other_contents =
+            latest.uploads != download.uploads || latest.ignored != download.ignored;
+        let is_later = download.made_at > self.facts.time_of_newest_download();
+        let has_absentee = self.students.iter().any(|it| it.attempts.is_empty());
+        has_other_contents || (is_later && has_absentee)
+    }
+
+    /// Adds `upload`, which is from the download `number`, unless the class has it. Returns its index.
+    fn add_upload(&mut self, upload: Upload, number: u32, occasion: &mut Occasion) -> usize {
+        if upload.found.platform.is_lms() {
+            self.platform = upload.found.platform;
+        }
+        let oldest_possible_download = self.passed_over.remove(&upload.name);
+
+        // An unknown upload becomes a new attempt. So does a known upload in which the student
+        // may have changed an exercise that the class has gained since.
+        let is_known =
+            |old: &Upload| old.is_same(&upload) && !old.may_differ_in_added_exercise(&upload);
+        let Some(index) = self.uploads.iter().rposition(is_known) else {
+            self.uploads.push(Upload {
+                download_number: number,
+                oldest_possible_download,
+                team: self.find_team(&upload),
+                ..upload
+            });
+            return self.uploads.len() - 1;
+        };
+
+        // A known upload stays the same attempt, but may now have been read for more exercises.
+        let known = &mut self.uploads[index];
+        if known.lacks_work_of(&upload) {
+            occasion.extended.insert(index);
         }
 
-        for upload in uploads {
-            if upload.found.platform.is_lms() {
-                self.platform = upload.found.platform;
-            }
-
-            // An unknown upload becomes a new attempt. So does a known upload in which the student
-            // may have changed an exercise that the class has gained since.
-            let is_known =
-                |old: &Upload| old.is_same(&upload) && !old.may_differ_in_added_exercise(&upload);
-            let Some(index) = self.uploads.iter().rposition(is_known) else {
-                self.uploads.push(Upload {
-                    download_number: arrival.download,
-                    oldest_possible_download: download.oldest_possible_number,
-                    is_in_latest_download: true,
-                    roster_times: BTreeMap::new(),
-                    team: self.find_team(&upload),
-                    ..upload
-                });
-                continue;
-            };
-
-            // A known upload stays the same attempt, but may now have been read for more exercises.
-            let known = &mut self.uploads[index];
-            if known.lacks_work_of(&upload) {
-                arrival.with_added_exercise.insert(index);
-            }
-            let first_time = known.found.files_time;
-            known.read_again(upload);
-            known.found.files_time = first_time;
+        let first_time = known.found.files_time;
+        if let Some((first, time)) = first_time.zip(upload.found.files_time)
+            && time > first
+            && let Ok(time) = TimeZone::UTC.to_timestamp(time)
+        {
+            occasion.saved_again.insert(index, time);
         }
+        known.read_again(upload);
+        known.found.files_time = first_time;
+        index
     }
 
     /// Returns the name of the team that the authors of `upload` formed in an earlier upload.
@@ -293,25 +281,18 @@ impl ClassState {
         Some(earlier.team_name().to_owned())
     }
 
-    /// Copies the authors of each current upload to the earlier uploads of the same name. The
+    /// Copies the authors of each upload in `download` to the earlier uploads of the same name. The
     /// members of a Gradescope submission or of a repository can change between downloads.
-    fn update_authors(&mut self) {
+    fn update_authors(&mut self, download: &DownloadFact) {
         let mut authors_by_name = BTreeMap::new();
-        for upload in self
-            .uploads
-            .iter()
-            .filter(|upload| upload.is_in_latest_download)
-        {
-            let found = &upload.found;
-            authors_by_name.insert(upload.name.clone(), (found.platform, found.authors.clone()));
+        for &index in &download.uploads {
+            let Upload { name, found, .. } = &self.uploads[index];
+            authors_by_name.insert(name.clone(), (found.platform, found.authors.clone()));
         }
 
-        for upload in self
-            .uploads
-            .iter_mut()
-            .filter(|upload| !upload.is_in_latest_download)
-        {
-            if let Some((platform, authors)) = authors_by_name.get(&upload.name)
+        for (index, upload) in self.uploads.iter_mut().enumerate() {
+            if !download.uploads.contains(&index)
+                && let Some((platform, authors)) = authors_by_name.get(&upload.name)
                 && *platform == upload.found.platform
             {
                 upload.found.authors.clone_from(authors);
@@ -345,7 +326,7 @@ impl Upload {
 
     /// Returns whether the fingerprints of the two uploads differ. A fingerprint covers all code of an
     /// upload, including exercises that were not read.
-    pub(super) fn has_other_code(&self, other: &Self) -> bool {
+    fn has_other_code(&self, other: &Self) -> bool {
         let own_fingerprint = &self.found.fingerprint;
         let other_fingerprint = &other.found.fingerprint;
         let are_both_known = !own_fingerprint.is_empty() && !other_fingerprint.is_empty();
@@ -367,10 +348,9 @@ impl Upload {
         self.key = newest.key;
         self.other_files = newest.other_files;
         self.work = newest.work;
-        self.other_texts = newest.other_texts;
         self.other_work = newest.other_work;
         self.found = newest.found;
-        self.is_in_latest_download = true;
+        self.error = newest.error;
     }
 }
 
@@ -405,12 +385,12 @@ mod tests {
     fn an_unreadable_upload_is_replaced_although_its_author_is_spelled_differently() {
         let mut state = ClassState::default();
         let unreadable = download_from_moodle("Ren\u{fffd} Example", Some("cannot read it"));
-        state.add_and_match(Some(unreadable), None);
-        state.add_and_match(Some(download_from_moodle("René Example", None)), None);
+        state.take_in(Some(unreadable), None);
+        state.take_in(Some(download_from_moodle("René Example", None)), None);
 
         let ids = Vec::from_iter(state.students.iter().map(|it| it.id.as_str()));
         assert_eq!(ids, ["12"]);
-        assert_eq!(state.uploads.len(), 1);
-        assert_eq!(state.uploads[0].error, None);
+        assert_eq!(state.students[0].upload.as_ref().unwrap().error, None);
+        assert_eq!(state.students[0].attention, []);
     }
 }

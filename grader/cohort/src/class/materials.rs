@@ -171,6 +171,15 @@ impl Materials {
 }
 
 impl Class {
+    /// Returns the checks and the rubrics that the marks were computed with, unless the class has
+    /// lost its materials.
+    pub(crate) fn read_recorded_catalog(&self) -> Option<Catalog> {
+        let materials = Materials::read(self).ok()??;
+        materials
+            .to_catalog(self, self.list_recorded_rubrics())
+            .ok()
+    }
+
     /// Returns the rubrics that the marks were computed with.
     pub(crate) fn list_recorded_rubrics(&self) -> Vec<RubricFile> {
         let mut rubrics = Vec::new();

@@ -1,6 +1,5 @@
 //! A setting that differs between two states of a class, and the kinds of such changes.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use jiff::tz::TimeZone;
@@ -41,34 +40,9 @@ pub(crate) struct Change {
 }
 
 impl Change {
-    /// Returns the full name of the setting, such as `course.toml: late.floor`. A class remembers
-    /// the setting's earlier values under this name.
-    pub(crate) fn setting(&self) -> String {
+    /// Returns the full name of the setting, such as `course.toml: late.floor`.
+    fn setting(&self) -> String {
         format!("{}: {}", self.source, self.key)
-    }
-
-    /// Returns whether this change may take back an earlier change by accident, and so needs
-    /// `--confirm`.
-    ///
-    /// That is so if the setting returns to one of the `superseded` values that it had before, or
-    /// if the change removes an exercise, a void, a due date or a setting of one student.
-    pub(crate) fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
-        // The program and the compiler change on their own, and the language changes no mark.
-        if self.source == CLASS && self.key != "assignment" {
-            let drops_exercise = self.new.is_none();
-            return drops_exercise;
-        }
-
-        // Markers' files only grow, so nothing but a loss of entries suggests an old copy.
-        if matches!(self.source.as_str(), MARKS | DEDUCTIONS) {
-            return self.source == MARKS && self.new.is_none();
-        }
-
-        // Nobody removes these by editing a number, so their loss suggests an old copy of a file.
-        let is_decision = self.is_personal() || self.is_void() || self.is_due_date();
-        let drops_decision = is_decision && self.new.is_none();
-        let returns_to_earlier_value = superseded.contains(&(self.setting(), self.new.clone()));
-        drops_decision || returns_to_earlier_value
     }
 
     /// Returns a copy of this change for display, with a roster's times converted from UTC to

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::acceptance::Acceptance;
 use super::collected::Collected;
+use super::facts::Facts;
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::passed_over::PassedOver;
@@ -17,7 +18,7 @@ use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
 use crate::disk::storage::StateFormat;
 use crate::uploads::work;
-use crate::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
+use crate::{Attempt, Platform, RemarkKind, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 
@@ -69,25 +70,21 @@ pub struct ClassState {
     pub platform: Platform,
     /// Each student's mark, as calculated when this state was recorded; see [`Self::revision`].
     pub marks: BTreeMap<StudentId, Outcome>,
-    /// The students, sorted by ID. They follow from the uploads and the roster.
+    /// The students, sorted by ID. They are [derived](Self::derive) from the facts and the roster.
     pub students: Vec<Student>,
     /// The students whom the instructor removed. Their uploads are kept.
     pub(crate) removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
-    /// The number of the downloads that a version before 5.2 has read. It is `None` until this
-    /// version adds a download to such a class.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) inherited_downloads: Option<u32>,
-    /// The entries of those downloads that were passed over, and that this version would read.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    /// What downloads, rosters and worksheets have said about the uploads.
+    #[serde(default)]
+    pub(crate) facts: Facts,
+    /// The entries of earlier downloads whose work the class lacks.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) passed_over: PassedOver,
     /// How far the repositories of each student were collected.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) collected: BTreeMap<StudentId, Collected>,
-    /// The names of the files and folders in the latest download that belong to no upload.
-    #[serde(rename = "ignored")]
-    pub(crate) ignored_paths: Vec<String>,
     /// The latest roster, plus the lines of students whom only earlier rosters list.
     pub roster: Option<Roster>,
     /// The students whom only an earlier roster lists.
@@ -111,10 +108,9 @@ pub struct ClassState {
     pub(crate) marks_files: MarkerFiles,
     /// For each decision, such as an adjustment, the versions of the work that the decision is for.
     pub(crate) judgements: Judgements,
-    /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
-    /// such a value needs `--confirm`.
-    #[serde(rename = "superseded")]
-    pub(crate) superseded_values: BTreeSet<(String, Option<String>)>,
+    /// The causes of the stops that the instructor has confirmed, as long as these causes last.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) confirmed_stops: BTreeSet<String>,
     /// The texts of the rubrics that the marks were computed with.
     pub rubrics: Rubrics,
     /// The version of the course that `sync` grades with. `None` unless the class is synced.
@@ -156,6 +152,9 @@ pub struct Outcome {
     /// The overall mark that the student would have, if a doubt did not hold it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) held_mark: Option<Points>,
+    /// Whether the student is absent, and counts with 0 in totals and in the LMS.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) counts_as_zero: bool,
     /// The number of the attempt that counts, from 1.
     pub attempt: Option<usize>,
     /// The number of attempts that the student had.
@@ -175,7 +174,7 @@ pub struct Outcome {
     pub adjustments: usize,
     /// The kinds of attention for which the student is listed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub concerns: BTreeSet<Concern>,
+    pub concerns: BTreeSet<RemarkKind>,
 }
 
 /// Everything that verdicts depend on, apart from the upload.

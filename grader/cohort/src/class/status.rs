@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Concern;
+use crate::RemarkKind;
 
 /// The grading status of a student.
 #[derive(
@@ -36,9 +36,9 @@ pub enum Status {
 impl Status {
     /// Returns whether a student with this status and these `concerns` has handed in work that got
     /// no mark because of an unsolved problem. Such a *gap* makes a run end with an error.
-    pub(crate) fn is_gap(self, concerns: impl IntoIterator<Item = Concern>) -> bool {
+    pub(crate) fn is_gap(self, concerns: impl IntoIterator<Item = RemarkKind>) -> bool {
         let is_unresolved = matches!(self, Self::Pending | Self::Failed | Self::Conflict);
-        is_unresolved || concerns.into_iter().any(|it| it == Concern::Failed)
+        is_unresolved || concerns.into_iter().any(|it| it == RemarkKind::Failed)
     }
 
     /// Returns whether a student with this status has a mark.

@@ -22,7 +22,7 @@ use crate::uploads::found::Stamp;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::{Stage, Status};
 use crate::{Attempt, MoodlePenalty, Roster, Student, StudentId, Upload};
-use crate::{Attention, Author, Class, ClassState, CohortError, Concern, Found, Input, Platform};
+use crate::{Author, Class, ClassState, CohortError, Found, Input, Platform, Remark, RemarkKind};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -111,12 +111,12 @@ impl Participant {
             student.hold_back(doubt.clone());
         } else if self.stage == Stage::Unsubmitted {
             let text = msg!("remark-later-draft");
-            let remark = Attention::new(Concern::Unsubmitted, text);
+            let remark = Remark::new(RemarkKind::Unsubmitted, text);
             student.attention.push(remark);
         } else if let Some(obstacle) = &self.grading_obstacle
             && !self.has_grade
         {
-            let remark = Attention::new(Concern::Attempts, obstacle.clone());
+            let remark = Remark::new(RemarkKind::Attempts, obstacle.clone());
             student.attention.push(remark);
         }
 
@@ -142,7 +142,7 @@ impl Participant {
 impl Student {
     /// Holds the student's mark, for this `reason`.
     pub(crate) fn hold_back(&mut self, reason: Message) {
-        let remark = Attention::new(Concern::Conflict, reason);
+        let remark = Remark::new(RemarkKind::Conflict, reason);
         if !self.attention.contains(&remark) {
             self.attention.push(remark);
         }
@@ -190,7 +190,7 @@ impl ClassState {
     /// Returns the uploads that need not be fetched again.
     ///
     /// An upload is fetched again if it was stored before one of `exercises` was added. So is the
-    /// upload of a held student if an earlier version has read it, since this version may find more
+    /// upload of a held student if part of it was passed over, since this version may find more
     /// work. A student with a mark is left out, because nobody previews what `sync` finds.
     pub fn list_complete_uploads(&self, exercises: &[ExerciseId]) -> Vec<&Upload> {
         let mut held = BTreeSet::new();
@@ -204,7 +204,8 @@ impl ClassState {
 
         let mut complete = Vec::new();
         for (index, upload) in self.uploads.iter().enumerate() {
-            let may_hide_work = held.contains(&index) && upload.is_read_by_earlier_version();
+            let may_hide_work =
+                held.contains(&index) && self.passed_over.contains_key(&upload.name);
             let lacks_exercise = upload.unread(exercises.iter()).is_some();
             if !may_hide_work && !lacks_exercise {
                 complete.push(upload);
@@ -234,7 +235,7 @@ impl Upload {
     /// Returns whether this is one of several versions in an upload, whose order is unknown.
     pub(crate) fn is_unordered_version(&self) -> bool {
         let mut notes = self.found.notes.iter();
-        !self.found.version.is_empty() && notes.any(|note| note.concern == Concern::Conflict)
+        !self.found.version.is_empty() && notes.any(|note| note.concern == RemarkKind::Conflict)
     }
 }
 

@@ -10,11 +10,12 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::{Class, ClassError};
+use crate::decisions::adjustments;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 use crate::scoring::entry::Scorer;
 use crate::scoring::review;
-use crate::{ClassState, CohortError, Materials, Status};
+use crate::{ClassState, CohortError, Status};
 use moulinette_course::catalog::Catalog;
 
 /// The version of this program.
@@ -95,16 +96,20 @@ impl Class {
 
     /// Returns whether the recorded results, rubrics and decisions now give other marks than the
     /// recorded ones. `present` stands in for the checks and rubrics of a class without materials.
-    pub(crate) fn has_moved_marks(&self, present: &Catalog) -> bool {
-        let materials = Materials::read(self).ok().flatten();
-        let rubrics = self.list_recorded_rubrics();
-        let recorded = materials.and_then(|it| it.to_catalog(self, rubrics).ok());
-        !self.keeps_marks_with(recorded.as_ref().unwrap_or(present))
+    fn has_moved_marks(&self, present: &Catalog) -> bool {
+        let mut class = self.clone();
+        class.state.derive();
+
+        let recorded = self.read_recorded_catalog();
+        let catalog = recorded.as_ref().unwrap_or(present);
+        let is_valid = adjustments::grant_extensions(&mut class, &catalog.rules).is_ok()
+            && adjustments::give_chosen_times(&mut class, catalog.rules.scale).is_ok();
+        !is_valid || !class.keeps_marks_with(catalog)
     }
 
     /// Returns whether scoring with `catalog` gives every student the recorded marks. That is not
     /// so if the scoring fails, for a reason that a preview then reports.
-    pub(crate) fn keeps_marks_with(&self, catalog: &Catalog) -> bool {
+    fn keeps_marks_with(&self, catalog: &Catalog) -> bool {
         let Ok(scorer) = Scorer::new(self, catalog) else {
             return false;
         };

@@ -15,7 +15,7 @@ use crate::class::work_comparison::WorkComparer;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::disk::storage;
 use crate::uploads::work::NO_UPLOAD;
-use crate::{Attention, Class, ClassState, CohortError, Concern, Student};
+use crate::{Class, ClassState, CohortError, Remark, RemarkKind, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
@@ -27,8 +27,12 @@ mod conversion;
 mod extensions;
 mod near_misses;
 mod teachers_grade;
+mod times;
+mod waiting;
 
 pub(crate) use extensions::grant as grant_extensions;
+pub(crate) use times::give as give_chosen_times;
+pub(crate) use waiting::without_edits_for;
 
 /// The reason why `adjustments.toml` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -136,6 +140,7 @@ pub(crate) fn import(
             let options = view.attempt_versions(student);
             recorder.record_attempt(&name_options(student), number, options);
         }
+        times::record(student, &decisions, view, &mut recorder);
         for adjustment in adjustments_of(student, &decisions) {
             record_adjustment(student, adjustment, scale, view, &mut recorder);
         }
@@ -221,17 +226,17 @@ pub(crate) fn select(
     decisions: &Decisions,
     student: &Student,
     number: Option<usize>,
-) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
+) -> Result<(Vec<Adjustment>, Vec<Remark>), CohortError> {
     let selection = sort_out(class, decisions, student, number)?;
     Ok((selection.applied, selection.attention))
 }
 
 /// The adjustments of one student, as they stand for one attempt.
 pub(crate) struct Selection {
-    applied: Vec<Adjustment>,
+    pub(crate) applied: Vec<Adjustment>,
     /// The adjustments that were made for other work, and about which the instructor must decide.
     pub(crate) lapsed: Vec<Adjustment>,
-    attention: Vec<Attention>,
+    pub(crate) attention: Vec<Remark>,
 }
 
 /// Works like [`select`], and also returns the adjustments that have lapsed.
@@ -340,7 +345,7 @@ pub(crate) fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) ->
 
 /// Reports an `adjustment` that was made for other `work` than the attempt with the number
 /// `counted`. An absentee has no such number.
-fn report_other_work(adjustment: Message, work: Message, counted: Option<usize>) -> Attention {
+fn report_other_work(adjustment: Message, work: Message, counted: Option<usize>) -> Remark {
     let remedy = match counted {
         Some(number) => msg!("remark-keep-adjustment", number = number.to_string()),
         None => msg!("remark-delete-adjustment"),
@@ -351,24 +356,24 @@ fn report_other_work(adjustment: Message, work: Message, counted: Option<usize>)
         work = work,
         remedy = remedy
     );
-    Attention::new(Concern::Decision, text)
+    Remark::new(RemarkKind::Decision, text)
 }
 
 /// Reports an `adjustment` for the attempt `named`, although the attempt `counted` counts. The mark
 /// waits, because a student could otherwise end a penalty by uploading again.
-fn report_other_attempt(adjustment: Message, named: usize, counted: usize) -> Attention {
+fn report_other_attempt(adjustment: Message, named: usize, counted: usize) -> Remark {
     let text = msg!(
         "remark-adjustment-of-other-attempt",
         adjustment = adjustment,
         named = named.to_string(),
         counted = counted.to_string()
     );
-    Attention::new(Concern::Decision, text)
+    Remark::new(RemarkKind::Decision, text)
 }
 
-fn report_renumbered(decision: Message) -> Attention {
+fn report_renumbered(decision: Message) -> Remark {
     let text = msg!("remark-renumbered", decision = decision);
-    Attention::new(Concern::Decision, text)
+    Remark::new(RemarkKind::Decision, text)
 }
 
 /// Names the work that an adjustment was made for, such as `attempt 2`, for a message.

@@ -38,10 +38,10 @@ pub enum Format {
 /// Like [`Format`], for `class.json`, which has a version of its own.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StateFormat {
-    /// Version 4.
+    /// Version 5. Version 4 is [migrated](crate::class::migration) when it is read.
     #[default]
-    #[serde(rename = "moulinette.class/4")]
-    V4,
+    #[serde(rename = "moulinette.class/5")]
+    V5,
 }
 
 /// Replaces the file at `path` atomically, and creates missing parent folders. Waits until the file

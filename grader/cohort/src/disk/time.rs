@@ -19,6 +19,9 @@ const FRENCH_MONTHS: [&str; 12] = [
     "décembre",
 ];
 
+/// The most by which the zone of a Moodle server is assumed to differ from the course's zone.
+pub(crate) const MAX_ZONE_DIFFERENCE: jiff::SignedDuration = jiff::SignedDuration::from_hours(14);
+
 /// The formats in which a time from Moodle is parsed. Before parsing, the weekday and the commas
 /// are removed, and a French month is replaced with its number.
 const MOODLE_FORMATS: [&str; 4] = [

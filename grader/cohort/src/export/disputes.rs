@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::read_disputes;
 use crate::class::teachers_grades::convert_to_mark;
 use crate::decisions::adjustments;
-use crate::{Attention, Class, CohortError, Concern, Row, Status, StudentId};
+use crate::{Class, CohortError, Remark, RemarkKind, Row, Status, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -84,13 +84,13 @@ impl Dispute {
 
     /// Returns a remark unless the dispute is settled. The remark comes with the index of the
     /// student in `rows`.
-    pub(crate) fn review(&self, rows: &[Row<'_>]) -> Option<(usize, Attention)> {
+    pub(crate) fn review(&self, rows: &[Row<'_>]) -> Option<(usize, Remark)> {
         let index = rows.iter().position(|row| row.student.id == self.student)?;
         if self.is_settled(&rows[index]) {
             return None;
         }
         let text = self.describe(&rows[index]);
-        Some((index, Attention::new(Concern::Conflict, text)))
+        Some((index, Remark::new(RemarkKind::Conflict, text)))
     }
 
     /// Returns the fact, with the ways to settle it for the student with this `row`.

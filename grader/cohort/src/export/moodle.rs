@@ -35,6 +35,13 @@ const KEPT: [&[&str]; 10] = [
     GRADED_AT,
 ];
 
+/// The cell that gives a grade of 0.
+///
+/// Moodle 5.3 imports only grades that PHP takes as true, and 0 is false
+/// (`public/mod/assign/feedback/offline/locallib.php`). This number is true, and the database
+/// rounds it to 0, because a grade has five decimals there (`public/mod/assign/db/install.xml`).
+const ZERO_CELL: &str = "0.000001";
+
 /// The reason why a worksheet cannot be filled in, with its remedy.
 #[derive(Debug, thiserror::Error)]
 pub enum WorksheetError {
@@ -91,8 +98,17 @@ impl Worksheet {
             Some(maximum) if maximum > 0.0 => maximum,
             _ => return Err(WorksheetError::NoMaximum),
         };
+        let mut table = Table::new(sheet, grade_column, maximum)?;
+
+        // A worksheet that we have filled in is read as Moodle would store it.
+        for lms_grade in &mut table.lms_grades {
+            if lms_grade.grade == ZERO_CELL {
+                lms_grade.grade = "0.00".to_owned();
+            }
+        }
+
         Ok(Self {
-            table: Table::new(sheet, grade_column, maximum)?,
+            table,
             grade_column,
             maximum,
         })
@@ -140,8 +156,7 @@ impl Worksheet {
                 continue;
             }
 
-            // The grade is written with a decimal point, which Moodle reads in every language.
-            *cell = format!("{grade:.2}");
+            *cell = format_grade(grade);
 
             let name = table.name(line);
             if mark > row.scale.maximum() {
@@ -151,7 +166,7 @@ impl Worksheet {
             }
             if lms_grade.number().is_some() {
                 warnings.push(format!(
-                    "{name}: {cell} replaces the grade {}",
+                    "{name}: {grade:.2} replaces the grade {}",
                     lms_grade.grade
                 ));
                 entered.replaces_grades = true;
@@ -347,6 +362,15 @@ fn require_column(sheet: &Sheet, titles: &'static [&'static str]) -> Result<usiz
     sheet
         .column(titles)
         .ok_or(WorksheetError::MissingColumn { titles })
+}
+
+/// Returns the cell that gives `grade`. It has a decimal point, which Moodle reads in every
+/// language.
+fn format_grade(grade: f64) -> String {
+    if grade == 0.0 {
+        return ZERO_CELL.to_owned();
+    }
+    format!("{grade:.2}")
 }
 
 /// Keeps only the columns in [`KEPT`], in the order of the sheet.

@@ -16,7 +16,7 @@ use super::refusal::{Refusal, describe_lack_of_mark};
 use super::{Dispute, SERVICES, Withheld};
 use crate::class::synced::Participant;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{CohortError, Concern, Row, Status, StudentId};
+use crate::{CohortError, RemarkKind, Row, Status, StudentId};
 
 /// The grades that a class has sent to one assignment in Moodle.
 #[derive(Debug)]
@@ -244,7 +244,7 @@ impl SentGrades {
         if let Some(remark) = row
             .attention
             .iter()
-            .find(|it| it.concern == Concern::Teacher)
+            .find(|it| it.concern == RemarkKind::Teacher)
         {
             reason = format!("{}: {reason}", remark.text);
         }

@@ -19,7 +19,7 @@ use crate::disk::{ledger, time};
 use crate::uploads::matching::{self, NoCertainLine};
 use crate::uploads::roster::{self, Line, RosterError};
 use crate::uploads::worksheet_wording::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
-use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId};
+use crate::{CohortError, Remark, RemarkKind, Row, Status, Student, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::points::Points;
@@ -398,7 +398,7 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 impl Recipients<'_> {
     /// Returns a remark for each student whose mark is disputed, or is refused because of the
     /// student's attempts in the LMS. Each remark comes with the index of the student in `rows`.
-    pub(super) fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
+    pub(super) fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Remark)> {
         let mut remarks = Vec::new();
         for (line, recipient) in self.row_by_line.iter().enumerate() {
             let dispute = self.disputes[line].as_ref();
@@ -425,7 +425,7 @@ impl Recipients<'_> {
             if let Some((student, text)) = refusal
                 && let Some(index) = rows.iter().position(|row| row.student.id == *student)
             {
-                let remark = Attention::new(Concern::Conflict, text);
+                let remark = Remark::new(RemarkKind::Conflict, text);
                 remarks.push((index, remark));
             } else if let Some(dispute) = dispute {
                 remarks.extend(dispute.review(rows));

@@ -117,6 +117,30 @@ Participant6;Absent;;20,00;Oui;-
 }
 
 #[test]
+fn zero_is_written_so_that_moodle_imports_it_and_is_read_back_as_zero() {
+    let text = "Identifiant;Nom complet;Note;Note maximale;Dernière modification (note)
+Participant1;Ada;;20,00;-
+Participant2;Bob;9,00;20,00;-
+Participant3;Cy;0,00;20,00;-
+";
+    let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3"]), None);
+    let rows = rows(&students, &[0.0; 3]);
+    let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
+    let filled = worksheet.fill(&rows, &[Withheld::Overwrite]).unwrap();
+    assert_eq!(filled.warnings, ["Bob (2): 0.00 replaces the grade 9,00"]);
+
+    let read_back = Worksheet::parse(&filled.csv).unwrap();
+    assert_eq!(read_back.table.lms_grades[0].number(), Some(0.0));
+
+    let expected = "Identifiant;Nom complet;Note;Note maximale;Dernière modification (note)
+Participant1;Ada;0.000001;20,00;-
+Participant2;Bob;0.000001;20,00;-
+Participant3;Cy;;20,00;-
+";
+    assert_eq!(String::from_utf8(filled.csv).unwrap(), expected);
+}
+
+#[test]
 fn questionable_marks_are_exported_only_on_request() {
     let text = "Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade)
 Participant 1,Ada,Submitted for grading -  - ,,100,-

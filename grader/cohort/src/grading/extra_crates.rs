@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use crate::{Attention, Class, Concern, Record, Upload};
+use crate::{Class, Record, Remark, RemarkKind, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_course::manifest::table_at;
 use moulinette_model::crates::{CrateRequest, RequestKind};
@@ -67,7 +67,7 @@ impl Class {
 }
 
 /// Returns a question to the instructor for each crate that `card` requests.
-pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Attention> {
+pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Remark> {
     let mut questions = Vec::new();
     for exercise in &card.exercises {
         questions.extend(
@@ -79,7 +79,7 @@ pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Attention> {
     questions
 }
 
-fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Attention> {
+fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Remark> {
     let id = id.as_str();
     let problem = match request.kind() {
         RequestKind::Crate => msg!("remark-crate", id = id),
@@ -98,7 +98,7 @@ fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Attention> {
         msg!("remark-refuse-crate", option = option)
     };
     let text = msg!("joined", first = problem, second = step);
-    Some(Attention::new(Concern::Provisional, text))
+    Some(Remark::new(RemarkKind::Provisional, text))
 }
 
 /// Returns the text of the `manifest` of an exercise's extra crates, with `request` added. A crate

@@ -1,9 +1,9 @@
 //! Runs commands on a real class directory, in the order that `cli` does, with grading stubbed out.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex};
+use std::{fs, io};
 
 use jiff::tz::TimeZone;
 use tempfile::TempDir;
@@ -13,7 +13,7 @@ use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::class::history;
 use crate::model_test::partial;
 use crate::{Author, Class, CohortError, Completion, Download, FolderLink, Found, Record, Roster};
-use crate::{Settings, Update};
+use crate::{Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
@@ -23,6 +23,9 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::testing::{check_id, exercise_id, record, session};
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
+
+/// The start of the error of a command whose edit waits.
+pub const WAITS: &str = "An edit waits";
 
 const CHECKS: [&str; 4] = ["a", "b", "c", "d"];
 
@@ -220,7 +223,7 @@ impl Fixture {
         };
         update.confirmed = command.confirm;
 
-        let catalog = prepare(&mut update, command)?;
+        let catalog = prepare_unless_edit_waits(&mut update, command)?;
         if command.name == "cohort" {
             update.save()?;
             grade(&update.class, verdicts)?;
@@ -236,6 +239,35 @@ impl Fixture {
 }
 
 pub fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, CohortError> {
+    let (catalog, folder) = take_files(update, command)?;
+    update.remember_folder(FolderLink::Rubrics, folder.as_deref())?;
+    Ok(catalog)
+}
+
+/// Like [`prepare`], and fails with [`WAITS`] if an edit of a `cohort` command must wait.
+fn prepare_unless_edit_waits(
+    update: &mut Update,
+    command: &Command,
+) -> Result<Arc<Catalog>, CohortError> {
+    let (catalog, folder) = take_files(update, command)?;
+    if command.name == "cohort" {
+        let uploads = update.list_uploads_to_compare();
+        let is_graded = |it: &&Upload| update.class.completion(it) >= Completion::Provisional;
+        if uploads.iter().all(is_graded)
+            && let Some(edit) = update.find_waiting_edit(&catalog)?
+        {
+            return Err(io::Error::other(edit.to_string()).into());
+        }
+    }
+    update.remember_folder(FolderLink::Rubrics, folder.as_deref())?;
+    Ok(catalog)
+}
+
+/// Gives `update` the files of `command`. Returns the catalog, and the folder of the rubrics.
+fn take_files(
+    update: &mut Update,
+    command: &Command,
+) -> Result<(Arc<Catalog>, Option<PathBuf>), CohortError> {
     let dir = &update.class.dir;
     let folder = match command.policy {
         Some(Policy::COURSE) => None,
@@ -261,8 +293,7 @@ pub fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, C
         .enrol(remove.as_slice(), reinstate.as_slice())?;
 
     update.prepare(&course, &catalog)?;
-    update.remember_folder(FolderLink::Rubrics, folder.as_deref())?;
-    Ok(catalog)
+    Ok((catalog, folder))
 }
 
 /// Writes the rubrics of `policy` into a folder of their own beside `class`, and returns the folder.
@@ -294,7 +325,7 @@ fn take_in(update: &mut Update, command: &Command, catalog: &Catalog) -> Result<
         None => None,
     };
     let roster = roster_text.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-    update.class.state.add_and_match(download, roster);
+    update.class.state.take_in(download, roster);
 
     let regrade = command.regrade.map(|(student, _)| student.to_owned());
     update.class.discard_results(regrade.as_slice())

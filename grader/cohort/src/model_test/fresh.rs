@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::Dice;
-use crate::{CohortError, Concern, Outcome, StudentId};
+use crate::{CohortError, Outcome, RemarkKind, StudentId};
 
 mod desk;
 mod lms;
@@ -255,7 +255,8 @@ impl Sequence {
     fn finish_marking(&mut self) {
         for student in STUDENTS {
             let concerns = &self.outcome(student).concerns;
-            if concerns.contains(&Concern::Awaiting) || concerns.contains(&Concern::Decision) {
+            if concerns.contains(&RemarkKind::Awaiting) || concerns.contains(&RemarkKind::Decision)
+            {
                 self.mark(student);
             }
         }

@@ -110,7 +110,7 @@ impl Site {
         if !uploads.is_empty() {
             let parse = |text: &str| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap();
             let roster = self.roster.map(parse);
-            update.class.state.add_and_match(Some(download), roster);
+            update.class.state.take_in(Some(download), roster);
         }
 
         update.prepare(&course, &catalog)?;
@@ -368,8 +368,9 @@ fn cut_off_damaged_and_outdated_files_are_noticed() {
     assert_eq!(site.rescore()[0], "ada ");
 
     site.fixture.write(BOBS_FILE, &first);
-    let error = site.run(&[], false).unwrap_err().to_string();
-    assert!(error.contains("that the file no longer has"), "{error}");
+    site.run(&[], false).unwrap();
+    let state = site.fixture.read("class/class.json");
+    assert!(state.contains("that the file no longer has"), "{state}");
     fs::remove_file(site.fixture.path(BOBS_FILE)).unwrap();
     site.run(&[], true).unwrap();
     assert_eq!(site.fixture.grades()[0], "ada ");

@@ -85,9 +85,9 @@ pub struct State {
     enrolled: BTreeSet<&'static str>,
     /// The attempts of each student or team, in order of arrival.
     attempts: BTreeMap<&'static str, Vec<Work>>,
-    /// The students and teams whose last download had an earlier attempt.
-    returned: BTreeSet<&'static str>,
-    /// The work whose time the last roster gave, for each student or team.
+    /// The students and teams whose last download had an earlier attempt, with that attempt.
+    returned: BTreeMap<&'static str, Work>,
+    /// The latest work whose time a roster gave, for each student or team.
     listed: BTreeMap<&'static str, Work>,
     /// The number of attempts that each choice was made among.
     options: BTreeMap<(&'static str, usize), usize>,
@@ -106,10 +106,12 @@ pub struct Model {
     /// Whether the state has changed since the marks were recorded.
     pub is_unfinished: bool,
     has_roster: bool,
+    /// The ID of a work, and the day that an answer supposes for it.
+    new_day: Option<(u32, u32)>,
     /// The works that each adjustment was made for, including those that were withdrawn.
     adjusted: BTreeMap<(&'static str, Adjustment), Vec<u32>>,
-    /// The values that settings once had.
-    earlier: BTreeSet<(String, String)>,
+    /// The number of attempts that each student had when the marks were recorded.
+    recorded_attempts: BTreeMap<&'static str, usize>,
 }
 
 impl Work {
@@ -145,32 +147,6 @@ impl Decisions {
     }
 }
 
-impl State {
-    fn settings(&self) -> BTreeMap<String, String> {
-        let policy = self.policy;
-        let decisions = &self.decisions;
-
-        let mut settings = BTreeMap::from([
-            ("points".to_owned(), policy.points.to_string()),
-            ("first void".to_owned(), policy.voids[0].to_string()),
-            ("second void".to_owned(), policy.voids[1].to_string()),
-            ("due".to_owned(), format!("{:?}", policy.due)),
-            ("best".to_owned(), policy.best.to_string()),
-        ]);
-        for id in STUDENTS {
-            settings.insert(
-                format!("adjustment {id}"),
-                format!("{:?}", decisions.adjustments.get(id)),
-            );
-            settings.insert(
-                format!("choice {id}"),
-                format!("{:?}", decisions.choices.get(id)),
-            );
-        }
-        settings
-    }
-}
-
 impl Model {
     pub fn new(has_roster: bool) -> Self {
         Self {
@@ -180,7 +156,7 @@ impl Model {
                 removed: BTreeSet::new(),
                 enrolled: BTreeSet::new(),
                 attempts: BTreeMap::new(),
-                returned: BTreeSet::new(),
+                returned: BTreeMap::new(),
                 listed: BTreeMap::new(),
                 options: BTreeMap::new(),
             },
@@ -190,8 +166,9 @@ impl Model {
             history: BTreeMap::new(),
             is_unfinished: false,
             has_roster,
+            new_day: None,
             adjusted: BTreeMap::new(),
-            earlier: BTreeSet::new(),
+            recorded_attempts: BTreeMap::new(),
         }
     }
 
@@ -218,18 +195,27 @@ impl Model {
             next.change(command)?;
         }
 
-        let old = self.state.settings();
-        let may_undo = command.confirm || command.restore.is_some();
-        for (name, value) in next.state.settings() {
-            if old[&name] == value {
-                continue;
-            }
-            if self.earlier.contains(&(name.clone(), value)) && !may_undo {
-                return None;
-            }
-            next.earlier.insert((name.clone(), old[&name].clone()));
+        let may_move = command.confirm || command.name != "cohort";
+        let is_moved = |id: &&str| self.is_moved_by_edit(&next, id, command);
+        (may_move || !STUDENTS.iter().any(is_moved)).then_some(next)
+    }
+
+    /// Returns whether `student` has a mark, which `next` changes although the student has no new work.
+    fn is_moved_by_edit(&self, next: &Self, student: &str, command: &Command) -> bool {
+        let Some(mark) = mark_in(&self.marks, student) else {
+            return false;
+        };
+        let recorded = self.recorded_attempts.get(student).copied().unwrap_or(0);
+        let is_regraded = command
+            .regrade
+            .is_some_and(|(id, _)| self.owner(id) == self.owner(student));
+        let has_new_work = next.attempts(student).len() > recorded || is_regraded;
+        if has_new_work || next.state.removed.contains(student) {
+            return false;
         }
-        Some(next)
+
+        let counted = next.find_counted(student);
+        counted.map(|work| next.score(student, work)) != Some(mark)
     }
 
     /// Computes the marks, records them as state `number`, and returns the students whose mark
@@ -244,6 +230,7 @@ impl Model {
         self.history
             .insert(number, (self.state.clone(), marks.clone()));
         self.marks = marks;
+        self.recorded_attempts = STUDENTS.map(|id| (id, self.attempts(id).len())).into();
         self.is_unfinished = false;
         moved
     }
@@ -303,7 +290,8 @@ impl Model {
             }
         }
 
-        if self.has_roster {
+        let listed = self.state.listed.get(owner);
+        if self.has_roster && listed.is_none_or(|listed| listed.id < work.id) {
             self.state.listed.insert(owner, work);
         }
         let attempts = self.state.attempts.entry(owner).or_default();
@@ -315,7 +303,7 @@ impl Model {
         if is_upload && is_last {
             self.state.returned.remove(owner);
         } else if is_upload {
-            self.state.returned.insert(owner);
+            self.state.returned.insert(owner, work);
         }
     }
 
@@ -327,7 +315,7 @@ impl Model {
         }
     }
 
-    fn mark(&self, student: &str) -> Option<(u32, u32)> {
+    fn find_counted(&self, student: &str) -> Option<Work> {
         let attempts = self.attempts(student);
         let counted = match self.state.decisions.choices.get(student) {
             Some(number) => attempts.get(number - 1),
@@ -337,36 +325,85 @@ impl Model {
             None if self.has_roster => attempts.iter().max_by_key(|work| work.id),
             None => attempts.last(),
         };
-        let work = *counted?;
-
-        // An adjustment that was made for other work holds the mark.
-        let adjustment = self.state.decisions.adjustments.get_key_value(student);
-        let is_held =
-            adjustment.is_some_and(|(&id, &it)| !self.adjusted[&(id, it)].contains(&work.id));
-        (!is_held && !self.doubts_attempt(student)).then(|| (self.score(student, work), work.id))
+        counted.copied()
     }
 
-    /// Returns whether another attempt of `student` may be meant to count.
-    fn doubts_attempt(&self, student: &str) -> bool {
+    /// Returns the mark of `student`, unless a question has an answer with another mark.
+    fn mark(&self, student: &str) -> Option<(u32, u32)> {
+        let work = self.find_counted(student)?;
+        let mark = self.score(student, work);
+        let others = self.list_other_answers(student, work);
+        others
+            .iter()
+            .all(|&other| other == Some(mark))
+            .then_some((mark, work.id))
+    }
+
+    /// Returns the marks of the other answers to all questions about `student`, whose `counted` work
+    /// counts so far. `None` is an unknown mark.
+    fn list_other_answers(&self, student: &str, counted: Work) -> Vec<Option<u32>> {
         let decisions = &self.state.decisions;
         let attempts = self.attempts(student);
+        let mut marks = Vec::new();
+
+        // An adjustment that was made for other work may still be meant.
+        let adjustment = decisions.adjustments.get_key_value(student);
+        let applies =
+            adjustment.is_some_and(|(&id, &it)| self.adjusted[&(id, it)].contains(&counted.id));
+        match adjustment {
+            Some((_, &Adjustment::Mark(mark))) if !applies => marks.push(Some(mark)),
+            Some((_, &Adjustment::Points(points))) if !applies => {
+                marks.push(Some(self.score(student, counted).saturating_sub(points)));
+            }
+            _ => {}
+        }
+
         let choice = decisions.choices.get_key_value(student);
         if choice.is_some_and(|(&id, &number)| attempts.len() > self.state.options[&(id, number)]) {
-            return true;
+            marks.extend(attempts.last().map(|&last| Some(self.score(student, last))));
         }
-        if let Some(Adjustment::Mark(_)) = decisions.adjustments.get(student) {
-            return false;
+        if applies && matches!(adjustment, Some((_, Adjustment::Mark(_)))) {
+            return marks;
         }
 
         let listed = self.state.listed.get(self.owner(student));
-        let lacks_newest = listed.is_some_and(|listed| attempts.iter().all(|it| it.id < listed.id));
+        if let Some(listed) = listed.filter(|listed| attempts.iter().all(|it| it.id < listed.id)) {
+            marks.extend(self.list_answers_on_missing_work(student, counted, *listed));
+        }
 
         // Without times, an old download cannot be told from a return to earlier work.
         let counts_by_arrival = choice.is_none() && !self.has_roster && !self.state.policy.best;
-        lacks_newest || (counts_by_arrival && self.state.returned.contains(student))
+        let returned = self
+            .state
+            .returned
+            .get(student)
+            .filter(|_| counts_by_arrival);
+        marks.extend(returned.map(|&work| Some(self.score(student, work))));
+        marks
     }
 
-    fn score(&self, student: &str, work: Work) -> u32 {
+    /// Returns the marks of the answers if the roster has the time of `missing` work: it is other work,
+    /// or it is the last attempt, whose time was wrong.
+    fn list_answers_on_missing_work(
+        &self,
+        student: &str,
+        counted: Work,
+        missing: Work,
+    ) -> Vec<Option<u32>> {
+        let is_full = self.earn(counted) == 100 && self.count_days_late(counted) == 0;
+        let of_other_work = is_full.then(|| self.score(student, counted));
+
+        let mut later = self.clone();
+        let last = self.attempts(student).last().unwrap();
+        later.new_day = Some((last.id, missing.day()));
+        let with_later_time = later
+            .find_counted(student)
+            .map(|it| later.score(student, it));
+        vec![of_other_work, with_later_time]
+    }
+
+    /// Returns the points of `work` before any deduction.
+    fn earn(&self, work: Work) -> u32 {
         let policy = self.state.policy;
         let mut earned = 0;
         for (criterion, points) in [policy.points, 100 - policy.points].into_iter().enumerate() {
@@ -378,13 +415,24 @@ impl Model {
                 earned += points * (first + second) / 2;
             }
         }
+        earned
+    }
+
+    fn count_days_late(&self, work: Work) -> u32 {
+        let day = match self.new_day {
+            Some((id, day)) if id == work.id => day,
+            _ => work.day(),
+        };
 
         // Only a roster gives submission times.
-        let days_late = match policy.due {
-            Some(due) if self.has_roster => work.day().saturating_sub(due),
+        match self.state.policy.due {
+            Some(due) if self.has_roster => day.saturating_sub(due),
             _ => 0,
-        };
-        let mark = earned * (10 - days_late.min(5)) / 10;
+        }
+    }
+
+    fn score(&self, student: &str, work: Work) -> u32 {
+        let mark = self.earn(work) * (10 - self.count_days_late(work).min(5)) / 10;
 
         let Some((&id, &adjustment)) = self.state.decisions.adjustments.get_key_value(student)
         else {

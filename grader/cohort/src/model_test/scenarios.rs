@@ -86,7 +86,7 @@ fn an_id_does_not_pass_to_another_person() {
     assert!(
         fixture
             .fail(&roster("id,name\n1,Ada Renamed", false))
-            .contains("--confirm")
+            .contains("It would give 1 work that was another student's")
     );
 
     fixture.succeed(&roster("id,name\n1,Ada Renamed", true));
@@ -95,7 +95,7 @@ fn an_id_does_not_pass_to_another_person() {
 #[test]
 fn folders_that_differ_only_in_case_are_held() {
     let fixture = Fixture::new();
-    fixture.succeed(&cohort(&[("ada", GOOD)], ""));
+    fixture.succeed(&cohort(&[("ada", POOR)], ""));
     fixture.succeed(&cohort(&[("Ada", POOR)], ""));
     assert_eq!(
         fixture.summary(),
@@ -114,12 +114,12 @@ fn earlier_work_counts_again_only_with_a_later_time() {
     }
     let announced = fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(3)));
     assert!(
-        announced.contains("attempt 3 counts, days late 1 -> 2"),
+        announced.contains("attempt 3 counts, days late 1 -> 0"),
         "{announced}"
     );
 
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
-    assert_eq!(fixture.summary(), ["ada 80.00 3"]);
+    assert_eq!(fixture.summary(), ["ada 100.00 3"]);
 }
 
 #[test]
@@ -129,7 +129,10 @@ fn a_roster_dates_only_the_uploads_that_it_describes() {
     fixture.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
     assert_eq!(fixture.summary()[0], "ada  1 held unread");
 
+    // An unchanged line says nothing, and a changed one corrects the time.
     fixture.succeed(&cohort(&[], &on_day(4)));
+    assert_eq!(fixture.summary()[0], "ada  1 held unread");
+    fixture.succeed(&cohort(&[], &on_day(4).replace(" 12:00", " 13:00")));
     assert_eq!(fixture.summary()[0], "ada 70.00 1");
     assert!(
         fixture
@@ -379,8 +382,8 @@ fn a_lost_state_is_an_error_until_it_is_restored() {
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
-            Some(state.replace("class/4", "class/5")),
-            "cannot read (moulinette.class/5)",
+            Some(state.replace("class/5", "class/6")),
+            "cannot read (moulinette.class/6)",
         ),
         (None, "is missing"),
     ] {

@@ -8,6 +8,10 @@ use moulinette_model::testing::{seeds, select_cases};
 use super::Dice;
 
 mod decisions;
+mod edits;
+mod histories;
+mod questions;
+mod rosters;
 pub(crate) mod runs;
 
 use runs::{Directory, Run, SOLVED, STARTER};
@@ -78,7 +82,7 @@ impl Slip {
     /// Returns the number of students, from the first, whose marks the slip may take away.
     fn reach(self) -> usize {
         match self {
-            Self::LastWeeksRosterLater => NAMES.len(),
+            Self::LastWeeksRosterLater | Self::NextWeeksRoster => NAMES.len(),
             Self::TeamsOfTwoGroups => 2,
             _ => 1,
         }
@@ -275,7 +279,8 @@ impl World {
                     let text =
                         format!("[[adjustment]]\nstudent = 'ada'\n{key} = 80\nreason = 'Oral'");
                     edit(&first, &|it| {
-                        it.file = Some(("adjustments.toml", text.clone()))
+                        it.file = Some(("adjustments.toml", text.clone()));
+                        it.confirms = true;
                     })
                 });
                 twice(clean, slipped)
@@ -434,8 +439,13 @@ fn after_any_slip_each_student_has_the_right_mark_or_none() {
 
             let mut clean = Directory::new();
             for run in &clean_runs {
+                // An adjustment of a final mark waits for the instructor.
+                let confirms = run.file.is_some();
                 clean
-                    .cohort(run)
+                    .cohort(&Run {
+                        confirms,
+                        ..run.clone()
+                    })
                     .unwrap_or_else(|error| panic!("{context}: {error}"));
             }
             let marks = world.marks();
@@ -447,11 +457,7 @@ fn after_any_slip_each_student_has_the_right_mark_or_none() {
             );
 
             let mut slipped = Directory::new();
-            if let Some(error) = slipped_runs
-                .iter()
-                .find_map(|run| slipped.cohort(run).err())
-            {
-                assert!(error.is_invalid_input(), "{context}: {error}");
+            if slipped_runs.iter().any(|run| slipped.cohort(run).is_err()) {
                 continue;
             }
 

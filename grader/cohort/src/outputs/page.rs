@@ -8,7 +8,7 @@ use maud::html;
 
 use crate::disk::ledger::Writer;
 use crate::scoring::entry::Scorer;
-use crate::{Attempt, AttentionList, Class, ClassState, Concern, Row, Status};
+use crate::{Attempt, Class, ClassState, RemarkKind, RemarkList, Row, Status};
 use moulinette_model::locale::{self, tr, translate_stored};
 use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, Results, layout};
@@ -68,7 +68,7 @@ fn list_attempt(scorer: &Scorer<'_>, attempt: &Attempt) -> class::Attempt {
 pub(crate) fn render(
     class: &Class,
     mut page: ClassPage,
-    attention: &AttentionList<'_>,
+    attention: &RemarkList<'_>,
 ) -> io::Result<String> {
     locale::with(class.state.language, || {
         // The link always has a target, so that comparing need not score the class again.
@@ -115,22 +115,29 @@ fn name_assignment(state: &ClassState) -> String {
 }
 
 /// Returns the list of what needs attention, in the current language.
-fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
+fn list_attention(attention: &RemarkList<'_>) -> Vec<class::Attention> {
     let mut items = Vec::new();
-    for (item, students) in attention {
+    for (item, listing) in attention {
+        let asked = listing.questions.iter().map(|(student, _)| student);
+        let students = listing.students.iter().chain(asked);
+
+        let mut answers = Vec::new();
+        for (student, line) in &listing.questions {
+            answers.push((student.name_or_id().to_owned(), translate_stored(line)));
+        }
+
         items.push(class::Attention {
             kind: name_concern(item.concern),
             text: translate_stored(&item.text),
-            students: students
-                .iter()
-                .map(|student| student.id.to_string())
-                .collect(),
+            students: students.map(|student| student.id.to_string()).collect(),
+            answers,
+            for_all: listing.for_all.as_ref().map(translate_stored),
         });
     }
     items
 }
 
 /// Returns the name of `concern` in the current language.
-fn name_concern(concern: Concern) -> String {
+fn name_concern(concern: RemarkKind) -> String {
     tr!("class-concern", kind = concern)
 }

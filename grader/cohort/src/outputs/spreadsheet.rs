@@ -202,7 +202,7 @@ fn cell(text: &str, kind: CellType) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Attention, Concern, Status, Student, StudentId};
+    use crate::{Remark, RemarkKind, Status, Student, StudentId};
     use moulinette_model::locale::{self, Language, msg};
     use moulinette_model::message::Message;
     use moulinette_model::points::Points;
@@ -280,8 +280,8 @@ mod tests {
         let student = student("empty");
         let mut row = graded(&student);
         row.attention = vec![
-            Attention::new(Concern::Capped, Message::from("no\u{1}upload")),
-            Attention::new(Concern::Time, msg!("remark-absent")),
+            Remark::new(RemarkKind::Capped, Message::from("no\u{1}upload")),
+            Remark::new(RemarkKind::Time, msg!("remark-absent")),
         ];
 
         let (header, lines) = unpack(&in_french(&[row])).unwrap();

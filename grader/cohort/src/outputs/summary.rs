@@ -72,12 +72,17 @@ impl<'a> Summaries<'a> {
     /// Like [`Self::new`], for a `scorer` whose catalog was restored from the class's materials.
     pub(crate) fn as_recorded(scorer: &'a Scorer<'a>) -> Self {
         let dir = &scorer.class.dir;
+        let absolute_dir = scorer.class.absolute_dir();
         Self {
             scorer,
             inputs: Inputs::new(scorer),
             memos: Memos::new(dir, "students"),
             catalog: None,
-            advice: advise!("rescore {}", dir.display()).to_string(),
+            advice: format!(
+                "{} in {}",
+                advise!("rescore {}", dir.display()),
+                absolute_dir.display()
+            ),
         }
     }
 

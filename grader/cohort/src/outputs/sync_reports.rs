@@ -12,7 +12,7 @@ use maud::{DOCTYPE, html};
 use crate::disk::storage::digest_json;
 use crate::scoring::entry::Scorer;
 use crate::scoring::review;
-use crate::{Class, CohortError, Record, Row, Student, Upload};
+use crate::{Attempt, Class, CohortError, Record, Row, Student, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::{self, msg, tr};
 
@@ -92,8 +92,16 @@ impl<'a> Reports<'a> {
         let state = &self.scorer.class.state;
         let counted = state.marks.get(&student.id).map(|outcome| &outcome.upload);
 
-        let mut attempts = student.attempts.clone();
-        attempts.retain(|attempt| !state.needs_acceptance(student, attempt));
+        // `sync` stores this name, so it must not change with what else is known about an attempt.
+        let mut attempts = Vec::new();
+        for attempt in &student.attempts {
+            if !state.needs_acceptance(student, attempt) {
+                attempts.push(Attempt {
+                    submitted_at: attempt.submitted_at,
+                    ..Attempt::of(attempt.upload)
+                });
+            }
+        }
         digest_json(&(counted, attempts))
     }
 

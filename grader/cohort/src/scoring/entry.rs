@@ -9,9 +9,9 @@ use std::sync::LazyLock;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::attention::{Separator, join};
 use crate::grading::extra_crates::ask_about_crates;
-use crate::{Attention, Class, Concern, Outcome, Status, Student};
+use crate::remark::{Separator, join};
+use crate::{Class, Outcome, Remark, RemarkKind, Status, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -81,9 +81,11 @@ pub struct Row<'a> {
     /// The reason why Moodle's own late penalty would be wrong for this mark, with its remedy.
     pub(crate) wrong_penalty: Option<Message>,
     /// The things about this student that need attention, most urgent first.
-    pub attention: Vec<Attention>,
+    pub attention: Vec<Remark>,
+    /// For each kind of remark that is an open question, the answers with their marks.
+    pub(crate) answers: BTreeMap<RemarkKind, Message>,
     /// The kinds of the remarks on this student that the instructor has accepted.
-    pub(crate) accepted: BTreeSet<Concern>,
+    pub(crate) accepted: BTreeSet<RemarkKind>,
 }
 
 /// Returns the placeholder for the student of a line that is stored.
@@ -125,6 +127,7 @@ impl<'a> Row<'a> {
             is_set_by_hand: false,
             wrong_penalty: None,
             attention: Vec::new(),
+            answers: BTreeMap::new(),
             accepted: BTreeSet::new(),
         }
     }
@@ -201,13 +204,14 @@ impl<'a> Entry<'a> {
 
         // Whether results are withheld depends on the current time, so that is not recorded.
         let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
-        concerns.remove(&Concern::Withheld);
+        concerns.remove(&RemarkKind::Withheld);
 
         Outcome {
             concerns,
             status: row.status,
             marks,
             held_mark: row.held_mark,
+            counts_as_zero: row.zero_after.is_some(),
             attempt: row.attempt,
             attempts: row.student.attempts.len(),
             upload: upload_key,

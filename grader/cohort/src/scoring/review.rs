@@ -1,12 +1,10 @@
 //! Collects the things in a scored class that need the instructor's attention.
 
-use std::collections::BTreeMap;
-
 use jiff::RoundMode;
 
 use super::entry::{Entry, Scorer};
 use crate::grading::extra_crates::ask_about_crates;
-use crate::{Attention, Class, ClassState, CohortError, Concern, Platform, Row, Status, Student};
+use crate::{Class, ClassState, CohortError, Platform, Remark, RemarkKind, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::dates;
@@ -19,22 +17,23 @@ mod absence;
 mod attempt;
 mod classmates;
 mod commits;
-mod holds;
 mod lateness;
+mod listing;
 mod missing_attempts;
+mod questions;
 mod time;
 mod unread;
 
 pub(crate) use classmates::{Classmates, digest_influence};
-pub(crate) use time::{costs_points, count_late_students, find_release};
+pub(crate) use listing::list;
+pub use listing::{Listing, RemarkList};
+use questions::Alternative;
+pub(crate) use questions::Finding;
+pub(crate) use time::{costs_points, find_release};
 pub(crate) use unread::{list_dropped_work, list_own_exercises};
 
-/// The list of things that need attention, most urgent first. Each item has the students that it
-/// concerns. An item without students concerns the whole class.
-pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
-
-/// Scores `student`, and gives their row its remarks, sorted by urgency. A student with a doubt has
-/// no mark and no scorecard.
+/// Scores `student`, and gives their row its remarks, sorted by urgency. A student with an open
+/// question has no mark and no scorecard.
 ///
 /// # Errors
 ///
@@ -45,16 +44,14 @@ pub(crate) fn score<'s>(
 ) -> Result<Entry<'s>, CohortError> {
     let state = &scorer.class.state;
     let mut entry = scorer.mark(student)?;
-    let mut remarks = collect(scorer, &entry)?;
+    let mut findings = collect(scorer, &entry)?;
 
     let row = &mut entry.row;
     row.wrong_penalty = find_wrong_penalty(row, scorer.catalog);
-    let accepted = remarks.extract_if(.., |remark| state.is_accepted(Some(student), remark));
-    row.accepted = accepted.map(|remark| remark.concern).collect();
-    row.attention = remarks;
-    row.zero_after = absence::find_time_of_zero(scorer, row);
+    let accepted = findings.extract_if(.., |it| state.is_accepted(Some(student), &it.remark));
+    row.accepted = accepted.map(|finding| finding.remark.concern).collect();
 
-    holds::apply(scorer.class, &mut entry);
+    questions::ask(scorer, &mut entry, findings)?;
 
     let row = &mut entry.row;
     row.attention.extend(review_unfinished(row));
@@ -65,10 +62,7 @@ pub(crate) fn score<'s>(
 
 /// Returns the remarks on one scored student that the instructor can accept, including those that
 /// are accepted already. `entry` has the student's row of grades and scorecard.
-pub(crate) fn collect(
-    scorer: &Scorer<'_>,
-    entry: &Entry<'_>,
-) -> Result<Vec<Attention>, CohortError> {
+pub(crate) fn collect(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Finding>, CohortError> {
     let state = &scorer.class.state;
     let row = &entry.row;
     let student = row.student;
@@ -81,8 +75,9 @@ pub(crate) fn collect(
     items.extend(review_early_files(row));
     items.extend(review_penalty(row, scorer.catalog));
 
+    let mut findings = Vec::from_iter(time::review_later_submission(scorer, student));
     if let Some(number) = row.attempt {
-        items.extend(time::review(scorer, row, number));
+        findings.extend(time::review(scorer, row, number));
     }
     if let Some(card) = &entry.card {
         // Report refused files, public signatures that differ from the starter's, and hidden checks
@@ -96,14 +91,15 @@ pub(crate) fn collect(
         if let Some(number) = row.attempt {
             let choice = scorer.choice(student);
             items.extend(missing_attempts::review(state, student, number, choice));
-            items.extend(attempt::review_choice(scorer, student, number));
+            findings.extend(attempt::review_choice(scorer, student, number));
             items.extend(unread::review(scorer, row, card, number)?);
+            findings.extend(unread::review_dropped_work(scorer, row, card, number)?);
         }
     }
 
     if state.unlisted.contains(&student.id) {
         let text = msg!("remark-unlisted");
-        items.push(Attention::new(Concern::Roster, text));
+        items.push(Remark::new(RemarkKind::Roster, text));
     }
 
     // Report a teammate who is missing from the latest roster.
@@ -113,16 +109,31 @@ pub(crate) fn collect(
     let doubts = Vec::from_iter(items.iter().filter(|it| it.concern.is_doubt()).cloned());
     items.retain(|it| it.concern.is_doubt() || doubts.iter().all(|doubt| doubt.text != it.text));
 
-    for item in &mut items {
-        if item.concern.is_doubt_on_time() && !costs_points(scorer.catalog) {
-            item.concern = Concern::Time;
+    findings.extend(items.into_iter().map(|item| add_answers(scorer, row, item)));
+    for Finding { remark, .. } in &mut findings {
+        if remark.concern.is_doubt_on_time() && !costs_points(scorer.catalog) {
+            remark.concern = RemarkKind::Time;
         }
     }
-    Ok(items)
+    Ok(findings)
+}
+
+/// Returns `remark` on the student of `row`, with the other answers that its kind has.
+fn add_answers(scorer: &Scorer<'_>, row: &Row<'_>, remark: Remark) -> Finding {
+    let student = row.student;
+    if remark.text.id.as_deref() == Some("remark-unaccepted") {
+        let last = Alternative::Attempt(student.attempts.len());
+        return Finding::new(remark.concern, remark.text, vec![last]);
+    }
+
+    match row.attempt.filter(|_| remark.concern.is_doubt_on_time()) {
+        Some(number) => time::doubt_any_time(scorer, student, number, remark),
+        None => Finding::from(remark),
+    }
 }
 
 /// Returns the remarks that were made when the student of `row` was matched with the uploads.
-fn review_matching(state: &ClassState, row: &Row<'_>) -> Vec<Attention> {
+fn review_matching(state: &ClassState, row: &Row<'_>) -> Vec<Remark> {
     let student = row.student;
     let uploads = student.attempts.iter().map(|it| state.upload_of(it));
     let unordered = Vec::from_iter(uploads.filter(|upload| upload.is_unordered_version()));
@@ -132,47 +143,18 @@ fn review_matching(state: &ClassState, row: &Row<'_>) -> Vec<Attention> {
     let mut items = student.attention.clone();
     for item in &mut items {
         let is_about_order = unordered.iter().any(|it| it.found.notes.contains(item));
-        if is_about_order && item.concern == Concern::Conflict && row.status != Status::Conflict {
-            item.concern = Concern::Attempts;
+        if is_about_order && item.concern == RemarkKind::Conflict && row.status != Status::Conflict
+        {
+            item.concern = RemarkKind::Attempts;
         }
     }
     items
 }
 
-/// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
-/// this run, and the remarks in `rows`. Students with the same remark share one item.
-pub(crate) fn list<'a>(
-    state: &ClassState,
-    catalog: &Catalog,
-    rows: &[Row<'a>],
-    notes: &[Attention],
-) -> AttentionList<'a> {
-    let mut list = AttentionList::new();
-    for item in review_class(state, catalog) {
-        if !state.is_accepted(None, &item) {
-            list.insert(item, Vec::new());
-        }
-    }
-    for note in notes {
-        list.insert(note.clone(), Vec::new());
-    }
-
-    for row in rows {
-        for item in &row.attention {
-            list.entry(item.clone()).or_default().push(row.student);
-        }
-    }
-    list
-}
-
 /// Returns the remarks on the class as a whole: input that had no effect, the roster's warnings,
 /// and times that cannot be trusted.
-pub(crate) fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
+pub(crate) fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Remark> {
     let mut items = Vec::from_iter(review_ignored_paths(state));
-
-    if count_late_students(state, catalog).is_some() {
-        items.push(Attention::new(Concern::Time, msg!("remark-all-late")));
-    }
 
     // A class with an assignment needs no remark: if the assignment has gained exercises, this run
     // has already graded them or failed.
@@ -180,60 +162,41 @@ pub(crate) fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attenti
     if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
         let text = msg!("remark-new-exercises", ids = ids.join(", "));
-        items.push(Attention::new(Concern::Ignored, text));
+        items.push(Remark::new(RemarkKind::Ignored, text));
     }
 
     let has_extensions = state.students.iter().any(Student::has_extension);
     if has_extensions && !has_due_date(catalog) {
         let text = msg!("remark-no-due-date");
-        items.push(Attention::new(Concern::Ignored, text));
-    }
-
-    for student in &state.removed {
-        if is_in_latest_input(state, student) {
-            let id = &student.id;
-            let text = msg!("remark-removed", id = id.as_str());
-            items.push(Attention::new(Concern::Ignored, text));
-        }
+        items.push(Remark::new(RemarkKind::Ignored, text));
     }
 
     if let Some(roster) = &state.roster {
         for warning in &roster.warnings {
-            items.push(Attention::new(Concern::Roster, warning.clone()));
+            items.push(Remark::new(RemarkKind::Roster, warning.clone()));
         }
     }
 
     if state.platform == Platform::Classroom50 {
         let text = msg!("remark-commit-dates");
-        items.push(Attention::new(Concern::Time, text));
+        items.push(Remark::new(RemarkKind::Time, text));
     }
     items
 }
 
 /// Returns a remark if the latest download has files or folders that belong to no upload.
-fn review_ignored_paths(state: &ClassState) -> Option<Attention> {
-    if state.ignored_paths.is_empty() {
+fn review_ignored_paths(state: &ClassState) -> Option<Remark> {
+    let ignored = &state.facts.latest_download()?.ignored;
+    if ignored.is_empty() {
         return None;
     }
-    let text = msg!("remark-not-uploads", text = state.ignored_paths.join(", "));
-    Some(Attention::new(Concern::Ignored, text))
-}
-
-/// Returns whether the latest roster lists `student`, or the latest download has their work.
-fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
-    let is_listed = state.roster.is_some()
-        && !student.is_unmatched_author
-        && !state.unlisted.contains(&student.id);
-    let has_current_upload = student
-        .attempts
-        .iter()
-        .any(|attempt| state.upload_of(attempt).is_in_latest_download);
-    is_listed || has_current_upload
+    let text = msg!("remark-not-uploads", text = ignored.join(", "));
+    Some(Remark::new(RemarkKind::Ignored, text))
 }
 
 /// Returns a remark if the student's team has a member whom the latest roster no longer lists. The
 /// student still shares that member's uploads.
-fn review_team(scorer: &Scorer<'_>, student: &Student) -> Option<Attention> {
+fn review_team(scorer: &Scorer<'_>, student: &Student) -> Option<Remark> {
     let state = &scorer.class.state;
     if state.unlisted.contains(&student.id) {
         return None;
@@ -246,18 +209,18 @@ fn review_team(scorer: &Scorer<'_>, student: &Student) -> Option<Attention> {
         id = former.id.as_str(),
         text = student.team.as_str()
     );
-    Some(Attention::new(Concern::Roster, text))
+    Some(Remark::new(RemarkKind::Roster, text))
 }
 
 /// Returns a remark if Moodle has a late submission whose files are from before the due date.
-fn review_early_files(row: &Row<'_>) -> Option<Attention> {
+fn review_early_files(row: &Row<'_>) -> Option<Remark> {
     let may_be_on_time = row.student.has_early_files && row.days_late > 0;
     if !may_be_on_time || row.is_set_by_hand {
         return None;
     }
 
     let text = msg!("remark-early-files");
-    Some(Attention::new(Concern::Time, text))
+    Some(Remark::new(RemarkKind::Time, text))
 }
 
 /// Returns the reason why the mark of `row` must not get Moodle's own late penalty, if sending the
@@ -282,43 +245,43 @@ fn find_wrong_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Message> {
 }
 
 /// Returns a remark if a wrong penalty keeps the student from getting a first grade.
-fn review_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Attention> {
+fn review_penalty(row: &Row<'_>, catalog: &Catalog) -> Option<Remark> {
     if row.student.moodle_penalty?.has_grade {
         return None;
     }
     let reason = find_wrong_penalty(row, catalog)?;
-    Some(Attention::new(Concern::Attempts, reason))
+    Some(Remark::new(RemarkKind::Attempts, reason))
 }
 
 /// Returns a remark if the student is absent, or has an empty upload. An absentee who may own an
 /// unmatched upload already has a remark.
-fn review_lack_of_work(state: &ClassState, row: &Row<'_>) -> Option<Attention> {
+fn review_lack_of_work(state: &ClassState, row: &Row<'_>) -> Option<Remark> {
     let concern = match row.status {
-        Status::Absent if !absence::is_unmatched(state, row.student) => Concern::Absent,
-        Status::Empty => Concern::Empty,
+        Status::Absent if !absence::is_unmatched(state, row.student) => RemarkKind::Absent,
+        Status::Empty => RemarkKind::Empty,
         _ => return None,
     };
-    Some(Attention::new(concern, row.reason.clone()))
+    Some(Remark::new(concern, row.reason.clone()))
 }
 
 /// Returns a remark with the reason why the student's mark is not complete, if it is not. Accepting
 /// such a remark would give no mark.
-fn review_unfinished(row: &Row<'_>) -> Option<Attention> {
+fn review_unfinished(row: &Row<'_>) -> Option<Remark> {
     let concern = match row.status {
         Status::Graded | Status::Empty | Status::Absent | Status::Excused | Status::Held => {
             return None;
         }
-        Status::Provisional => Concern::Provisional,
-        Status::Pending => Concern::Pending,
-        Status::Awaiting => Concern::Awaiting,
-        Status::Failed => Concern::Failed,
-        Status::Conflict => Concern::Conflict,
+        Status::Provisional => RemarkKind::Provisional,
+        Status::Pending => RemarkKind::Pending,
+        Status::Awaiting => RemarkKind::Awaiting,
+        Status::Failed => RemarkKind::Failed,
+        Status::Conflict => RemarkKind::Conflict,
     };
-    Some(Attention::new(concern, row.reason.clone()))
+    Some(Remark::new(concern, row.reason.clone()))
 }
 
 /// Returns a remark if `exercise` was not compiled because it breaks the policy.
-fn review_refusal(exercise: &ExerciseScore) -> Option<Attention> {
+fn review_refusal(exercise: &ExerciseScore) -> Option<Remark> {
     if exercise.state != State::Refused {
         return None;
     }
@@ -329,12 +292,12 @@ fn review_refusal(exercise: &ExerciseScore) -> Option<Attention> {
         id = exercise.id.as_str(),
         text = reason.unwrap_or_default()
     );
-    Some(Attention::new(Concern::Refused, text))
+    Some(Remark::new(RemarkKind::Refused, text))
 }
 
 /// Returns a remark with the first error, if changed work does not compile, or if no test compiles
 /// with that work.
-fn review_compilation(exercise: &ExerciseScore) -> Option<Attention> {
+fn review_compilation(exercise: &ExerciseScore) -> Option<Remark> {
     let find = |rule: &str| exercise.findings.iter().find(|it| it.rule == rule);
     if find(UNCHANGED_STARTER).is_some() {
         return None;
@@ -371,13 +334,13 @@ fn review_compilation(exercise: &ExerciseScore) -> Option<Attention> {
             name = request.to_string()
         );
     }
-    Some(Attention::new(Concern::Uncompiled, text))
+    Some(Remark::new(RemarkKind::Uncompiled, text))
 }
 
 /// Returns a remark if the student has changed a public signature, so that the tests get a value of
 /// a type that the student wrote. Such a type can pass any comparison, so the instructor should
 /// read the code.
-fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
+fn review_signatures(exercise: &ExerciseScore) -> Option<Remark> {
     let mut findings = exercise.findings.iter();
     let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;
 
@@ -386,12 +349,12 @@ fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
         id = exercise.id.as_str(),
         text = first.message.clone()
     );
-    Some(Attention::new(Concern::Signature, text))
+    Some(Remark::new(RemarkKind::Signature, text))
 }
 
 /// Returns a remark if the student's report leaves out the hidden checks, because the work is not
 /// due yet.
-fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
+fn review_withholding(class: &Class, card: &Scorecard) -> Option<Remark> {
     let students_card = card.before_due.as_ref()?;
     let time = students_card.withheld_until.as_ref()?;
     let command = advise!("rescore {} --apply", class.dir.display());
@@ -400,7 +363,7 @@ fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
         command = command.to_string(),
         time = time.to_string()
     );
-    Some(Attention::new(Concern::Withheld, text))
+    Some(Remark::new(RemarkKind::Withheld, text))
 }
 
 fn has_due_date(catalog: &Catalog) -> bool {

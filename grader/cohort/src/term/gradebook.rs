@@ -7,11 +7,12 @@ use jiff::Timestamp;
 
 use super::Term;
 use super::standing::{Standing, Standings};
-use crate::class::folder;
+use crate::class::{folder, waiting};
 use crate::{Class, CohortError, Student};
+use moulinette_model::advise;
 use moulinette_model::exact::Exact;
-use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::points::Weight;
 
 /// The standing of each student in each assignment.
@@ -28,8 +29,10 @@ pub(super) struct Column {
     /// The name of the class directory, unless the assignment has no class yet.
     pub(super) folder: Option<String>,
     pub(super) weight: Weight,
-    /// The exercises of the class, if it was graded for an assignment.
-    exercises: Option<Vec<ExerciseId>>,
+    /// What the class waits for, if anything.
+    pub(super) notice: Option<Message>,
+    /// Whether the class was graded for an assignment.
+    has_assignment: bool,
     standings: Standings,
 }
 
@@ -49,7 +52,7 @@ impl Gradebook {
             columns.push(read_column(&class_dir, now));
         }
         withhold_repeated(&mut columns);
-        withhold_renamed(&mut columns, term);
+        withhold_orphans(&mut columns, term, dir);
 
         // Leaving out a week that nobody has graded would give totals that are too early.
         for planned in &term.assignments {
@@ -60,7 +63,8 @@ impl Gradebook {
                     name: planned.name.clone(),
                     folder: None,
                     weight: planned.weight,
-                    exercises: None,
+                    notice: None,
+                    has_assignment: true,
                     standings: Standings::unknown(msg!("term-no-class")),
                 });
             }
@@ -107,18 +111,18 @@ impl Gradebook {
 fn read_column(dir: &Path, now: Timestamp) -> Column {
     let folder = folder::name_of(dir);
     let class = Class::open(dir);
-    let of_assignment = class.as_ref().ok().and_then(|class| {
-        let name = class.state.assignment.clone()?;
-        Some((name, class.exercises()))
-    });
-    let (assignment, exercises) = of_assignment.unzip();
+    let assignment = class
+        .as_ref()
+        .ok()
+        .and_then(|it| it.state.assignment.clone());
 
     let standings = class.and_then(|class| Standings::read(&class, now));
     Column {
+        has_assignment: assignment.is_some(),
         name: assignment.unwrap_or_else(|| folder.clone()),
         folder: Some(folder),
         weight: Weight::ONE,
-        exercises,
+        notice: waiting::read(dir).map(|notice| notice.text),
         standings: standings.unwrap_or_else(|error| {
             Standings::unknown(msg!("term-unreadable", reason = error.to_string()))
         }),
@@ -137,21 +141,23 @@ fn withhold_repeated(columns: &mut [Column]) {
     }
 }
 
-/// Withholds the marks of each class whose assignment has another name now, and a new class under
-/// that name. They would count twice.
-fn withhold_renamed(columns: &mut [Column], term: &Term) {
-    let is_planned = |column: &Column| term.assignments.iter().any(|it| it.name == column.name);
-    for index in 0..columns.len() {
-        let old = &columns[index];
-        if is_planned(old) || old.exercises.is_none() {
+/// Withholds the marks of each class whose assignment the course no longer has. Only the instructor
+/// knows whether it was renamed or is to be left out.
+fn withhold_orphans(columns: &mut [Column], term: &Term, dir: &Path) {
+    for column in columns.iter_mut().filter(|it| it.has_assignment) {
+        if term.assignments.iter().any(|it| it.name == column.name) {
             continue;
         }
 
-        let mut planned = columns.iter().filter(|it| is_planned(it));
-        if let Some(new) = planned.find(|it| it.exercises == old.exercises) {
-            let reason = msg!("term-renamed", name = new.name.as_str());
-            columns[index].standings = Standings::unknown(reason);
-        }
+        let class = dir.join(column.folder.as_deref().unwrap_or_default());
+        let class = class.canonicalize().unwrap_or(class);
+        let command = advise!(
+            "cohort --output {} --assignment {}",
+            class.display(),
+            "NAME"
+        );
+        let reason = msg!("term-orphan", command = command.to_string());
+        column.standings = Standings::unknown(reason);
     }
 }
 

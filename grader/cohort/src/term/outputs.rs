@@ -83,7 +83,8 @@ fn tabulate(term: &Term, gradebook: &Gradebook) -> Sheet {
             });
         }
         cells.push(mark_cell(find_total(term, gradebook, row)));
-        cells.push(explain(gradebook, row).join("; "));
+        let notes = [explain(gradebook, row), list_notices(gradebook)].concat();
+        cells.push(notes.join("; "));
         lines.push(StringRecord::from(cells));
     }
 
@@ -138,6 +139,7 @@ fn fill_page(term: &Term, gradebook: &Gradebook, now: Timestamp) -> page::TermPa
     page::TermPage {
         scale: term.scale,
         time: dates::show(now, &term.time_zone()),
+        notices: list_notices(gradebook),
         assignments,
         students,
     }
@@ -168,6 +170,18 @@ fn name_standing(standing: &Standing) -> String {
         Standing::Open(status, _) => status.to_string(),
     };
     tr!("grades-value", value = word)
+}
+
+/// Says what each class waits for, in the current language.
+fn list_notices(gradebook: &Gradebook) -> Vec<String> {
+    let mut notices = Vec::new();
+    for column in &gradebook.columns {
+        if let Some(notice) = &column.notice {
+            let text = translate_stored(notice);
+            notices.push(tr!("labelled", label = column.name, text = text));
+        }
+    }
+    notices
 }
 
 /// Returns the reasons why `row` has no total, in the current language.

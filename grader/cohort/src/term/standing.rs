@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use crate::class::collected::Period;
 use crate::outputs::summary::Summaries;
 use crate::scoring::entry::Scorer;
-use crate::{Class, CohortError, Concern, Materials, Status, Student, StudentId};
+use crate::{Class, CohortError, Materials, RemarkKind, Status, Student, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -139,7 +139,7 @@ impl Reader<'_> {
         // A collection before the due time has a remark, unless the instructor has accepted it.
         let is_stale = !has_time
             && state.period_of(student) == Some(Period::OnTime)
-            && outcome.is_some_and(|it| it.concerns.contains(&Concern::Time));
+            && outcome.is_some_and(|it| it.concerns.contains(&RemarkKind::Time));
         if is_stale {
             return Ok(Standing::Open(
                 Status::Pending,

@@ -59,7 +59,9 @@ pub(crate) fn describe(
     if changes.iter().any(is_scale) {
         details += "The old and the new marks are on different scales.\n";
     }
-    details += &diff::classes(&before, &after, &reasons, &list_members(state));
+    let mut members = list_members(state);
+    members.retain(|id| after.contains_key(id));
+    details += &diff::classes(&before, &after, &reasons, &members);
     Description { summary, details }
 }
 

@@ -92,7 +92,7 @@ impl Update {
             class.state.collected.insert(id, collected);
         }
 
-        class.state.add_and_match(None, None);
+        class.state.derive();
         Ok(())
     }
 }

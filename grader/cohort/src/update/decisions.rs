@@ -7,16 +7,29 @@ use super::Update;
 use crate::class::marker_files::MarkerFiles;
 use crate::decisions::adjustments;
 
-use crate::{ClassState, CohortError, Concern};
+use crate::{ClassState, CohortError, RemarkKind};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 use moulinette_model::rules::CourseRules;
 
 impl Update {
-    /// Copies `adjustments.toml` into the state, and gives the students their extensions.
+    /// Copies `adjustments.toml` into the state, and gives the students their extensions. A state
+    /// that is being restored keeps its own copy.
     pub(super) fn read_adjustments(&mut self, rules: &CourseRules) -> Result<(), CohortError> {
-        self.class.state.adjustments = adjustments::read_file(&self.class.dir)?;
+        if !self.is_restoring() {
+            let mut text = adjustments::read_file(&self.class.dir)?;
+            if let (Some(edit), Some(saved)) = (&self.left_out, &self.saved_state) {
+                let students = edit.list_students(saved);
+                text = adjustments::without_edits_for(&students, &saved.adjustments, &text);
+            }
+            self.class.state.adjustments = text;
+        }
         adjustments::grant_extensions(&mut self.class, rules)
+    }
+
+    /// Gives the attempts the times of each `[[choice]]`. Call this after the students were derived.
+    pub(super) fn give_chosen_times(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        adjustments::give_chosen_times(&mut self.class, catalog.rules.scale)
     }
 
     /// Copies the markers' files in `marks/` into the state. When an earlier state is being
@@ -26,15 +39,21 @@ impl Update {
         if self.is_restoring() {
             if on_disk != self.class.state.marks_files {
                 let text = msg!("remark-unrestored-marks");
-                self.note(Concern::Ignored, text);
+                self.note(RemarkKind::Ignored, text);
             }
             return Ok(());
         }
 
         for text in on_disk.describe_unused(&self.class.dir, self.class.state.everyone())? {
-            self.note(Concern::Ignored, text);
+            self.note(RemarkKind::Ignored, text);
         }
-        self.class.state.marks_files = on_disk;
+        if !self
+            .left_out
+            .as_ref()
+            .is_some_and(|edit| edit.has_hand_marks)
+        {
+            self.class.state.marks_files = on_disk;
+        }
         Ok(())
     }
 

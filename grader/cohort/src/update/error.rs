@@ -1,11 +1,8 @@
 //! The reasons for which an update is refused. The class is then left as it was.
 
-use crate::StudentId;
 use std::path::PathBuf;
 
-use super::slips::Slip;
 use crate::class::renumbering::ReassignedIds;
-use crate::disk::layout::ADJUSTMENTS;
 use moulinette_model::advise;
 use moulinette_model::dates::AmbiguousDueDate;
 use moulinette_model::ids::ExerciseId;
@@ -44,63 +41,4 @@ pub enum UpdateError {
     AmbiguousDueDate(#[from] AmbiguousDueDate),
     #[error(transparent)]
     ReassignedIds(#[from] ReassignedIds),
-    #[error("{}", join_lines(.0))]
-    Unconfirmed(Vec<Unconfirmed>),
-    #[error(
-        "the settings contradict the uploads:{}\nNo mark was changed. If the settings are right, add \
-         `--confirm`.",
-        String::from_iter(.0.iter().map(|slip| format!("\n  {slip}")))
-    )]
-    Slips(Vec<Slip>),
-    #[error(
-        "the marks would go into the column `{chosen}`, but the class's assignment seems to be \
-         `{other}`; correct `--canvas-column`, or add `--confirm`"
-    )]
-    OtherColumn { chosen: String, other: String },
-    #[error(
-        "the mark of `{student}` was edited in grades.csv, which no export reads; give that mark in \
-         adjustments.toml, or add `--confirm` to export the class's own marks"
-    )]
-    TypedMark { student: StudentId },
-}
-
-/// A change that is applied only with `--confirm`.
-#[derive(Debug, thiserror::Error)]
-pub enum Unconfirmed {
-    /// The scale changes, but some adjustments were not converted to the new scale. `adjustments`
-    /// has an indented line for each.
-    #[error(
-        "`scale` changes, but these numbers in {ADJUSTMENTS} do not:\n{lines}\nConvert them to the \
-         new scale, or add `--confirm` to use them as they are.",
-        lines = adjustments.join("\n")
-    )]
-    NewScale { adjustments: Vec<String> },
-    /// The update would undo changes that were applied earlier. `changes` has an indented line for
-    /// each.
-    #[error(
-        "this would undo changes that were applied to the class:\n{changes}\nNothing was changed. \
-         To go ahead, add `--confirm`. Otherwise correct the file or the option that differs.{hint}",
-        hint = point_to_rubrics(applied_rubrics)
-    )]
-    Undo {
-        changes: String,
-        /// The folder `applied-rubrics/`, which the message points to. `None` if all changes
-        /// concern single students.
-        applied_rubrics: Option<PathBuf>,
-    },
-}
-
-fn join_lines(changes: &[Unconfirmed]) -> String {
-    let lines: Vec<String> = changes.iter().map(Unconfirmed::to_string).collect();
-    lines.join("\n")
-}
-
-fn point_to_rubrics(applied_rubrics: &Option<PathBuf>) -> String {
-    let Some(folder) = applied_rubrics else {
-        return String::new();
-    };
-    format!(
-        " The rubrics in force are recorded in `{}`. Another assignment needs another `--output`.",
-        folder.display()
-    )
 }

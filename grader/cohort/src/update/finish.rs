@@ -8,14 +8,14 @@ use jiff::Timestamp;
 use super::announce;
 use super::{Update, encode};
 use crate::class::ResultsError;
-use crate::class::history;
+use crate::class::{history, waiting};
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 use crate::outputs;
 use crate::outputs::draft::{Draft, Scores};
 use crate::scoring::entry::Scorer;
 use crate::{
-    CohortError, Concern, Outcome, Published, Revision, Row, Status, StudentId, state_numbers,
+    CohortError, Outcome, Published, RemarkKind, Revision, Row, Status, StudentId, state_numbers,
 };
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
@@ -45,26 +45,14 @@ impl Update {
             figures.add(row.standing());
         }
 
-        // Describe the changed settings and marks, and the changes that need `--confirm`.
+        // Describe the changed settings and marks.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
         text += &format!("\n{figures}");
-        if let Some(moved) = self.describe_moved_restoration(&marks) {
-            text += &format!("\n{moved}");
-        }
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
         }
         if self.lacks_outputs() {
             text += "\nNote: a run was stopped before it wrote all outputs, such as grades.csv.";
-        }
-        if !self.undone.is_empty() {
-            let undone = announce::list(&self.undone, &self.class.state);
-            text += &format!("\nThese undo applied changes, so they need `--confirm`:\n{undone}");
-        }
-
-        // List the adjustments whose points stay the same although the scale changes.
-        if !self.unconverted.is_empty() {
-            text += &format!("\n{}", self.describe_unconverted());
         }
 
         if !gaps.is_empty() || !doubts.is_empty() {
@@ -89,6 +77,10 @@ impl Update {
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<Published<'_>, CohortError> {
+        // The new outputs show no edit as waiting. The caller announces one that still waits.
+        if self.left_out.is_none() {
+            waiting::forget(&self.class.dir)?;
+        }
         self.record_and_publish(catalog, command, announce, &[])
     }
 
@@ -250,8 +242,8 @@ fn describe_gap(row: &Row<'_>) -> Option<String> {
 fn describe_doubts(row: &Row<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for item in &row.attention {
-        let holds_mark = row.status == Status::Held && item.concern.is_doubt();
-        if holds_mark || item.concern == Concern::Decision {
+        let holds_mark = row.status == Status::Held && row.answers.contains_key(&item.concern);
+        if holds_mark || item.concern == RemarkKind::Decision {
             let text = escape::line(&item.text.text);
             lines.push(format!("  {}: {}: {text}", item.concern, row.student.id));
         }

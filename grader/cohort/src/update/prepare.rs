@@ -1,14 +1,10 @@
-//! The first half of an update: takes over the instructor's files, and checks that the change is
-//! safe.
+//! The first half of an update: takes over the instructor's files, and finds what they change.
 
 use super::Update;
-use super::announce;
-use super::error::{Unconfirmed, UpdateError};
+use super::error::UpdateError;
 use crate::CohortError;
-use crate::class::setting_change::Change;
-use crate::class::{renumbering, state_diff};
+use crate::class::{renumbering, state_diff, version};
 use crate::decisions::marking;
-use crate::disk::layout::APPLIED_RUBRICS;
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -23,16 +19,12 @@ impl Update {
     ///
     /// - The adjustments are invalid.
     /// - The class was graded with other checks than `catalog` has.
-    /// - The new roster gives a student's ID to another person.
-    ///
-    /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
-    /// of the marks changes while an adjustment keeps its number.
+    /// - The new roster gives a student's ID to another person, and that student another ID.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
         if !self.is_restoring()
             && let Some(saved) = &self.saved_state
         {
-            renumbering::refuse_reassigned_ids(saved, &self.class.state, self.confirmed)
-                .map_err(UpdateError::from)?;
+            renumbering::refuse(saved, &self.class.state).map_err(UpdateError::from)?;
         }
         self.require_same_checks(catalog)?;
 
@@ -45,21 +37,15 @@ impl Update {
         // state keeps its own adjustments.
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
-        if !self.is_restoring() {
-            self.read_adjustments(&catalog.rules)?;
-        }
+        self.class.state.derive();
+        self.read_adjustments(&catalog.rules)?;
         self.read_marker_files()?;
         self.record_judgements(catalog)?;
-        self.upgrade(course, catalog);
+        self.give_chosen_times(catalog)?;
+        version::CURRENT.clone_into(&mut self.class.state.scored_by);
 
-        // Find the changed settings, and stop at changes that need `--confirm`. A preview, which
-        // holds no lock, only lists those changes.
-        self.compare_with_saved(course);
-        let is_preview = self.lock.is_none();
-        if self.confirmed || self.is_restoring() || is_preview {
-            return Ok(());
-        }
-        Ok(self.refuse_unconfirmed_changes()?)
+        self.find_changes();
+        Ok(())
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other
@@ -149,101 +135,15 @@ impl Update {
     }
 
     /// Compares the class's new settings with those that are saved in `class.json`.
-    ///
-    /// Stores all changes in `self.changes`. Changes that need `--confirm` also go into
-    /// `self.undone` or `self.unconverted`.
-    ///
-    /// Adds each replaced value to the state's `superseded_values`, so that a later return to an
-    /// old value is noticed.
-    fn compare_with_saved(&mut self, course: &Course) {
+    fn find_changes(&mut self) {
         let state = &self.class.state;
-        let mut new_changes = Vec::new();
-        if let Some(saved) = &self.saved_state {
-            new_changes.extend(state_diff::between(saved, state));
-            new_changes.extend(marking::list_changes(saved, state));
-        }
-
-        // Two things need confirmation. The first is a change that undoes an earlier change.
-        self.undone = new_changes
-            .iter()
-            .filter(|change| change.undoes(&state.superseded_values))
-            .cloned()
-            .collect();
-
-        // The second is an adjustment that keeps its number although the scale of the marks
-        // changes, say from 100 to 20. A restored state brings its own scale and adjustments.
-        self.unconverted = match &self.saved_state {
-            Some(saved) if !self.is_restoring() => {
-                state_diff::unconverted_adjustments(saved, state)
-            }
-            _ => Vec::new(),
-        };
-
-        // Remember each replaced value. If the class is given a rubric that differs from the
-        // course's, the course's values count as replaced too, even on the first run.
-        let changes_from_course = self.find_departures_from(course);
-        for change in new_changes.iter().chain(&changes_from_course) {
-            let old_value = (change.setting(), change.old.clone());
-            self.class.state.superseded_values.insert(old_value);
-        }
 
         // An earlier run may have been interrupted after it saved its changes, and before it showed
         // them to the instructor. Include those changes.
-        self.changes = self
-            .class
-            .state
-            .unannounced_changes
-            .clone()
-            .unwrap_or_default();
-        self.changes.extend(new_changes);
-    }
-
-    /// Returns the settings in which the class's rubrics differ from the course's original rubric
-    /// files. A file is compared only if this update has changed the class's copy of that file.
-    fn find_departures_from(&self, course: &Course) -> Vec<Change> {
-        let state = &self.class.state;
-        let mut departures = Vec::new();
-        for (name, text) in state.rubrics.files() {
-            let is_new = self
-                .saved_state
-                .as_ref()
-                .is_none_or(|saved| saved.rubrics.text(name) != text);
-            if is_new {
-                let original = course.original_rubric(name);
-                departures.extend(state_diff::in_rubric(name, &original, text, state));
-            }
-        }
-        departures
-    }
-
-    /// Fails with a list of the changes that need `--confirm`, if there are any.
-    fn refuse_unconfirmed_changes(&self) -> Result<(), UpdateError> {
-        let mut problems = Vec::new();
-        if !self.unconverted.is_empty() {
-            problems.push(self.describe_unconverted());
-        }
-        if !self.undone.is_empty() {
-            problems.push(self.describe_undone());
-        }
-
-        if problems.is_empty() {
-            return Ok(());
-        }
-        Err(UpdateError::Unconfirmed(problems))
-    }
-
-    /// Returns the error that lists the changes that would undo applied changes.
-    fn describe_undone(&self) -> Unconfirmed {
-        let concerns_rubrics = !self.undone.iter().all(Change::is_personal);
-        Unconfirmed::Undo {
-            changes: announce::list(&self.undone, &self.class.state),
-            applied_rubrics: concerns_rubrics.then(|| self.class.dir.join(APPLIED_RUBRICS)),
-        }
-    }
-
-    pub(super) fn describe_unconverted(&self) -> Unconfirmed {
-        Unconfirmed::NewScale {
-            adjustments: self.unconverted.clone(),
+        self.changes = state.unannounced_changes.clone().unwrap_or_default();
+        if let Some(saved) = &self.saved_state {
+            self.changes.extend(state_diff::between(saved, state));
+            self.changes.extend(marking::list_changes(saved, state));
         }
     }
 }

@@ -3,11 +3,14 @@
 use std::io;
 use std::path::Path;
 
-use super::{Update, upgrade};
+use super::{Update, announce};
 use crate::class::history;
 use crate::disk::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::disk::storage;
-use crate::{Class, ClassState, CohortError, Concern, state_numbers};
+use crate::outputs::draft::Scores;
+use crate::scoring::entry::Scorer;
+use crate::{Class, ClassState, CohortError, RemarkKind, Status, state_numbers};
+use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
 impl Update {
@@ -17,7 +20,7 @@ impl Update {
     /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         let earlier = history::read(dir, number)?;
-        let mut inherited_state = upgrade::inherit(&earlier);
+        let inherited_state = earlier.is_of_other_version().then(|| earlier.clone());
         let lock = Class::lock(dir, on_wait)?;
 
         // If `class.json` is lost or damaged, the latest readable state of the history takes its
@@ -40,7 +43,7 @@ impl Update {
             revision: current.revision.clone(),
             unannounced_changes: current.unannounced_changes.clone(),
             marks: current.marks.clone(),
-            superseded_values: current.superseded_values.clone(),
+            confirmed_stops: current.confirmed_stops.clone(),
             // The choice is about the host, and not about the marks.
             sandbox: current.sandbox.clone(),
             ..earlier
@@ -51,11 +54,33 @@ impl Update {
         };
         let mut update = Self::new(class, Some(current), Some(lock));
         update.restored = Some(number);
-        if let Some(state) = &mut inherited_state {
-            state.passed_over = update.class.state.passed_over.clone();
-        }
         update.inherited_state = inherited_state;
         Ok(update)
+    }
+
+    /// Describes how the marks differ from those that the restored state has recorded, if another
+    /// version has computed these and this version moves any. Call this after [`Self::prepare`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if the class cannot be scored.
+    pub fn describe_moved_restoration(
+        &self,
+        catalog: &Catalog,
+    ) -> Result<Option<String>, CohortError> {
+        let (Some(number), Some(state)) = (self.restored, &self.inherited_state) else {
+            return Ok(None);
+        };
+        let marks = Scores::compute(&Scorer::new(&self.class, catalog)?)?.marks;
+
+        let is_moved = state.marks.iter().any(|(id, old)| {
+            let was_scored = !matches!(old.status, Status::Pending | Status::Failed);
+            was_scored && marks.get(id).is_some_and(|new| new.marks != old.marks)
+        });
+        let details = announce::describe(state, &marks, &[]).details;
+        Ok(is_moved.then(|| {
+            format!("Compared with the marks that state {number} has recorded:\n{details}")
+        }))
     }
 
     /// Writes the adjustments of the restored state to `adjustments.toml`. If the file has other
@@ -74,7 +99,7 @@ impl Update {
         let copy = storage::keep_copy(dir, ADJUSTMENTS)?;
         self.class.write(ADJUSTMENTS, restored)?;
         self.note(
-            Concern::Ignored,
+            RemarkKind::Ignored,
             msg!("remark-restored-adjustments", copy = copy),
         );
         Ok(())

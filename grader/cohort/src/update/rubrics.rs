@@ -3,13 +3,13 @@
 use super::Update;
 use crate::class::{ClassError, state_diff};
 use crate::disk::layout::APPLIED_RUBRICS;
-use crate::{CohortError, Concern};
+use crate::{CohortError, RemarkKind};
 use moulinette_course::{Course, Origin};
 use moulinette_model::locale::msg;
 
 impl Update {
-    /// Returns `course` as it scores the class: with Moodle's due date, and with the rubrics of a
-    /// state that is being restored. `course` must already have the files of `--rubrics`.
+    /// Returns `course` as it scores the class: with Moodle's due date, and with the recorded
+    /// rubrics if a state is being restored or an edit waits. `course` must already have the files of `--rubrics`.
     ///
     /// # Errors
     ///
@@ -20,6 +20,8 @@ impl Update {
         course.moodle_due = self.class.state.rubrics.moodle_due();
         if self.is_restoring() {
             self.note_unrestored_rubrics(&course);
+        }
+        if self.is_restoring() || self.left_out.is_some() {
             self.class
                 .state
                 .rubrics
@@ -61,7 +63,7 @@ impl Update {
                 file = course.label(&format!("rubrics/{name}")),
                 copy = copy.display().to_string()
             );
-            self.note(Concern::Ignored, text);
+            self.note(RemarkKind::Ignored, text);
         }
     }
 }

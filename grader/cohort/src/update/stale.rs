@@ -11,7 +11,7 @@ use crate::disk::ledger::{self, Ledger};
 use crate::disk::{layout, storage};
 use crate::export::{FEEDBACK, GRADEBOOK, WORKSHEET};
 use crate::outputs::{GRADES, PAGE, SPREADSHEET};
-use crate::{Concern, Outcome, StudentId, term};
+use crate::{Outcome, RemarkKind, StudentId, term};
 use moulinette_model::locale::msg;
 
 impl Update {
@@ -32,7 +32,7 @@ impl Update {
         }
         files.retain(|file| !current.contains(file));
         for message in ledger::remove_outputs(&self.class.dir, &files)? {
-            self.note(Concern::Ignored, message);
+            self.note(RemarkKind::Ignored, message);
         }
 
         // A setting can also change a report, or the time from which an absentee gets 0.
@@ -74,7 +74,7 @@ impl Update {
             ))
         };
         if let Some(message) = message {
-            self.note(Concern::Ignored, message);
+            self.note(RemarkKind::Ignored, message);
         }
         Ok(())
     }

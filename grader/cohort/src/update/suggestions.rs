@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use super::Update;
 use crate::disk::ledger::write_export;
 use crate::uploads::roster::suggestions;
-use crate::{Concern, RosterFiles};
+use crate::{RemarkKind, RosterFiles};
 use moulinette_host::input;
 
 const FILE: &str = "suggested-roster.csv";
@@ -43,7 +43,7 @@ impl Update {
         };
 
         if let Some(note) = write_export(&self.class.dir, FILE, &sheet.render()?)? {
-            self.note(Concern::Ignored, note);
+            self.note(RemarkKind::Ignored, note);
         }
         Ok(Some(copy_path))
     }

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 
 use super::Update;
+use crate::class::facts::{DownloadFact, Fact};
 use crate::class::state_diff;
 use crate::class::synced::Participant;
 use crate::decisions::adjustments;
@@ -15,7 +16,7 @@ use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
 use crate::disk::storage;
 use crate::scoring::entry::Scorer;
 use crate::uploads::roster::{GroupChange, Line};
-use crate::{ClassState, CohortError, Concern, Upload};
+use crate::{ClassState, CohortError, RemarkKind, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
@@ -30,7 +31,7 @@ pub struct News {
     /// The uploads that the class lacks, oldest first.
     pub uploads: Vec<Upload>,
     /// The kinds of remarks that the instructor accepts.
-    pub accepted: Vec<Concern>,
+    pub accepted: Vec<RemarkKind>,
     /// The time at which the first final report was sent, by Moodle's clock.
     pub first_final_report: Option<Timestamp>,
 }
@@ -54,6 +55,7 @@ impl Update {
         let state = &self.class.state;
         self.changes = saved.unannounced_changes.clone().unwrap_or_default();
         self.changes.extend(state_diff::between(saved, state));
+        self.give_chosen_times(catalog)?;
         self.follow_online_grades(&catalog.rules)?;
         self.accept_kinds(&news.accepted, catalog)?;
 
@@ -185,12 +187,12 @@ impl ClassState {
             .stamp()
             .cloned()
             .expect("the upload is from Moodle");
-        let mut previous = Vec::from_iter(self.uploads.iter_mut().filter(|old| {
-            old.is_in_latest_download
-                && old
-                    .stamp()
-                    .is_some_and(|it| it.owner == stamp.owner && *it != stamp)
-        }));
+        let has_owner = |old: &&mut Upload| old.stamp().is_some_and(|it| it.owner == stamp.owner);
+        let mut previous = Vec::from_iter(self.uploads.iter_mut().filter(has_owner));
+        let last_download = previous.iter().map(|old| old.download_number).max();
+        previous.retain(|old| {
+            Some(old.download_number) == last_download && old.stamp() != Some(&stamp)
+        });
 
         let old_contents = previous.iter().map(|old| old.version());
         let is_readable = versions.iter().all(|new| new.error.is_none());
@@ -215,11 +217,11 @@ impl ClassState {
         versions
     }
 
-    /// Appends `uploads`, and names each after its owner among `lines`. The uploads with one stamp
-    /// count as one download.
+    /// Appends `uploads`, which have one stamp and count as one download. Names each after its owner
+    /// among `lines`.
     fn add_synced_uploads(&mut self, uploads: Vec<Upload>, lines: &BTreeMap<u64, Line>) {
-        let mut download = self.next_download() - 1;
-        let mut last_stamp = None;
+        let number = self.next_download();
+        let mut download = DownloadFact::default();
         for mut upload in uploads {
             let stamp = upload.stamp().cloned().expect("the upload is from Moodle");
 
@@ -229,6 +231,7 @@ impl ClassState {
                 Some(line) if line.student.team.is_empty() => line.student.id.to_string(),
                 _ => stamp.owner.clone(),
             };
+            self.passed_over.remove(&upload.name);
             upload.found.name.clone_from(&upload.name);
             upload.found.authors[0].name.clone_from(&upload.name);
 
@@ -237,24 +240,17 @@ impl ClassState {
                 old.stamp() == Some(&stamp) && old.found.version == upload.found.version
             };
             if let Some(known) = self.uploads.iter_mut().find(is_same) {
-                let is_current = known.is_in_latest_download;
                 known.read_again(upload);
-                known.is_in_latest_download = is_current;
                 continue;
             }
 
-            if last_stamp.as_ref() != Some(&stamp) {
-                download += 1;
-                for old in &mut self.uploads {
-                    old.is_in_latest_download &=
-                        old.stamp().is_none_or(|it| it.owner != stamp.owner);
-                }
-            }
-            upload.download_number = download;
-            upload.is_in_latest_download = true;
-
+            upload.download_number = number;
+            download.uploads.insert(self.uploads.len());
             self.uploads.push(upload);
-            last_stamp = Some(stamp);
+        }
+
+        if !download.uploads.is_empty() {
+            self.facts.add(Fact::Download(download));
         }
     }
 
@@ -263,6 +259,6 @@ impl ClassState {
         if let Some(roster) = &mut self.roster {
             roster.lines = lines.values().cloned().collect();
         }
-        self.add_and_match(None, None);
+        self.derive();
     }
 }

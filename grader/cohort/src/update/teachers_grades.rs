@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::Update;
+use crate::class::facts::Fact;
 use crate::class::state_diff;
 use crate::class::teachers_grades::TeachersGrade;
 use crate::decisions::adjustments;
@@ -23,14 +24,11 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if remarks are to be accepted, and the class cannot be scored. Without `--confirm`, also
-    /// fails if the export would fill in another column, or pass over an edit of `grades.csv`.
+    /// Fails if remarks are to be accepted, and the class cannot be scored.
     pub fn review_export(&mut self, review: Review, catalog: &Catalog) -> Result<(), CohortError> {
-        self.refuse_export_slips(&review, catalog)?;
-
         // The grades that `sync` has sent would look like a teacher's.
         if !self.class.state.is_synced() {
-            self.take_in_late_flags(&review);
+            self.take_in_late_flags(&review, catalog)?;
             self.take_in_worksheet_grades(&review, &catalog.rules);
         }
 
@@ -40,18 +38,35 @@ impl Update {
         Ok(())
     }
 
-    /// Flags each student's last upload as late if it has no time, and Moodle's worksheet shows the
+    /// Records each student's last upload as late if it has no time, and Moodle's worksheet shows the
     /// work as late. That happens if the class was graded without the worksheet.
-    fn take_in_late_flags(&mut self, review: &Review) {
+    fn take_in_late_flags(
+        &mut self,
+        review: &Review,
+        catalog: &Catalog,
+    ) -> Result<(), CohortError> {
         let state = &mut self.class.state;
         let students = Vec::from_iter(state.students.iter().filter(|it| !it.is_unmatched_author));
+
+        let mut uploads = BTreeSet::new();
         for student in review.list_late(&students) {
             if let Some(attempt) = student.attempts.last()
                 && attempt.submitted_at.is_none()
+                && !attempt.is_late_in_lms
             {
-                state.uploads[attempt.upload].found.late = true;
+                uploads.insert(attempt.upload);
             }
         }
+        if uploads.is_empty() {
+            return Ok(());
+        }
+
+        for upload in uploads {
+            state.facts.add(Fact::Late(upload));
+        }
+        state.derive();
+        adjustments::grant_extensions(&mut self.class, &catalog.rules)?;
+        self.give_chosen_times(catalog)
     }
 
     /// Takes in the teachers' grades that Moodle's worksheet shows.
@@ -152,7 +167,7 @@ impl Class {
         if earlier.is_some_and(|earlier| earlier.grade == grade) {
             return earlier.cloned();
         }
-        if student.has_later_submission {
+        if student.later_submission.is_some() {
             return None;
         }
 

@@ -7,7 +7,7 @@ use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
 
 use super::git::Commit;
-use crate::Attention;
+use crate::Remark;
 use moulinette_model::ids::ExerciseId;
 
 /// For each exercise that has newer work on another branch, that branch and its commit, as in
@@ -32,7 +32,7 @@ pub struct Found {
     #[serde(rename = "unexported")]
     pub(crate) unexported_times: Vec<Timestamp>,
     /// Remarks for the instructor.
-    pub(crate) notes: Vec<Attention>,
+    pub(crate) notes: Vec<Remark>,
     /// The name of the upload in the download.
     pub(crate) name: String,
     /// The students or the team who handed in the upload. Never empty.

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::found::Part;
 use super::roster::RosterError;
-use crate::{Attention, Author, CohortError, Concern, Found, Platform, Roster, Student};
+use crate::{Author, CohortError, Found, Platform, Remark, RemarkKind, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -54,6 +55,8 @@ pub struct Input {
     pub(crate) uploads: Vec<Found>,
     /// The names of the files and folders that belong to no upload.
     pub(crate) ignored: Vec<String>,
+    /// The time at which the download was made, if known.
+    pub(crate) made_at: Option<Timestamp>,
     /// The text of Classroom 50's `scores.csv`, which lists the whole class.
     scores: Option<String>,
     /// The times of an upload's files by name, if the platform gives them apart from the files.
@@ -151,6 +154,7 @@ impl Input {
             platform: found.platform,
             uploads: vec![found],
             ignored: Vec::new(),
+            made_at: None,
             scores: None,
             file_times: Some(file_times),
             tree: Tree::of_folder(folder),
@@ -245,7 +249,7 @@ impl Input {
         let latest = versions.versions.last().expect("there is a version");
         if let Err(error) = review_repository(&path, exercises, &latest.submission, found) {
             let text = msg!("remark-unread-branches", reason = error.to_string());
-            found.notes.push(Attention::new(Concern::Ignored, text));
+            found.notes.push(Remark::new(RemarkKind::Ignored, text));
         }
         Ok(versions)
     }
@@ -290,7 +294,7 @@ fn review_repository(
 
     if let Some(path) = branches::find_empty_submodule(upload)? {
         let text = msg!("remark-submodule", path = path);
-        found.notes.push(Attention::new(Concern::Ignored, text));
+        found.notes.push(Remark::new(RemarkKind::Ignored, text));
     }
     Ok(())
 }

@@ -101,9 +101,9 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         remarks::complete_suggestion(student, &own_uploads[index], uploads);
 
         // If the roster is Moodle's worksheet, compare the status in it with the uploads.
-        if let Some(remark) = remarks::check_moodle_status(&lines[index], student, uploads) {
-            student.attention.push(remark);
-        }
+        let own = &own_uploads[index];
+        let remark = remarks::check_moodle_status(&lines[index], student, own, uploads);
+        student.attention.extend(remark);
         let remark = remarks::check_time(&lines[index], student);
         student.attention.extend(remark);
     }

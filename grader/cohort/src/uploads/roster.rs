@@ -23,6 +23,7 @@ mod near_misses;
 mod parsing;
 #[cfg(test)]
 mod saved_tests;
+mod succession;
 pub(crate) mod suggestions;
 #[cfg(test)]
 mod tests;
@@ -68,7 +69,6 @@ pub struct Roster {
     /// The students, in the order of the file.
     pub(crate) lines: Vec<Line>,
     /// Problems that concern the whole roster, such as unknown columns.
-    #[serde(deserialize_with = "crate::attention::stored::list")]
     pub(crate) warnings: Vec<Message>,
     /// The name of the zone in which the roster's times were read, if `--time-zone` gave one.
     pub(crate) time_zone: Option<String>,
@@ -98,6 +98,12 @@ pub struct Roster {
     /// Whether the roster comes from Moodle's web services.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_synced: bool,
+}
+
+/// A roster as its file has it, before it is joined with what the class knows.
+pub(crate) struct RosterFile {
+    pub(crate) roster: Roster,
+    columns: Columns,
 }
 
 /// One student of a roster.
@@ -191,6 +197,13 @@ impl Roster {
     /// Parses the contents of a file as a roster. Times without a UTC offset are in `zone`.
     /// Fails if a line is invalid, or if the file lists nobody.
     pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
+        RosterFile::parse(bytes, zone).map(|file| file.roster)
+    }
+}
+
+impl RosterFile {
+    /// Works like [`Roster::parse`].
+    pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
         let sheet = Sheet::parse(bytes, count_headings)?;
         let columns = Columns::of(&sheet)?;
         near_misses::refuse(&sheet, &columns)?;
@@ -215,7 +228,7 @@ impl Roster {
 
         // The caller records the time zones, and whether the roster came with a download. The teams
         // are Moodle's groups unless the instructor has added a column `team`.
-        Ok(Self {
+        let roster = Roster {
             lines,
             warnings,
             time_zone: None,
@@ -227,7 +240,8 @@ impl Roster {
                 && columns.position(Column::Team).is_some(),
             is_from_download: false,
             is_synced: false,
-        })
+        };
+        Ok(Self { roster, columns })
     }
 }
 

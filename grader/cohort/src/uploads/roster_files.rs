@@ -8,11 +8,12 @@ use jiff::tz::TimeZone;
 
 use super::git::Address;
 use super::roster::{
-    Roster, RosterError, count_headings, list_addresses, list_day_first_dates, name_zone,
+    Roster, RosterError, RosterFile, count_headings, list_addresses, list_day_first_dates,
+    name_zone,
 };
 use crate::disk::sheet::Sheet;
 use crate::disk::storage;
-use crate::{CohortError, StudentId};
+use crate::{ClassState, CohortError, StudentId};
 use moulinette_host::input;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -49,22 +50,27 @@ pub struct RosterFiles<'a> {
     pub worksheet: Option<&'a Path>,
     /// The IANA name of the zone of times without an offset.
     pub time_zone: Option<&'a str>,
+    /// Whether `roster` is the file that the class follows already, which lists the whole class.
+    pub is_followed: bool,
 }
 
 impl RosterFiles<'_> {
     /// Reads the instructor's roster and Moodle's worksheet, and combines them into one roster.
     /// Returns `None` if neither file is given.
     ///
-    /// `earlier` is the class's roster so far. The due dates of `exercises` in `rules` are compared
+    /// `class` has the roster and the students so far. The due dates of `exercises` in `rules` are compared
     /// with the dates in a Moodle worksheet.
     pub fn read(
         self,
-        earlier: Option<&Roster>,
+        class: &ClassState,
         rules: &CourseRules,
         exercises: &[ExerciseId],
     ) -> Result<Option<Roster>, CohortError> {
         // The class remembers `--time-zone`. Without that option, the course's zone applies.
-        let earlier_zone_name = earlier.and_then(|roster| roster.time_zone.as_deref());
+        let earlier_zone_name = class
+            .roster
+            .as_ref()
+            .and_then(|roster| roster.time_zone.as_deref());
         let zone_name = self.time_zone.or(earlier_zone_name);
         let zone = match zone_name {
             Some(name) => find_zone(name)?,
@@ -84,18 +90,15 @@ impl RosterFiles<'_> {
             uses_course_zone = true;
         }
 
-        let given_roster = read_if_given(self.roster, &zone)?;
-        let worksheet = read_if_given(self.worksheet, &zone)?;
-        let Some(mut roster) = worksheet::combine(given_roster, worksheet, earlier) else {
-            if self.time_zone.is_some() {
+        let worksheet = self.worksheet.map(|path| read_file(path, &zone));
+        let mut roster = match (self.roster, worksheet.transpose()?) {
+            (Some(path), worksheet) => self.read_own(path, worksheet, class, &zone)?,
+            (None, Some(worksheet)) => worksheet::renew(worksheet, class.latest_roster()),
+            (None, None) if self.time_zone.is_some() => {
                 return Err(RosterFileError::ZoneWithoutFile.into());
             }
-            return Ok(None);
+            (None, None) => return Ok(None),
         };
-
-        if let Some(path) = self.roster {
-            roster.file_digest = Some(digest_file(path)?);
-        }
 
         // Record `--time-zone` for later runs. If a time was read in the course's zone, record that
         // zone too, so that a later change of it is noticed.
@@ -107,6 +110,39 @@ impl RosterFiles<'_> {
         // Warn where Moodle's due dates or delays contradict the course.
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
+    }
+
+    /// Reads the instructor's roster at `path`, and completes it from `class` and from `worksheet`.
+    fn read_own(
+        self,
+        path: &Path,
+        worksheet: Option<Roster>,
+        class: &ClassState,
+        zone: &TimeZone,
+    ) -> Result<Roster, RosterFileError> {
+        let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
+        let mut file = RosterFile::parse(&bytes, zone).map_err(|source| {
+            let path = path.to_owned();
+            RosterFileError::Invalid { path, source }
+        })?;
+        file.roster.file_digest = Some(storage::digest(&bytes));
+
+        // A roster with Moodle's statuses is itself a worksheet, so it needs nothing else.
+        if file.roster.has_worksheet() {
+            return Ok(file.roster);
+        }
+
+        let (mut roster, is_supplement) = file.succeed(&class.list_lines(), !self.is_followed);
+        if is_supplement {
+            // The class goes on following the file that lists everybody.
+            let earlier = class.roster.as_ref();
+            roster.file_digest = earlier.and_then(|it| it.file_digest.clone());
+        }
+
+        Ok(match worksheet {
+            Some(worksheet) => roster.completed_by(&worksheet),
+            None => roster,
+        })
     }
 
     /// Says how the dates that start with the day were read in `zone`, so that the instructor can
@@ -188,10 +224,6 @@ pub(crate) fn read_file(path: &Path, zone: &TimeZone) -> Result<Roster, RosterFi
         path: path.to_owned(),
         source,
     })
-}
-
-fn read_if_given(path: Option<&Path>, zone: &TimeZone) -> Result<Option<Roster>, RosterFileError> {
-    path.map(|path| read_file(path, zone)).transpose()
 }
 
 fn find_zone(name: &str) -> Result<TimeZone, RosterFileError> {

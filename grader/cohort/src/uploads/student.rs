@@ -6,9 +6,9 @@ use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::git::Commit;
-use super::work::{self, NO_UPLOAD, OtherTexts, Work};
+use super::work::{self, NO_UPLOAD, OtherWork, Work};
 use crate::disk::layout;
-use crate::{Attention, Concern, Found, Platform};
+use crate::{Found, Platform, Remark, RemarkKind};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Extension;
 use moulinette_model::ids::ExerciseId;
@@ -114,11 +114,11 @@ pub struct Student {
     /// In a synced class, the index of the student's last upload, even if it could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) last_synced_upload: Option<usize>,
-    /// Whether Moodle's worksheet shows a later submission than any that the class has.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_later_submission: bool,
+    /// The time of a later submission than any that the class has, if a line has given one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) later_submission: Option<Timestamp>,
     /// The problems that were found while matching this student with the uploads.
-    pub(crate) attention: Vec<Attention>,
+    pub(crate) attention: Vec<Remark>,
 }
 
 /// The facts that decide whether Moodle deducts its own late penalty from a student's grade.
@@ -143,7 +143,7 @@ impl Student {
 
     /// Returns whether a problem of the kind `concern` was found while matching this student with
     /// the uploads.
-    pub(crate) fn has_concern(&self, concern: Concern) -> bool {
+    pub(crate) fn has_concern(&self, concern: RemarkKind) -> bool {
         self.attention.iter().any(|item| item.concern == concern)
     }
 
@@ -221,21 +221,40 @@ impl Student {
     }
 }
 
-/// One upload of a student, with the time at which it counts as submitted for that student.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// One upload of a student, with what the [facts](crate::class::facts) say about it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Attempt {
     /// The index of the upload in the class's list of uploads.
     pub(crate) upload: usize,
     /// The submission time, if known.
     pub(crate) submitted_at: Option<Timestamp>,
+    /// A later time that a roster gave for the same files.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) second_time: Option<Timestamp>,
+    /// The time of the first download that had the upload, if known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) first_seen: Option<Timestamp>,
+    /// Whether `submitted_at` is the time of a draft, and not of its submission.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_draft: bool,
+    /// Whether `submitted_at` comes from a `[[choice]]`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_chosen_time: bool,
+    /// Whether the LMS calls the upload late.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_late_in_lms: bool,
+    /// Whether the last download with work of the student lacked this upload.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_withdrawn: bool,
 }
 
 impl Attempt {
-    /// Returns an attempt whose time is not known yet.
+    /// Returns an attempt about which nothing is known yet.
     pub(crate) fn of(upload: usize) -> Self {
         Self {
             upload,
-            submitted_at: None,
+            ..Self::default()
         }
     }
 }
@@ -266,48 +285,24 @@ pub struct Upload {
     /// the upload lacks the exercise.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) work: Work,
-    /// For each exercise that the upload was read for, a digest of the text files that are not
-    /// graded. The map is empty if those files are not known.
+    /// For each exercise that the upload was read for, a digest of the authors' files that are not
+    /// graded, such as a written answer or a PDF.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) other_texts: OtherTexts,
-    /// The same for all other files of the authors' work, such as a PDF. The map is empty if the
-    /// upload was stored before 5.2.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) other_work: OtherTexts,
+    pub(crate) other_work: OtherWork,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
     /// The reason why the upload could not be read, if it could not.
-    #[serde(
-        default,
-        skip_serializing_if = "Option::is_none",
-        deserialize_with = "crate::attention::stored::optional"
-    )]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Message>,
     /// The number of the download that first brought this upload, from 1. Only downloads that
     /// brought a new upload are counted.
     #[serde(rename = "download")]
     pub(crate) download_number: u32,
-    /// If this upload's download may be one that an earlier version has read, the lowest number that
-    /// the download can have had then.
+    /// The number of an earlier download that may have had this upload, in an entry that was
+    /// [passed over](crate::class::passed_over).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) oldest_possible_download: Option<u32>,
-    /// Whether the latest download has this upload.
-    #[serde(rename = "is_current")]
-    pub is_in_latest_download: bool,
-    /// Whether the last download with work of the authors had this upload, and lacked their last
-    /// attempt.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_returned: bool,
-    /// The submission times that rosters gave for this upload, by student.
-    pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
-    /// The time that a student had for this upload, before a download brought the same files with a
-    /// later time.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) first_times: BTreeMap<StudentId, Timestamp>,
-    /// The students whose time in `roster_times` is that of a draft, and not of its submission.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub(crate) draft_times: BTreeSet<StudentId>,
 }
 
 impl Upload {
@@ -366,12 +361,7 @@ impl Upload {
     /// Returns whether `other` has the same graded sources and the same other files, in each
     /// exercise that both uploads were read for.
     pub(crate) fn has_same_files(&self, other: &Self) -> bool {
-        let has_same_other_files = if self.other_work.is_empty() || other.other_work.is_empty() {
-            work::agree(&self.other_texts, &other.other_texts)
-        } else {
-            work::agree(&self.other_work, &other.other_work)
-        };
-        self.has_same_sources(other) && has_same_other_files
+        self.has_same_sources(other) && work::agree(&self.other_work, &other.other_work)
     }
 
     fn has_same_sources(&self, other: &Self) -> bool {
@@ -389,9 +379,10 @@ impl Upload {
         exercises.find(|id| !self.work.is_empty() && !self.work.contains_key(*id))
     }
 
-    /// Returns whether the stored contents were read by a version that took fewer kinds of files.
-    pub(crate) fn is_read_by_earlier_version(&self) -> bool {
-        !self.key.is_empty() && self.other_work.is_empty()
+    /// Returns whether `other` has this upload's name, or is from the same participant in Moodle,
+    /// whose name may be spelled differently by now.
+    pub(crate) fn has_author_of(&self, other: &Self) -> bool {
+        self.name == other.name || self.found.has_participant_of(&other.found)
     }
 
     /// Returns whether this upload may be older than `other`, although it arrived later.

@@ -6,9 +6,6 @@
 //! digests in [`Work`] depend only on the files that the authors wrote.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::LazyLock;
-
-use serde::Serialize;
 
 use crate::disk::storage;
 use moulinette_model::ids::ExerciseId;
@@ -22,9 +19,9 @@ pub(crate) const NO_UPLOAD: &str = "none";
 /// digest is `None` if the upload lacks the exercise.
 pub(crate) type Work = BTreeMap<ExerciseId, Option<String>>;
 
-/// A digest of an upload's other text files, such as a written answer, for each exercise that the
+/// A digest of an upload's other files, such as a written answer, for each exercise that the
 /// upload was read for. The files that belong to no exercise are part of every digest.
-pub(crate) type OtherTexts = BTreeMap<ExerciseId, String>;
+pub(crate) type OtherWork = BTreeMap<ExerciseId, String>;
 
 /// Joins the keys of an upload's graded sources and of its other files into a version. An empty
 /// `sources_key` gives [`NO_UPLOAD`].
@@ -53,20 +50,20 @@ pub(crate) fn digest_sources(submission: &Submission, exercises: &[ExerciseId]) 
     work
 }
 
-/// Returns the digests of the text files in `other_files`, which were read for `exercises`. Classes
-/// that were stored before 5.2 have only these digests.
-pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    digest_by_exercise(other_files, exercises, |own, outside| {
-        (&own.texts, &outside.texts)
-    })
-}
+/// Returns the digests of the authors' files in `other_files`, which were read for `exercises`.
+pub(crate) fn digest_other_work(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherWork {
+    let no_files = FileSet::default();
+    let outside = &other_files.outside;
 
-/// Like [`digest_other_texts`], for all files of the authors' work, such as a PDF.
-pub(crate) fn digest_other_work(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
-    digest_by_exercise(other_files, exercises, |own, outside| {
+    let mut work = OtherWork::new();
+    for id in exercises {
+        let own = other_files.exercises.get(id).unwrap_or(&no_files);
         let digests = BTreeSet::from_iter(own.digests.values().chain(outside.digests.values()));
-        (list_texts(&own.texts), list_texts(&outside.texts), digests)
-    })
+        let contents = (list_texts(&own.texts), list_texts(&outside.texts), digests);
+        let bytes = serde_json::to_vec(&contents).expect("all keys are strings");
+        work.insert(id.clone(), storage::digest(&bytes));
+    }
+    work
 }
 
 /// Returns the name and the contents of each of `texts` that is the authors' work. Folders do not
@@ -100,23 +97,6 @@ pub(crate) fn digest_exercise_files(submission: &Submission) -> String {
         digests.push((id, digest_outcome(&outcome), other_work));
     }
     storage::digest(&serde_json::to_vec(&digests).expect("all keys are strings"))
-}
-
-fn digest_by_exercise<'a, Contents: Serialize>(
-    other_files: &'a OtherFiles,
-    exercises: &[ExerciseId],
-    contents_of: fn(&'a FileSet, &'a FileSet) -> Contents,
-) -> OtherTexts {
-    static NO_FILES: LazyLock<FileSet> = LazyLock::new(FileSet::default);
-
-    let mut digests = OtherTexts::new();
-    for id in exercises {
-        let own_files = other_files.exercises.get(id).unwrap_or(&NO_FILES);
-        let bytes = serde_json::to_vec(&contents_of(own_files, &other_files.outside));
-        let digest = storage::digest(&bytes.expect("all keys are strings"));
-        digests.insert(id.clone(), digest);
-    }
-    digests
 }
 
 /// Returns whether two uploads that were read for `exercises` have the same graded sources and the

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::dates::{Bound, DateValue};
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
-use moulinette_model::adjustment::{Adjustment, Change, Decisions, Extension};
+use moulinette_model::adjustment::{Adjustment, Change, ChosenTime, Decisions, Extension};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -85,7 +85,7 @@ struct AdjustmentTable {
     reason: String,
 }
 
-/// The attempt that counts for a `student` or a `team`.
+/// The attempt that counts for a `student` or a `team`, or the true time of an attempt.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 struct ChoiceTable {
@@ -93,9 +93,21 @@ struct ChoiceTable {
     student: Option<String>,
     /// The team's name. A choice for one of the team's members takes precedence over this choice.
     team: Option<String>,
-    /// The number of the attempt, from 1.
+    /// The number of the attempt, from 1. Without `submitted_at`, this attempt counts.
     #[schemars(range(min = 1))]
-    attempt: u32,
+    attempt: Option<u32>,
+    /// The true submission time of `attempt`, or else of the attempt that counts now. The course's
+    /// rule then selects the attempt that counts.
+    submitted_at: Option<DateValue>,
+}
+
+impl ChoiceTable {
+    /// Returns what this choice decides. A student has one choice of an attempt, and one time for
+    /// each attempt.
+    fn subject(&self) -> impl PartialEq {
+        let timed_attempt = self.submitted_at.as_ref().map(|_| self.attempt);
+        (&self.student, &self.team, timed_attempt)
+    }
 }
 
 /// Parses the instructor's decisions in `text`, the contents of the `adjustments.toml` at `path`:
@@ -124,7 +136,7 @@ pub fn adjustments(
         for (index, table) in file.adjustment.iter().enumerate() {
             reader.add_adjustment(table, &format!("adjustment.{index}"));
         }
-        reader.add_choices(&file.choice);
+        reader.add_choices(&file.choice, zone);
         reader.add_excuses(file.excuse);
         for (index, table) in file.extension.into_iter().enumerate() {
             reader.add_extension(table, &format!("extension.{index}"), zone);
@@ -188,18 +200,26 @@ impl<'a> Reader<'a, '_> {
 
     /// Records each `[[choice]]` of the attempt that counts, and reports a second choice for the
     /// same student or team.
-    fn add_choices(&mut self, tables: &[ChoiceTable]) {
+    fn add_choices(&mut self, tables: &[ChoiceTable], zone: Option<&TimeZone>) {
         for (index, table) in tables.iter().enumerate() {
             let path = format!("choice.{index}");
             let is_repeated = tables[..index]
                 .iter()
-                .any(|earlier| earlier.student == table.student && earlier.team == table.team);
+                .any(|earlier| earlier.subject() == table.subject());
             if is_repeated {
                 let message = "there is a choice for them already";
                 self.source.report(&path, message, "keep one of the two");
             }
 
-            self.add_choice(table, &path);
+            match (table.attempt, &table.submitted_at) {
+                (_, Some(date)) => self.add_time(table, date, &path, zone),
+                (Some(attempt), None) => self.add_choice(table, attempt as usize, &path),
+                (None, None) => {
+                    let remedy = "write `attempt` to count it, or `submitted_at` for its true time";
+                    let message = "expected `attempt` or `submitted_at`";
+                    self.source.report(&path, message, remedy);
+                }
+            }
         }
     }
 
@@ -209,8 +229,7 @@ impl<'a> Reader<'a, '_> {
     ///
     /// A choice for a student wins over a choice for the student's team, whichever comes first in
     /// the file.
-    fn add_choice(&mut self, table: &ChoiceTable, path: &str) {
-        let attempt = table.attempt as usize;
+    fn add_choice(&mut self, table: &ChoiceTable, attempt: usize, path: &str) {
         let ids = self.find_students(
             table.student.as_deref(),
             table.team.as_deref(),
@@ -222,6 +241,31 @@ impl<'a> Reader<'a, '_> {
             if is_personal || !self.decisions.choices.contains_key(id) {
                 self.decisions.choices.insert(id.to_owned(), attempt);
             }
+        }
+    }
+
+    /// Records the `[[choice]]` at `path`, which gives an attempt the time `date`.
+    fn add_time(
+        &mut self,
+        table: &ChoiceTable,
+        date: &DateValue,
+        path: &str,
+        zone: Option<&TimeZone>,
+    ) {
+        let attempt = table.attempt.map(|number| number as usize);
+        let (student, team) = (table.student.as_deref(), table.team.as_deref());
+        let ids = self.find_students(student, team, attempt, path);
+
+        let date_path = format!("{path}.submitted_at");
+        let Some(time) = date
+            .clone()
+            .resolve(&date_path, Bound::End, zone, self.source)
+        else {
+            return;
+        };
+        for id in ids {
+            let times = self.decisions.times.entry(id.to_owned()).or_default();
+            times.push(ChosenTime { attempt, time });
         }
     }
 

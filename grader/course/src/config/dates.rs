@@ -9,7 +9,7 @@ use serde::Deserialize;
 use super::source::Source;
 
 /// A date with an optional time and UTC offset, quoted or not.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Deserialize, JsonSchema)]
 pub(super) struct DateValue(#[schemars(with = "String")] toml::Value);
 
 impl DateValue {

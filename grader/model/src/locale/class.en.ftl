@@ -30,12 +30,28 @@ remark-capped = fails only because of the cap in { $place }; read the failed cri
 
 ## Doubts
 
-remark-held = no mark until you settle the remark “{ $name }”, or accept the mark with `{ $command }`; for one student, write `{ $kind }:ID`
-remark-accept-decision = a decision that was set aside then has no effect
+remark-answers = the mark is { $answers }. Then run `{ $command }`
+remark-answer-stands = { $mark } if you change nothing
+remark-answer-unmarked = that of an absentee if you change nothing
+remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"`, `attempt = { $number }` and `submitted_at = { $time }`
+remark-answer-attempt = { $mark } for attempt { $number }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"` and `attempt = { $number }`
+remark-answer-no-work = 0 if the draft does not count, with an `[[adjustment]]` in adjustments.toml that has `student = "{ $id }"`, `mark = 0` and a `reason`
+remark-answer-unread = unknown if there is other work, which you must first grade
+remark-answer-mistake = unknown if this is a mistake, which you must first mend
+remark-answer-adjusted = { $mark } if you keep the adjustment
+remark-answer-absent = 0 if nothing was handed in, with `{ $command }`
+remark-unknown-mark = unknown
+remark-accept-all = To change nothing for all of them, run `{ $command }`
+remark-missed-collection = no collection at the due time has seen these commits, and students can set the date of a commit; look up the time of each push on the server
+remark-absence-unknown = no upload, and no 0 yet. An absentee gets 0 from a download or a collection that is made after the late period, if nothing suggests missing work
+remark-edit-waits = an edit waits, and these marks are without it; `{ $command }` applies it
+remark-run-stopped = the last run has stopped, so these marks may be out of date; repeat that run to see why, or run `{ $command }`
+remark-typed-mark = a mark that was typed into the gradebook waits; `{ $command }` shows the adjustment that keeps it
+note-first-time = your graded code is unchanged since an earlier upload, so the time of that upload counts
 remark-nothing-to-accept = `--accept` had no effect, because it found no remark of the kind `{ $kind }` that can be accepted; a student whose work cannot be graded needs a `mark` in adjustments.toml
 remark-unread = { $problem }. The work may be in there: grade a new or a repaired upload
 remark-read-earlier = an earlier version of moulinette could not read the work on { $id }; give `cohort` the latest download again, unless the class is synced: `sync` then fetches the upload
-remark-passed-over = an earlier version of moulinette passed over `{ $name }`; give `cohort` the downloads again, oldest first, from the first with that file
+remark-passed-over = an earlier version of moulinette passed over `{ $name }`; give `cohort` the last download with that file again
 remark-past-limit = { $id }: `{ $path }` was not read: { $reason }
 remark-submodule = `{ $path }` is a git repository of its own, so the clone lacks its files; run `git submodule update --init`, or ask the student for the files
 remark-branch = { $id } has newer work on the branch { $branch }; pull or check out that branch, and grade the clone again
@@ -45,10 +61,9 @@ note-dropped-exercise = the upload has no work on { $id }, although an earlier u
 note-dropped-files = the upload lacks { $files } of { $id }, which an earlier upload had, so the starter's code was graded
 note-upload-everything = { $problem }; upload all your files again, or you may get no grade until your teacher decides
 remark-starter = { $id } is still the starter
-remark-later-without-time = the upload came after the others, and has no submission time; give `submitted_at` in a roster
+remark-later-without-time = the upload has no submission time although others have, and was first seen after the due date
 remark-no-hour = the roster gives { $date } without an hour, and the hour decides the late deduction; add the hour
 remark-before-release = the submission time is earlier than the release on { $date }; check that the roster is this assignment's
-remark-all-late = everybody is late; check the assignment, its due date and the roster
 remark-shared-number = { $ids } have the same number in the LMS, { $number }; if they are one person, give a roster with one line for that person, and name all uploads in its `upload` column
 remark-team-in-groups = team { $team } has members in the groups { $groups }; if each group has a team of that name, give the teams different names in the roster
 
@@ -76,7 +91,6 @@ remark-unlisted = missing from the latest roster, and kept; `--remove ID` takes 
 remark-not-uploads = these entries are not uploads: { $text }; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs
 remark-new-exercises = the course now also has { $ids }, which this class leaves out; when you next grade it, name the exercises that count with `--exercise`
 remark-no-due-date = extensions have no effect, because course.toml sets no due date
-remark-removed = { $id } was removed, but is in the latest download or roster; `--reinstate { $id }` undoes that
 remark-former-member = { $id } is missing from the latest roster, but still counts as a member of team { $text }
 remark-kept = `{ $file }` had contents of yours, which are now in `{ $copy }`
 remark-stale-export = `{ $file }` was out of date, and is now in `{ $copy }`; give `{ $option }` to write it again
@@ -94,12 +108,12 @@ remark-wrong-penalty = { $problem }; grant an extension until { $date }, or ente
 remark-later-files = Moodle's zip dates the files { $date }, which would cost more points; download the worksheet again, and give it as `--roster`
 remark-late-in-lms = late according to the LMS, but nothing is deducted without `submitted_at`; give that column in a roster, or Moodle's worksheet as `--roster`
 remark-no-time = no submission time, so the work counts as on time; give `submitted_at` in a roster
-remark-same-time = the attempt that counts has the time of an earlier one; give a roster with its own time, or accept this remark if you have only repaired the upload
-remark-replaced-time = the same files had the time { $date } before; if the student has handed them in again, give a roster with that time, or else accept this remark
+remark-same-time = the attempt that counts has the time of an earlier one, which is right only if you have repaired the upload; otherwise give a roster with its own time
+remark-replaced-time = the same files had the time { $date } before, which counts unless the later time in the roster corrects it
 remark-changed-setting = the course's { $setting } has changed since the roster or the worksheet was read; give it again
 remark-time-zone = time zone
 remark-due-date = due date
-remark-unused-time = the roster gives the time { $time }, but the class has no upload from then; grade a download that has it, or give the roster without a download to correct the last upload's time
+remark-unused-time = the roster gives the time { $time }, but the class has no upload from then; grade a download that has it
 remark-unlisted-commit = scores.csv lacks the clone's commit, which may be later than the time that is used; collect the scores and download again, or give `submitted_at` in a roster
 remark-check-zone = if the time zone of your Moodle profile is not { $zone }, give it with `--time-zone`; otherwise check the due date
 remark-zone-of-course = the course's
@@ -145,7 +159,7 @@ remark-git-link = `{ $path }` is a link or a submodule, which is not followed; a
 remark-unreadable-commit = cannot read the commit { $name }: { $reason }
 remark-unmerged-branch = { $id } has newer work on the branch { $branch }, which is not the default branch; if that work should count, have the student push it there, and collect again
 remark-collected-early = last collected before the due time, so the work may still change; collect again after that time
-remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }; check the time of its push on the server, and use `rescore` with `--accept unverified`
+remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }
 
 ## Uploads that cannot be read
 
@@ -250,7 +264,7 @@ remark-keep-or-unlock = { $keep }; otherwise undo that in Moodle, and send the g
 remark-send-or-excuse = to send a grade all the same, add `--export-anyway overwrite`; otherwise enter a grade in the LMS, or excuse the student
 remark-excuse-or-keep = excuse the student here too, or { $keep }
 remark-foreign-grade = the LMS has the grade { $old }, which is not the last export, so { $new } is not sent; add `--export-anyway overwrite` to replace it; { $advice }
-remark-later-submission = Moodle shows a later submission than the graded one, at { $time }; grade a new download with this worksheet. If the files are the same, give the worksheet as `--roster` without a download to use its time
+remark-later-submission = Moodle shows a later submission than the graded one, at { $time }; grade a new download with this worksheet
 remark-leftover-grade = the student has no mark now, but the LMS still has the { $grade } of an earlier export; clear that grade there
 remark-outdated-sheet = an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`
 remark-group-reopened = the attempt of another member of the group was reopened, and a grade could use it up; export again once the group has handed in
@@ -286,11 +300,11 @@ term-weight = weight { $count }
 term-help = The total is the weighted mean of the marks. An assignment is left out if the student is excused, or if it is not due yet. A mark links to its report.
 term-without-total = Students without a total
 term-nothing-counts = no assignment counts yet
-term-absent = no work, and no 0 yet: late work may still come, or the class page has a remark; `rescore` with `--accept absent` gives the 0 now
+term-absent = no work, and no 0 yet: the class has no download or collection from after the late period, or its page has a remark; that page has the command that gives the 0 now
 term-disputed = the LMS has another grade; the class page gives the remedy
 term-not-in-class = the class does not have the student; add them to its roster, and excuse them if they joined later
 term-no-class = the assignment is due, but has no class yet; grade it with `cohort`
 term-no-materials = the class lacks `materials.json`; `rescore` with `--apply` writes it again
 term-unreadable = the class cannot be read: { $reason }
+term-orphan = the course no longer has this assignment; if it was renamed, run `{ $command }` with the new name, and if it is not to count, move its class out of the term
 term-repeated = `{ $name }` is a second class of this assignment; move one of the two out of the term
-term-renamed = the course no longer has this assignment, and `{ $name }` has its exercises; move one of the two classes out of the term

@@ -47,13 +47,15 @@ fn work_that_an_earlier_version_could_not_read_is_held_and_then_fetched_once() {
     let path = fixture.path("class/class.json");
     let mut state: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
     let uploads = state["uploads"].as_array_mut().unwrap();
-    for field in ["key", "other_files", "work", "other_texts"] {
+    for field in ["key", "other_files", "work"] {
         uploads[0][field] = uploads[1][field].clone();
     }
     for upload in uploads {
         upload.as_object_mut().unwrap().remove("other_work");
     }
     state["students"][0]["upload"] = state["uploads"][0].clone();
+    state["format"] = "moulinette.class/4".into();
+    state.as_object_mut().unwrap().remove("facts");
     write(&path, &state.to_string());
 
     fixture.rescore();

@@ -33,6 +33,19 @@ pub fn document(title: &str, body: &Markup) -> String {
     page.into_string() + "\n"
 }
 
+/// Returns `page`, which [`document`] has made, with `text` as the only notice below its heading.
+pub fn with_notice(page: &str, text: &str) -> String {
+    let Some((head, mut body)) = page.split_once("</h1>") else {
+        return page.to_owned();
+    };
+    if body.starts_with(r#"<p class="warning" id="notice">"#) {
+        body = body.split_once("</p>").map_or(body, |(_, rest)| rest);
+    }
+
+    let notice = html! { p class="warning" id="notice" { (crate::markup::prose(text)) } };
+    format!("{head}</h1>{}{body}", notice.into_string())
+}
+
 /// Returns a search box for the table with the ID `table`, unless the table has few `rows`.
 pub fn filter(table: &str, rows: usize) -> Markup {
     let label = tr!("class-filter");

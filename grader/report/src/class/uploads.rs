@@ -45,7 +45,15 @@ pub(super) fn attention(page: &ClassPage) -> Option<Markup> {
                     @else if count <= MAX_NAMES { (names(&item.students)) }
                     @else { details { summary { (tr!("class-student-count", count = count)) } (names(&item.students)) } }
                 }
-                td.wide { (prose(&item.text)) }
+                td.wide {
+                    (prose(&item.text))
+                    @if !item.answers.is_empty() {
+                        ul { @for (name, answers) in &item.answers {
+                            li { strong { (text(name)) } " · " (prose(answers)) }
+                        } }
+                    }
+                    @if let Some(advice) = &item.for_all { (prose(advice)) }
+                }
             } } }
         } }
     })

@@ -35,9 +35,6 @@ pub struct StoredScoring {
     pub materials: Materials,
     /// The names of the rubrics in whose place the class's record is used, although they differ.
     pub passed_over: Vec<String>,
-    /// Whether a rubric applies that may have the points of a new version: a plain copy of that
-    /// version's rubric, or an edited rubric for checks that the upgrade has changed.
-    pub has_upgraded_rubric: bool,
 }
 
 impl Materials {
@@ -73,14 +70,11 @@ impl Materials {
 
         let mut rubrics = Vec::new();
         let mut passed_over = Vec::new();
-        let mut has_upgraded_rubric = false;
         for recorded in class.list_recorded_rubrics() {
             let name = recorded.name.clone();
             let path = format!("rubrics/{name}");
             match course.text(&path).filter(|text| *text != recorded.text) {
                 Some(text) if self.accept_rubric(&name, present) => {
-                    has_upgraded_rubric |= present.has_plain_copy(&name);
-                    has_upgraded_rubric |= self.has_upgraded_checks(&name, present);
                     rubrics.push(RubricFile {
                         name,
                         text: text.into_owned(),
@@ -103,20 +97,7 @@ impl Materials {
             catalog,
             materials: self,
             passed_over,
-            has_upgraded_rubric,
         })
-    }
-
-    /// Returns whether the rubric `name` is that of an exercise which has other checks since an
-    /// upgrade.
-    fn has_upgraded_checks(&self, name: &str, present: &PresentCourse<'_>) -> bool {
-        let mut exercises = self.keys.iter();
-        let Some((id, key)) = exercises.find(|(id, _)| name == format!("{id}.toml")) else {
-            return false;
-        };
-
-        let package = present.catalog.and_then(|it| it.packages.get(id));
-        present.is_upgraded && package.is_none_or(|package| package.key != *key)
     }
 
     /// Returns whether the `present` rubric `name`, which differs from the recorded one, applies. The

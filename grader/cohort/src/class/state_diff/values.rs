@@ -160,7 +160,7 @@ fn name_entry(kind: &str, entry: &Value) -> String {
 /// 2`. A table without such fields, such as an excuse, is described as `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
-    for key in ["mark", "points", "attempt", "days", "due"] {
+    for key in ["mark", "points", "attempt", "days", "due", "submitted_at"] {
         if let Some(value) = entry.get(key) {
             fields.push(format!("{key} {}", show(value)));
         }

@@ -4,7 +4,7 @@ use crate::class::teachers_grades::{TeachersGrade, convert_to_mark};
 use crate::class::work_comparison::WorkComparer;
 use crate::decisions::adjustments;
 use crate::uploads::work::NO_UPLOAD;
-use crate::{Attention, Class, CohortError, Concern, Student};
+use crate::{Class, CohortError, Remark, RemarkKind, Student};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::locale::{self, msg, tr};
 use moulinette_model::message::Message;
@@ -19,7 +19,7 @@ impl TeachersGrade {
         decisions: &Decisions,
         student: &Student,
         applied: &mut Vec<Adjustment>,
-    ) -> Result<Attention, CohortError> {
+    ) -> Result<Remark, CohortError> {
         let remark = |effect: Message| {
             let grade = msg!(
                 "part-of",
@@ -27,7 +27,7 @@ impl TeachersGrade {
                 total = self.maximum.to_string()
             );
             let text = msg!("remark-teachers-grade", grade = grade, effect = effect);
-            Ok(Attention::new(Concern::Teacher, text))
+            Ok(Remark::new(RemarkKind::Teacher, text))
         };
         if !self.is_for_present_work(class, decisions, student)? {
             return remark(msg!("remark-grade-is-older"));

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::standing::{OtherWork, Standing};
 use super::views::Stage;
-use crate::attention::{Separator, join};
 use crate::class::marker_files::entry::Action;
 use crate::decisions::manual_criterion::ManualCriterion;
-use crate::{Attention, Concern};
+use crate::remark::{Separator, join};
+use crate::{Remark, RemarkKind};
 use moulinette_model::adjustment::Adjustment;
 use moulinette_model::advise;
 use moulinette_model::locale::msg;
@@ -30,7 +30,7 @@ impl<'a> Standing<'a> {
 
     /// Reports the lines that cannot be read, the points that disagree, and the entries
     /// that do not apply. `attempt` is the number of the current upload, if the student has one.
-    pub(crate) fn review(&self, attempt: Option<usize>) -> Vec<Attention> {
+    pub(crate) fn review(&self, attempt: Option<usize>) -> Vec<Remark> {
         let mut texts = BTreeSet::from_iter(self.history.problems.iter().cloned());
         for criterion in &self.rules.criteria {
             texts.extend(self.describe_unusable_points(criterion));
@@ -42,7 +42,7 @@ impl<'a> Standing<'a> {
 
         let texts = texts.into_iter();
         texts
-            .map(|text| Attention::new(Concern::Decision, text))
+            .map(|text| Remark::new(RemarkKind::Decision, text))
             .collect()
     }
 

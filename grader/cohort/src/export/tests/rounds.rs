@@ -69,6 +69,18 @@ fn only_marks_that_differ_are_sent() {
 }
 
 #[test]
+fn zero_is_sent_until_moodle_shows_it_and_stays_ours() {
+    assert_rounds(&[
+        ("", 0, 0.0, "0.000001"),
+        ("", 0, 0.0, "0.000001"),
+        ("0.00", 1, 0.0, ""),
+        ("0.00", 1, 60.0, "60.00"),
+        ("60.00", 2, 0.0, "0.000001"),
+        ("0.00000", 3, 0.0, ""),
+    ]);
+}
+
+#[test]
 fn grade_of_a_teacher_is_listed_until_the_mark_agrees() {
     assert_rounds(&[
         ("", 0, 50.0, "50.00"),
@@ -122,6 +134,13 @@ fn export_without_a_history_counts_as_sent() {
     let dir = tempfile::tempdir().unwrap();
     export::write(dir.path(), FILE, worksheet("50.00", 0).as_bytes()).unwrap();
     assert_eq!(export(&dir, &worksheet("50.00", 1), 60.0, &[]), "60.00");
+}
+
+#[test]
+fn exported_zero_without_a_history_counts_as_sent() {
+    let dir = tempfile::tempdir().unwrap();
+    export::write(dir.path(), FILE, worksheet("0.000001", 0).as_bytes()).unwrap();
+    assert_eq!(export(&dir, &worksheet("0.00", 1), 60.0, &[]), "60.00");
 }
 
 #[test]

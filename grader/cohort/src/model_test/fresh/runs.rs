@@ -133,7 +133,7 @@ impl Directory {
         let files = RosterFiles {
             roster: roster.as_deref(),
             worksheet: worksheet.as_deref(),
-            time_zone: None,
+            ..RosterFiles::default()
         };
 
         if is_cohort {
@@ -146,10 +146,9 @@ impl Directory {
 
         let class = &mut update.class;
         if delivery.needs_cohort() {
-            let earlier = class.state.latest_roster();
-            let roster = files.read(earlier.as_ref(), rules, &class.exercises())?;
+            let roster = files.read(&class.state, rules, &class.exercises())?;
             let download = self.copy_in(class, delivery)?;
-            class.state.add_and_match(download, roster);
+            class.state.take_in(download, roster);
         } else {
             class.follow_worksheet(files, rules)?;
         }

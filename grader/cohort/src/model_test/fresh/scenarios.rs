@@ -6,7 +6,7 @@ use super::runs::{Directory, Plan};
 use crate::class::marker_files::entry::{Action, Remark};
 use crate::model_test::Dice;
 use crate::scoring::entry::Scorer;
-use crate::{Class, CohortError, Concern, Update};
+use crate::{Class, CohortError, RemarkKind, Update};
 
 const PLAN: Plan = Plan {
     has_beta: false,
@@ -191,25 +191,24 @@ fn later_work_on_an_added_exercise_is_another_attempt() {
         class.run(extended, &download(beta, false), true).unwrap();
         let outcomes = Vec::from_iter(class.state.marks.values());
         assert_eq!((outcomes[0].attempt, outcomes[0].attempts), (Some(2), 2));
-        assert!(outcomes[0].concerns.contains(&Concern::Undated));
+        assert!(outcomes[0].concerns.contains(&RemarkKind::Undated));
         assert_eq!(outcomes[2].attempts, 1);
     }
 }
 
 #[test]
-fn refused_move_names_the_lost_upload() {
+fn a_move_names_the_lost_upload() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
     scene.lms.move_student(0);
-    let update = Update::begin(&scene.class.fixture.path("class"), || {}).unwrap();
-    let result = scene
+    scene
         .class
-        .update(update, PLAN, &scene.lms.teams_alone(), true);
+        .run(PLAN, &scene.lms.teams_alone(), true)
+        .unwrap();
 
-    let error = result.unwrap_err().to_string();
-    let line = "roster: 11 loses the upload `red`";
+    let details = &scene.class.state.revision.details;
     assert!(
-        error.contains(line) && !error.contains("rubrics"),
-        "{error}"
+        details.contains("roster: 11 loses the upload `red`"),
+        "{details}"
     );
 }
 

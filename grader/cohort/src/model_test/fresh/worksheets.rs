@@ -9,7 +9,7 @@ use crate::export::{Review, WORKSHEET, Worksheet};
 use crate::model_test::Dice;
 use crate::model_test::partial;
 use crate::uploads::roster::count_headings;
-use crate::{Concern, Update};
+use crate::{RemarkKind, Update};
 
 const PLAN: Plan = Plan {
     has_beta: false,
@@ -60,7 +60,7 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
         is_by_teacher: rows[0]
             .attention
             .iter()
-            .any(|it| it.concern == Concern::Teacher),
+            .any(|it| it.concern == RemarkKind::Teacher),
     }
 }
 
@@ -109,8 +109,9 @@ fn only_the_last_grade_of_a_teacher_becomes_the_mark() {
                 );
             }
 
-            if result.grade.is_some() {
-                in_moodle = (result.grade, day + 1);
+            if let Some(grade) = result.grade {
+                // Moodle stores five decimals.
+                in_moodle = (Some((grade * 1e5).round() / 1e5), day + 1);
             }
             if event != 2 {
                 assert_eq!(in_moodle.0, Some(result.mark / 5.0), "seed {seed}");

@@ -1,12 +1,16 @@
 //! Runs `cohort` and `rescore` on real downloads and rosters, with grading stubbed out.
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::sync::LazyLock;
 
+use jiff::Timestamp;
+
 use super::super::fixture::{self, Fixture};
+use crate::export::Review;
 use crate::model_test::partial;
-use crate::{Class, CohortError, Completion, Input, Record, Remarks, Roster, RosterFiles};
-use crate::{Settings, Update};
+use crate::{Class, CohortError, Completion, Input, Record, RemarkFilter, Roster, RosterFiles};
+use crate::{Materials, Settings, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{ExerciseRun, Grading};
@@ -30,6 +34,16 @@ static COURSE: LazyLock<Course> = LazyLock::new(|| course(""));
 
 /// Returns the course, with these `settings` at the top of its `course.toml`.
 pub fn course(settings: &str) -> Course {
+    course_with(&format!("{settings}\n{RULES}"))
+}
+
+/// Returns the course, with `old` replaced by `new` in its `course.toml`.
+pub fn edited_course(old: &str, new: &str) -> Course {
+    assert!(RULES.contains(old), "{old}");
+    course_with(&RULES.replace(old, new))
+}
+
+fn course_with(rules: &str) -> Course {
     let rubric = |id: &str| {
         format!(
             "exercise = '{id}'\n[[criterion]]\nid = 'all'\ntitle = 'Example'\npoints = 100\n\
@@ -37,7 +51,7 @@ pub fn course(settings: &str) -> Course {
         )
     };
     let rubrics = [
-        ("course.toml", format!("{settings}\n{RULES}")),
+        ("course.toml", rules.to_owned()),
         ("alpha.toml", rubric("alpha")),
         ("beta.toml", rubric("beta")),
     ];
@@ -53,7 +67,10 @@ pub fn course(settings: &str) -> Course {
 pub struct Run {
     /// The texts of the download's files, by path.
     pub download: BTreeMap<String, String>,
+    /// The time at which the download was made, if not just now.
+    pub made_at: Option<Timestamp>,
     pub roster: Option<String>,
+    pub worksheet: Option<String>,
     pub assignment: Option<&'static str>,
     /// The name and the text of a file that the instructor first writes into the class.
     pub file: Option<(&'static str, String)>,
@@ -65,6 +82,7 @@ pub struct Directory {
     pub fixture: Fixture,
     pub course: Course,
     downloads: usize,
+    last_download: BTreeMap<String, String>,
 }
 
 impl Directory {
@@ -73,34 +91,75 @@ impl Directory {
             fixture: Fixture::new(),
             course: COURSE.clone(),
             downloads: 0,
+            last_download: BTreeMap::new(),
         }
     }
 
-    fn catalog(&self, assignment: Option<&str>) -> Catalog {
-        let mut catalog = Catalog::clone(&fixture::read_catalog(&self.course));
-        if let Some(name) = assignment {
-            let exercises = catalog.rules.assignment(name).unwrap().exercises.clone();
-            catalog.packages.retain(|id, _| exercises.contains(id));
+    /// Runs `cohort`. The error has the invalid input, the stops, or the edit that waits.
+    pub fn cohort(&mut self, run: &Run) -> Result<(), String> {
+        // An instructor who repeats a run gives the same folder.
+        if run.download != self.last_download || run.made_at.is_some() {
+            self.downloads += 1;
+            self.last_download.clone_from(&run.download);
+            for (path, text) in &run.download {
+                self.fixture
+                    .write(&format!("{}/{path}", self.folder()), text);
+            }
         }
-        catalog.rules.selected_assignment = assignment.map(str::to_owned);
-        catalog
-    }
-
-    pub fn cohort(&mut self, run: &Run) -> Result<(), CohortError> {
-        self.downloads += 1;
-        let folder = format!("download-{}", self.downloads);
-        for (path, text) in &run.download {
-            self.fixture.write(&format!("{folder}/{path}"), text);
+        if let Some(time) = run.made_at {
+            let folder = File::open(self.fixture.path(&self.folder())).unwrap();
+            folder.set_modified(time.into()).unwrap();
         }
         if let Some((name, text)) = &run.file {
             self.fixture.write(&format!("class/{name}"), text);
         }
 
-        let dir = self.fixture.path("class");
-        let catalog = self.catalog(run.assignment);
-        let exercises = Vec::from_iter(catalog.packages.keys().cloned());
-        let mut update = Update::begin(&dir, || {})?;
+        self.update(run).unwrap_or_else(|error| {
+            assert!(error.is_invalid_input(), "{error}");
+            Err(error.to_string())
+        })
+    }
+
+    fn folder(&self) -> String {
+        format!("download-{}", self.downloads)
+    }
+
+    fn update(&self, run: &Run) -> Result<Result<(), String>, CohortError> {
+        let mut update = Update::begin(&self.fixture.path("class"), || {})?;
         update.confirmed = run.confirms;
+        let mut catalog = self.set_up(&mut update, run)?;
+
+        let folder = self.fixture.path(&self.folder());
+        let stops = update.find_stops(&catalog, &[&folder], &Review::default(), Vec::new())?;
+        if !stops.is_empty() {
+            return Ok(Err(
+                Vec::from_iter(stops.iter().map(ToString::to_string)).join("\n")
+            ));
+        }
+
+        let edit = update.find_waiting_edit(&catalog)?;
+        if let Some(edit) = &edit {
+            update.leave_out(edit.clone());
+            catalog = self.set_up(&mut update, run)?;
+            if update.find_waiting_edit(&catalog)?.is_some() {
+                return Ok(Err(edit.to_string()));
+            }
+        }
+
+        update.remember_materials(&Materials::new(&self.course, &catalog, |_| String::new()))?;
+        update.save()?;
+        grade(&update.class)?;
+        partial::check_summaries(&update.class, &catalog);
+        update.finish(&catalog, "cohort", |_| Ok(()))?;
+        Ok(edit.map_or(Ok(()), |edit| Err(edit.to_string())))
+    }
+
+    /// Gives `update` the settings, the download and the roster of `run`, and returns its catalog.
+    fn set_up(&self, update: &mut Update, run: &Run) -> Result<Catalog, CohortError> {
+        let course = update.apply_rubrics(self.course.clone())?;
+        let catalog = select(&course, run.assignment);
+        let exercises = Vec::from_iter(catalog.packages.keys().cloned());
+
         let mut settings = Settings::default();
         for (id, package) in &catalog.packages {
             settings.exercises.insert(id.clone(), package.key.clone());
@@ -109,18 +168,15 @@ impl Directory {
 
         let mut download = None;
         if !run.download.is_empty() {
-            let input = Input::open(&self.fixture.path(&folder), None, &exercises, &dir)?;
+            let path = self.fixture.path(&self.folder());
+            let input = Input::open(&path, None, &exercises, &update.class.dir)?;
             download = Some(update.class.copy_in(&input, &catalog)?);
         }
         let roster = self.read_roster(run, &update.class, &catalog)?;
-        update.class.state.add_and_match(download, roster);
+        update.class.state.take_in(download, roster);
 
-        update.prepare(&self.course, &catalog)?;
-        update.refuse_slips(&catalog, &[&self.fixture.path(&folder)])?;
-        update.save()?;
-        grade(&update.class)?;
-        partial::check_summaries(&update.class, &catalog);
-        update.finish(&catalog, "cohort", |_| Ok(())).map(drop)
+        update.prepare(&course, &catalog)?;
+        Ok(catalog)
     }
 
     fn read_roster(
@@ -129,16 +185,18 @@ impl Directory {
         class: &Class,
         catalog: &Catalog,
     ) -> Result<Option<Roster>, CohortError> {
-        let Some(text) = &run.roster else {
-            return Ok(None);
+        let write = |name: &str, text: &Option<String>| {
+            self.fixture.write(name, text.as_ref()?);
+            Some(self.fixture.path(name))
         };
-        self.fixture.write("roster.csv", text);
+        let roster = write("roster.csv", &run.roster);
+        let worksheet = write("worksheet.csv", &run.worksheet);
         let files = RosterFiles {
-            roster: Some(&self.fixture.path("roster.csv")),
+            roster: roster.as_deref(),
+            worksheet: worksheet.as_deref(),
             ..RosterFiles::default()
         };
-        let earlier = class.state.latest_roster();
-        files.read(earlier.as_ref(), &catalog.rules, &class.exercises())
+        files.read(&class.state, &catalog.rules, &class.exercises())
     }
 
     /// Runs `rescore --apply` with the changes that `edit` makes, and returns what `read` finds in
@@ -149,7 +207,7 @@ impl Directory {
         read: impl FnOnce(&[crate::Row<'_>]) -> T,
     ) -> T {
         let mut update = Update::begin(&self.fixture.path("class"), || {}).unwrap();
-        let catalog = self.catalog(update.class.state.assignment.as_deref());
+        let catalog = select(&self.course, update.class.state.assignment.as_deref());
         update.prepare(&self.course, &catalog).unwrap();
         edit(&mut update, &catalog);
         partial::check_summaries(&update.class, &catalog);
@@ -157,12 +215,12 @@ impl Directory {
     }
 
     pub fn accept(&self, remarks: &str) {
-        let remarks: Remarks = remarks.parse().unwrap();
+        let remarks: RemarkFilter = remarks.parse().unwrap();
         self.rescore(|it, catalog| it.accept(&remarks, catalog).unwrap(), |_| ());
     }
 
     pub fn unaccept(&self, remarks: &str) {
-        let remarks: Remarks = remarks.parse().unwrap();
+        let remarks: RemarkFilter = remarks.parse().unwrap();
         self.rescore(|it, _| it.unaccept(&remarks).unwrap(), |_| ());
     }
 
@@ -175,6 +233,17 @@ impl Directory {
         }
         cells
     }
+}
+
+/// Returns the catalog of `assignment` in `course`, or else of all exercises.
+fn select(course: &Course, assignment: Option<&str>) -> Catalog {
+    let mut catalog = Catalog::clone(&fixture::read_catalog(course));
+    if let Some(name) = assignment {
+        let exercises = catalog.rules.assignment(name).unwrap().exercises.clone();
+        catalog.packages.retain(|id, _| exercises.contains(id));
+    }
+    catalog.rules.selected_assignment = assignment.map(str::to_owned);
+    catalog
 }
 
 /// Passes two checks for each of the files `lib.rs` and `part.rs` that is solved.

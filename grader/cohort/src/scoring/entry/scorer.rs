@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 
 use super::Entry;
-use crate::attention::{Separator, join};
 use crate::decisions::adjustments;
 use crate::decisions::marking::Store;
+use crate::remark::{Separator, join};
 use crate::scoring::review::Classmates;
 use crate::uploads::attempts;
 use crate::uploads::roster::Line;
-use crate::{Attention, Class, CohortError, Concern, Record, Status, Student, StudentId};
+use crate::{Class, CohortError, Record, Remark, RemarkKind, Status, Student, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
@@ -22,13 +22,14 @@ use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
-mod acceptance;
+mod after_release;
 mod caps;
 mod commits;
+mod first_time;
 mod inputs;
 mod manual;
-mod slips;
 mod so_far;
+mod suspect_adjustments;
 
 pub(crate) use inputs::Inputs;
 
@@ -67,6 +68,11 @@ impl<'a> Scorer<'a> {
             decisions: adjustments::parse(class, catalog.rules.scale)?,
             hand_marks,
         })
+    }
+
+    /// Returns the instructor's decisions in `adjustments.toml`.
+    pub(crate) fn decisions(&self) -> &Decisions {
+        &self.decisions
     }
 
     /// Returns the line of `student` in the roster.
@@ -108,6 +114,7 @@ impl<'a> Scorer<'a> {
             adjustments::sets_mark(self.class, &self.decisions, student, number);
         self.review_acceptance(&mut entry)?;
         self.explain_extension(&mut entry);
+        self.explain_first_time(&mut entry);
 
         let cap_remark = self.review_caps(&entry, &rules)?;
         entry.row.attention.extend(cap_remark);
@@ -134,7 +141,7 @@ impl<'a> Scorer<'a> {
 
         let course_due = Student::default().last_due_date(self.catalog);
         if extension.due.is_some() && extension.due <= course_due {
-            let remark = Attention::new(Concern::Decision, msg!("remark-early-extension"));
+            let remark = Remark::new(RemarkKind::Decision, msg!("remark-early-extension"));
             entry.row.attention.push(remark);
         } else if let Some(card) = &mut entry.card {
             let date = dates::show(due, &self.catalog.rules.time_zone);
@@ -233,7 +240,8 @@ impl<'a> Scorer<'a> {
             let (applied, attention) =
                 adjustments::select(self.class, &self.decisions, student, Some(number))?;
             let hand_marks = None;
-            let card = self.score(rules, attempt.submitted_at, *grading, hand_marks, &applied);
+            let time = self.find_counted_time(student, number);
+            let card = self.score(rules, time, *grading, hand_marks, &applied);
             let mut graded = Entry::marked(student, card);
             graded.row.attention = attention;
             graded

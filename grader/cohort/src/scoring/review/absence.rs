@@ -2,46 +2,57 @@
 
 use jiff::Timestamp;
 
-use super::{holds, review_ignored_paths};
+use super::review_ignored_paths;
 use crate::class::collected::Period;
 use crate::scoring::entry::Scorer;
-use crate::{ClassState, Concern, Row, Status, Student};
+use crate::{ClassState, RemarkKind, Row, Status, Student};
 use moulinette_score::late;
 
 /// Returns the time after which the absentee of `row` goes to the LMS as 0. Returns `None` for any
-/// other student, and if only the instructor can decide.
+/// other student, and if only the instructor can decide. `row` must have no open question.
 pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Timestamp> {
     let student = row.student;
     let is_absent = row.status == Status::Absent && student.attempts.is_empty();
-    if !is_absent || !holds::list_doubts(row).is_empty() {
+    if !is_absent {
         return None;
     }
-    if row.accepted.contains(&Concern::Absent) {
+    if row.accepted.contains(&RemarkKind::Absent) {
         return Some(Timestamp::MIN);
     }
 
     // Any other remark may be the reason why the student seems absent.
-    let has_other_remark = row.attention.iter().any(|it| it.concern != Concern::Absent);
-    let may_own_upload = row.accepted.contains(&Concern::Unmatched);
+    let has_other_remark = row
+        .attention
+        .iter()
+        .any(|it| it.concern != RemarkKind::Absent);
+    let may_own_upload = row.accepted.contains(&RemarkKind::Unmatched);
     if has_other_remark || may_own_upload || scorer.classmates.has_unmatched_upload {
         return None;
     }
 
-    // The student may have pushed since the last collection.
-    let period = scorer.class.state.period_of(student);
-    if period.is_some_and(|it| it < Period::Closed) && !row.accepted.contains(&Concern::Failed) {
-        return None;
-    }
+    let end = find_end_of_late_period(scorer, student)?;
+    let has_looked = match scorer.class.state.period_of(student) {
+        Some(period) => period == Period::Closed || row.accepted.contains(&RemarkKind::Failed),
+        None => has_download_after(scorer, end),
+    };
+    has_looked.then_some(end)
+}
 
-    late::find_end_of_period(
-        &scorer.catalog.rules,
-        find_last_due_of_team(scorer, student)?,
-    )
+/// Returns the time after which work of `student` or their team can earn nothing.
+pub(super) fn find_end_of_late_period(scorer: &Scorer<'_>, student: &Student) -> Option<Timestamp> {
+    let due = find_last_due_of_team(scorer, student)?;
+    late::find_end_of_period(&scorer.catalog.rules, due)
+}
+
+/// Returns whether the class has a download that was made after `time`. `sync` asks Moodle anew
+/// before it sends a grade, so a synced class always has one.
+pub(super) fn has_download_after(scorer: &Scorer<'_>, time: Timestamp) -> bool {
+    scorer.class.state.is_synced() || scorer.classmates.newest_download > Some(time)
 }
 
 /// Returns the last due date of `student` and their teammates, who can still hand in the student's
 /// work. Returns `None` if an exercise has no due date.
-pub(super) fn find_last_due_of_team(scorer: &Scorer<'_>, student: &Student) -> Option<Timestamp> {
+fn find_last_due_of_team(scorer: &Scorer<'_>, student: &Student) -> Option<Timestamp> {
     let mut members = vec![student];
     members.extend(scorer.classmates.team_of(student));
 
@@ -68,6 +79,6 @@ pub(super) fn has_unmatched_upload(state: &ClassState) -> bool {
 /// Returns whether `student` has a remark on an unmatched upload that is not accepted.
 pub(super) fn is_unmatched(state: &ClassState, student: &Student) -> bool {
     student.attention.iter().any(|remark| {
-        remark.concern == Concern::Unmatched && !state.is_accepted(Some(student), remark)
+        remark.concern == RemarkKind::Unmatched && !state.is_accepted(Some(student), remark)
     })
 }

@@ -1,9 +1,10 @@
 //! Finds reasons to doubt the attempt that counts.
 
+use super::questions::{Alternative, Finding};
 use crate::decisions::adjustments;
 use crate::scoring::entry::Scorer;
 use crate::uploads::attempts;
-use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload};
+use crate::{Attempt, Author, ClassState, Remark, RemarkKind, Student, Upload};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::locale::msg;
@@ -47,7 +48,7 @@ pub(super) fn review_choice(
     scorer: &Scorer<'_>,
     student: &Student,
     number: usize,
-) -> Option<Attention> {
+) -> Option<Finding> {
     let state = &scorer.class.state;
     let counted = Numbered::new(state, student, number);
     let others = counted.alternatives(state, student);
@@ -72,7 +73,7 @@ pub(super) fn review_choice(
         }
     };
     let text = text.or_else(|| describe_departure(state, student, counted.upload))?;
-    Some(Attention::new(Concern::Attempts, text))
+    Some(Remark::new(RemarkKind::Attempts, text).into())
 }
 
 /// Returns a doubt if one of the `others` attempts has arrived since the instructor has `chosen`.
@@ -81,7 +82,7 @@ fn review_unseen_attempt(
     student: &Student,
     chosen: &Numbered<'_>,
     others: &[Numbered<'_>],
-) -> Option<Attention> {
+) -> Option<Finding> {
     let options = adjustments::list_options(state, student, chosen.number)?;
     let unseen = others.iter().rfind(|other| {
         let was_option = options.iter().any(|it| other.upload.has_version(it));
@@ -93,7 +94,8 @@ fn review_unseen_attempt(
         chosen = chosen.number.to_string(),
         number = unseen.number.to_string()
     );
-    Some(Attention::new(Concern::Decision, text))
+    let alternatives = vec![Alternative::Attempt(unseen.number)];
+    Some(Finding::new(RemarkKind::Decision, text, alternatives))
 }
 
 /// Returns a warning if one of the student's `others` attempts came in a later download than the
@@ -124,17 +126,15 @@ fn describe_incomplete(state: &ClassState, student: &Student) -> Option<Message>
 fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<Message> {
     let team = &counted.found.authors;
     let mut attempts = student.attempts.iter();
-    let is_in_latest_download =
-        attempts.any(|attempt| state.upload_of(attempt).is_in_latest_download);
+    let is_in_latest_download = attempts.any(|it| state.facts.is_in_latest_download(it.upload));
     if team.len() <= 1 || is_in_latest_download {
         return None;
     }
 
     let is_teammate = |author: &Author| team.iter().any(|member| member.is_same(author));
-    let mut uploads = state.uploads.iter();
-    let successor = uploads.find(|upload| {
-        upload.is_in_latest_download && upload.found.authors.iter().any(is_teammate)
-    })?;
+    let latest = state.facts.latest_download()?.uploads.iter();
+    let mut uploads = latest.map(|&index| &state.uploads[index]);
+    let successor = uploads.find(|upload| upload.found.authors.iter().any(is_teammate))?;
     Some(msg!(
         "remark-left-team",
         name = counted.name.as_str(),
@@ -149,14 +149,14 @@ fn review_returned_attempt(
     state: &ClassState,
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
-) -> Option<Attention> {
-    if counted.upload.is_in_latest_download || counted.upload.has_returned {
+) -> Option<Finding> {
+    if !counted.attempt.is_withdrawn {
         return None;
     }
 
     let uploads = &state.uploads;
     let earlier = others.iter().rfind(|other| {
-        let has_returned = other.upload.has_returned || other.upload.is_in_latest_download;
+        let has_returned = !other.attempt.is_withdrawn && other.upload.commit().is_none();
         has_returned && attempts::order(other.attempt, counted.attempt, uploads).is_lt()
     })?;
     let text = msg!(
@@ -167,11 +167,12 @@ fn review_returned_attempt(
 
     let is_dated = attempts::order_by_record(earlier.attempt, counted.attempt, uploads).is_lt();
     let concern = if is_dated {
-        Concern::Attempts
+        RemarkKind::Attempts
     } else {
-        Concern::Conflict
+        RemarkKind::Conflict
     };
-    Some(Attention::new(concern, text))
+    let alternatives = vec![Alternative::Attempt(earlier.number)];
+    Some(Finding::new(concern, text, alternatives))
 }
 
 /// Returns a message that says which upload counts, if the student's team handed in different work

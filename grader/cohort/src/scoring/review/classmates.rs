@@ -16,8 +16,10 @@ pub(crate) struct Classmates<'a> {
     teams: BTreeMap<&'a str, Vec<&'a Student>>,
     /// Whether the class has an upload that may be an absentee's.
     pub(super) has_unmatched_upload: bool,
-    /// The number of the first download that has an upload with a time from a roster.
-    pub(super) first_dated_download: Option<u32>,
+    /// The time at which the newest download was made.
+    pub(super) newest_download: Option<Timestamp>,
+    /// Whether any attempt has a submission time.
+    pub(super) has_times: bool,
     /// The earliest time that a zip of Moodle's gives to the files of an upload.
     pub(super) first_files_time: Option<Timestamp>,
 }
@@ -32,14 +34,17 @@ impl<'a> Classmates<'a> {
                 .push(student);
         }
 
-        let uploads = || state.uploads.iter();
-        let dated = uploads().filter(|upload| !upload.roster_times.is_empty());
-        let local_times = uploads().filter_map(|upload| upload.found.files_time);
+        let mut attempts = state.students.iter().flat_map(|student| &student.attempts);
+        let local_times = state
+            .uploads
+            .iter()
+            .filter_map(|upload| upload.found.files_time);
         let files_times = local_times.filter_map(|time| rules.time_zone.to_timestamp(time).ok());
         Self {
             teams,
             has_unmatched_upload: absence::has_unmatched_upload(state),
-            first_dated_download: dated.map(|upload| upload.download_number).min(),
+            newest_download: state.facts.time_of_newest_download(),
+            has_times: attempts.any(|attempt| attempt.submitted_at.is_some()),
             first_files_time: files_times.min(),
         }
     }
@@ -57,16 +62,17 @@ impl<'a> Classmates<'a> {
 pub(crate) fn digest_influence(scorer: &Scorer<'_>, student: &Student) -> String {
     let mut of_absentee = None;
     if student.attempts.is_empty() {
-        let last_due = absence::find_last_due_of_team(scorer, student);
-        of_absentee = Some((scorer.classmates.has_unmatched_upload, last_due));
+        let end = absence::find_end_of_late_period(scorer, student);
+        let has_looked = end.map(|end| absence::has_download_after(scorer, end));
+        of_absentee = Some((scorer.classmates.has_unmatched_upload, end, has_looked));
     }
 
     let mut of_attempts = Vec::new();
     for (number, attempt) in (1..).zip(&student.attempts) {
         of_attempts.push((
-            attempt::review_choice(scorer, student, number),
+            attempt::review_choice(scorer, student, number).map(|it| it.remark),
             time::find_later_files(scorer, student, attempt),
-            time::review_missing_time(scorer, attempt),
+            attempt.submitted_at.is_none() && scorer.classmates.has_times,
         ));
     }
     storage::digest_json(&(review_team(scorer, student), of_absentee, of_attempts))

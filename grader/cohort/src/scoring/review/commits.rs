@@ -3,10 +3,11 @@
 use jiff::SignedDuration;
 
 use super::costs_points;
+use super::questions::{Alternative, Finding};
 use crate::class::collected::Period;
 use crate::scoring::entry::Scorer;
 use crate::uploads::git::Commit;
-use crate::{Attention, ClassState, Concern, Row, Status};
+use crate::{ClassState, Remark, RemarkKind, Row, Status};
 use moulinette_model::dates;
 use moulinette_model::locale::msg;
 use moulinette_score::late;
@@ -15,35 +16,36 @@ use moulinette_score::late;
 const TOLERANCE: SignedDuration = SignedDuration::from_mins(15);
 
 /// Returns the remarks on the collections of the repositories of the student of `row`.
-pub(super) fn review_collection(state: &ClassState, row: &Row<'_>) -> Vec<Attention> {
+pub(super) fn review_collection(state: &ClassState, row: &Row<'_>) -> Vec<Remark> {
     let student = row.student;
     if !state.has_collected() || row.status == Status::Excused {
         return Vec::new();
     }
     let Some(collected) = state.collected.get(&student.id) else {
-        let remark = Attention::new(Concern::Roster, msg!("remark-no-repository"));
+        let remark = Remark::new(RemarkKind::Roster, msg!("remark-no-repository"));
         return Vec::from_iter(student.attempts.is_empty().then_some(remark));
     };
 
     let mut remarks = Vec::new();
     for problem in collected.failures.iter().chain(&collected.unreadable) {
-        remarks.push(Attention::new(Concern::Failed, problem.clone()));
+        remarks.push(Remark::new(RemarkKind::Failed, problem.clone()));
     }
     if remarks.is_empty() && collected.period == Period::OnTime {
-        remarks.push(Attention::new(
-            Concern::Time,
+        remarks.push(Remark::new(
+            RemarkKind::Time,
             msg!("remark-collected-early"),
         ));
     }
     remarks
 }
 
-/// Returns a doubt if `commit`, which counts in `row`, is on time only by its own word.
+/// Returns a doubt if `commit`, the attempt `number` in `row`, is on time only by its own word.
 pub(super) fn review_time(
     scorer: &Scorer<'_>,
     row: &Row<'_>,
+    number: usize,
     commit: &Commit,
-) -> Option<Attention> {
+) -> Option<Finding> {
     let rules = &scorer.catalog.rules;
     if rules.trusts_commit_dates || !costs_points(scorer.catalog) {
         return None;
@@ -62,5 +64,6 @@ pub(super) fn review_time(
         time = dates::show(commit.time, &rules.time_zone),
         date = dates::show(commit.found_at, &rules.time_zone)
     );
-    Some(Attention::new(Concern::Unverified, text))
+    let alternatives = vec![Alternative::Time(number, commit.found_at)];
+    Some(Finding::new(RemarkKind::Unverified, text, alternatives))
 }

@@ -7,7 +7,7 @@
 
 use jiff::Timestamp;
 
-use crate::{Attention, ClassState, Concern, Platform, Student};
+use crate::{ClassState, Platform, Remark, RemarkKind, Student};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::locale::msg;
@@ -29,7 +29,7 @@ pub(super) fn review(
     student: &Student,
     number: usize,
     choice: Choice,
-) -> Option<Attention> {
+) -> Option<Remark> {
     let missing = find_latest_missing(state, student)?;
 
     // Compare the platform's own times if possible, because a roster may have corrected ours.
@@ -51,7 +51,7 @@ pub(super) fn review(
         _ => msg!("remark-check-out-attempt"),
     };
     let text = msg!("remark-missing-attempt", problem = problem, remedy = remedy);
-    Some(Attention::new(Concern::Attempts, text))
+    Some(Remark::new(RemarkKind::Attempts, text))
 }
 
 /// Returns the student's latest attempt that a download lists, but whose files no download has

@@ -2,11 +2,13 @@
 
 use jiff::{SignedDuration, Timestamp};
 
+use super::questions::{Alternative, Finding};
 use super::{attempt, commits, has_due_date};
+use crate::disk::time::MAX_ZONE_DIFFERENCE;
 use crate::scoring::entry::Scorer;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{Attempt, Attention, ClassState, Concern, Platform, Row, Student};
+use crate::{Attempt, Platform, Remark, RemarkKind, Row, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
@@ -15,58 +17,122 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_score::late;
 
-/// The most by which the zone of a Moodle server is assumed to differ from the course's zone.
-const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(14);
-
 /// Returns whether work on the exercises of `catalog` can lose points by being late.
 pub(crate) fn costs_points(catalog: &Catalog) -> bool {
     has_due_date(catalog) && late::costs_points(&catalog.rules.late)
 }
 
-/// Returns the remarks on the submission time of attempt `number`, which counts in `row`.
-pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Vec<Attention> {
+/// Returns the remarks on the time of attempt `counted`, which counts in `row`.
+pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, counted: usize) -> Vec<Finding> {
     let student = row.student;
+    let number = scorer.find_first_with_work(student, counted);
     let attempt = student.attempt(number);
-    if let Some(commit) = scorer.class.state.upload_of(attempt).commit() {
-        return Vec::from_iter(commits::review_time(scorer, row, commit));
+    if attempt.has_chosen_time {
+        return Vec::new();
     }
-    if let Some(text) = find_later_files(scorer, student, attempt) {
-        return vec![Attention::new(Concern::Undated, text)];
+    if let Some(commit) = scorer.class.state.upload_of(attempt).commit() {
+        return Vec::from_iter(commits::review_time(scorer, row, number, commit));
+    }
+
+    if let Some(time) = find_later_files(scorer, student, attempt) {
+        let date = dates::show(time, &scorer.catalog.rules.time_zone);
+        return vec![undated(
+            msg!("remark-later-files", date = date),
+            number,
+            time,
+        )];
     }
     let Some(time) = attempt.submitted_at else {
-        return Vec::from_iter(review_missing_time(scorer, attempt));
+        return Vec::from_iter(review_missing_time(scorer, student, number));
     };
     if !has_due_date(scorer.catalog) {
         return Vec::new();
     }
 
-    let mut remarks = Vec::new();
-    let reason = find_changed_setting(scorer, student)
-        .or_else(|| find_inherited_time(scorer, row, number))
-        .or_else(|| find_replaced_time(scorer, student))
-        .or_else(|| find_day_without_hour(scorer, student, number));
-    remarks.extend(reason.map(|text| Attention::new(Concern::Undated, text)));
-
-    let disagreement = compare_with_moodle(scorer, row);
-    remarks.extend(disagreement.map(|text| Attention::new(Concern::Late, text)));
+    let doubt = |concern, text| doubt_any_time(scorer, student, number, Remark::new(concern, text));
+    let changed_setting = find_changed_setting(scorer, student);
+    let mut findings = Vec::from_iter(
+        changed_setting
+            .map(|text| Remark::new(RemarkKind::Undated, text).into())
+            .or_else(|| review_inherited_time(scorer, row, number)),
+    );
+    findings.extend(review_second_times(scorer, student, number));
+    findings.extend(review_day_without_hour(scorer, student, number));
+    findings.extend(compare_with_moodle(scorer, row).map(|text| doubt(RemarkKind::Late, text)));
 
     if let Some(release) = find_release(scorer.catalog)
         && time < release
     {
         let date = dates::show(release, &scorer.catalog.rules.time_zone);
-        let text = msg!("remark-before-release", date = date);
-        remarks.push(Attention::new(Concern::Early, text));
+        findings.push(doubt(
+            RemarkKind::Early,
+            msg!("remark-before-release", date = date),
+        ));
     }
-    remarks
+    findings
 }
 
-/// Returns a message if Moodle's zip dates the files of `attempt` so late that they would lose more
-/// points than by the submission time. A time that the instructor has written is not doubted.
+/// Returns the doubt `text`, whose other answer is that attempt `number` was handed in at `time`.
+fn undated(text: Message, number: usize, time: Timestamp) -> Finding {
+    Finding::new(
+        RemarkKind::Undated,
+        text,
+        vec![Alternative::Time(number, time)],
+    )
+}
+
+/// Returns `remark` as a doubt that attempt `number` may have any time. The extremes are that it was
+/// on time, and that it came just before the class first saw it.
+pub(super) fn doubt_any_time(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    number: usize,
+    remark: Remark,
+) -> Finding {
+    let due = student.last_due_date(scorer.catalog);
+    let on_time = due.map(|due| Alternative::Time(number, due));
+
+    // Where the LMS disagrees, the course's due date may be the mistake.
+    let first_seen = student
+        .attempt(number)
+        .first_seen
+        .filter(|&time| Some(time) > due);
+    let latest = first_seen.map_or(Alternative::Mistake, |it| Alternative::Time(number, it));
+
+    let alternatives = on_time.into_iter().chain([latest]).collect();
+    Finding::new(remark.concern, remark.text, alternatives)
+}
+
+/// Returns a doubt if a line has given `student` a later time than any of their attempts has.
+pub(super) fn review_later_submission(scorer: &Scorer<'_>, student: &Student) -> Option<Finding> {
+    let time = student.later_submission?;
+    let line = scorer
+        .line_of(student)
+        .filter(|line| line.is_dated_by_worksheet());
+
+    let text = match line {
+        Some(_) => msg!("remark-later-submission", time = time.to_string()),
+        None => msg!("remark-unused-time", time = time.to_string()),
+    };
+    let is_late = line.is_some_and(Line::is_late_in_moodle) && costs_points(scorer.catalog);
+    let concern = if is_late {
+        RemarkKind::Late
+    } else {
+        RemarkKind::Unread
+    };
+
+    let last = student.attempts.len();
+    let alternatives = vec![Alternative::Time(last, time), Alternative::UnreadWork];
+    Some(Finding::new(concern, text, alternatives))
+}
+
+/// Returns the time that Moodle's zip gives the files of `attempt`, if they would lose more points by
+/// it than by the submission time. A time that the instructor has written is not doubted.
 pub(super) fn find_later_files(
     scorer: &Scorer<'_>,
     student: &Student,
     attempt: &Attempt,
-) -> Option<Message> {
+) -> Option<Timestamp> {
     let state = &scorer.class.state;
     let rules = &scorer.catalog.rules;
     let files_time = state.upload_of(attempt).found.files_time?;
@@ -93,32 +159,32 @@ pub(super) fn find_later_files(
     // In a zip that was packed again, all files have the time of that act.
     let course_due = exercises().filter_map(|id| rules.due(id)).max()?;
     let is_original = scorer.classmates.first_files_time? <= course_due;
-
-    let date = dates::show(files_time, &rules.time_zone);
-    is_original.then(|| msg!("remark-later-files", date = date))
+    is_original.then_some(files_time)
 }
 
-/// Returns a remark on an `attempt` without a time, which counts as on time. The remark is a doubt
-/// only if something suggests that the attempt is late.
-pub(super) fn review_missing_time(scorer: &Scorer<'_>, attempt: &Attempt) -> Option<Attention> {
-    let state = &scorer.class.state;
-    let upload = state.upload_of(attempt);
-    if upload.found.late {
-        return Some(Attention::new(Concern::Undated, msg!("remark-late-in-lms")));
+/// Returns a remark on attempt `number`, which has no time and so counts as on time. The remark is a
+/// doubt if the LMS calls the work late, or if it was first seen late and other work has times.
+fn review_missing_time(scorer: &Scorer<'_>, student: &Student, number: usize) -> Option<Finding> {
+    let attempt = student.attempt(number);
+    if attempt.is_late_in_lms {
+        let remark = Remark::new(RemarkKind::Undated, msg!("remark-late-in-lms"));
+        return Some(doubt_any_time(scorer, student, number, remark));
     }
-    if !has_due_date(scorer.catalog) {
-        return None;
-    }
+    let due = student.last_due_date(scorer.catalog)?;
 
     // Canvas would have called the upload late.
-    let first_dated = scorer.classmates.first_dated_download;
-    let follows_dated_work = upload.found.platform != Platform::Canvas
-        && first_dated.is_some_and(|number| number < upload.download_number);
-    if follows_dated_work {
-        let text = msg!("remark-later-without-time");
-        return Some(Attention::new(Concern::Undated, text));
+    let is_from_canvas = scorer.class.state.upload_of(attempt).found.platform == Platform::Canvas;
+    if let Some(first_seen) = attempt.first_seen.filter(|&time| time > due)
+        && scorer.classmates.has_times
+        && !is_from_canvas
+    {
+        return Some(undated(
+            msg!("remark-later-without-time"),
+            number,
+            first_seen,
+        ));
     }
-    Some(Attention::new(Concern::Time, msg!("remark-no-time")))
+    Some(Remark::new(RemarkKind::Time, msg!("remark-no-time")).into())
 }
 
 /// Names the course's time zone or due date, if that setting has changed since the roster was read
@@ -132,8 +198,8 @@ fn find_changed_setting(scorer: &Scorer<'_>, student: &Student) -> Option<Messag
     Some(msg!("remark-changed-setting", setting = setting))
 }
 
-/// Returns a message if attempt `number` is a resubmission that has only an earlier attempt's time.
-fn find_inherited_time(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Option<Message> {
+/// Returns a doubt if attempt `number` is a resubmission that has only an earlier attempt's time.
+fn review_inherited_time(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Option<Finding> {
     let state = &scorer.class.state;
     let attempt = row.student.attempt(number);
     let found = &state.upload_of(attempt).found;
@@ -143,49 +209,64 @@ fn find_inherited_time(scorer: &Scorer<'_>, row: &Row<'_>, number: usize) -> Opt
     if has_own_time || (is_on_time_in_canvas && row.days_late == 0) {
         return None;
     }
-    attempt::has_earlier_time(state, row.student, number).then(|| msg!("remark-same-time"))
-}
-
-/// Returns a message if the best attempt counts, and an attempt would lose fewer points with the time
-/// that an earlier roster gave to the same files.
-fn find_replaced_time(scorer: &Scorer<'_>, student: &Student) -> Option<Message> {
-    if scorer.choice(student) != Choice::Rule(AttemptRule::Best) {
+    if !attempt::has_earlier_time(state, row.student, number) {
         return None;
     }
-    let rules = &scorer.catalog.rules;
-    let kept = |due, time| late::fraction_kept(&rules.late, late::count_days(rules, due, time));
 
-    student.attempts.iter().find_map(|attempt| {
-        let upload = scorer.class.state.upload_of(attempt);
-        let first_time = *upload.first_times.get(&student.id)?;
-        let time = attempt.submitted_at.filter(|time| *time > first_time)?;
-
-        let exercises = scorer.catalog.packages.keys();
-        let mut dues = exercises.filter_map(|id| student.due_date(rules, id));
-        let costs_more = dues.any(|due| kept(due, time) != kept(due, first_time));
-        let date = dates::show(first_time, &rules.time_zone);
-        costs_more.then(|| msg!("remark-replaced-time", date = date))
+    let text = msg!("remark-same-time");
+    Some(match attempt.first_seen {
+        Some(time) => undated(text, number, time),
+        None => Remark::new(RemarkKind::Undated, text).into(),
     })
 }
 
-/// Returns a message if the roster gives only the day of an attempt that may count, and the hour
+/// Returns the numbers of the attempts whose times may decide the mark, if attempt `number` counts so
+/// far. Another attempt may be the best with another time.
+fn list_decisive_attempts(scorer: &Scorer<'_>, student: &Student, number: usize) -> Vec<usize> {
+    let mut numbers = match scorer.choice(student) {
+        Choice::Rule(AttemptRule::Best) => Vec::from_iter(1..=student.attempts.len()),
+        _ => vec![number],
+    };
+    numbers.retain(|&number| !student.attempt(number).has_chosen_time);
+    numbers
+}
+
+/// Returns a doubt for each attempt that may count, and whose files a roster has given a later time
+/// too. The roster corrects a mistake, or the student has handed in the same files again.
+fn review_second_times(scorer: &Scorer<'_>, student: &Student, number: usize) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for number in list_decisive_attempts(scorer, student, number) {
+        let attempt = student.attempt(number);
+        if let Some((first, second)) = attempt.submitted_at.zip(attempt.second_time) {
+            let date = dates::show(first, &scorer.catalog.rules.time_zone);
+            let text = msg!("remark-replaced-time", date = date);
+            findings.push(undated(text, number, second));
+        }
+    }
+    findings
+}
+
+/// Returns a doubt if the roster gives only the day of an attempt that may count, and the hour
 /// would decide how many points the attempt loses. Attempt `number` counts so far.
-fn find_day_without_hour(scorer: &Scorer<'_>, student: &Student, number: usize) -> Option<Message> {
+fn review_day_without_hour(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    number: usize,
+) -> Option<Finding> {
     let roster = scorer.class.state.roster.as_ref()?;
     let rules = &scorer.catalog.rules;
 
-    // Another attempt may be the best once its hour is known.
-    let attempts = match scorer.choice(student) {
-        Choice::Rule(AttemptRule::Best) => &student.attempts[..],
-        _ => &student.attempts[number - 1..number],
-    };
-    let mut days = Vec::from_iter(attempts.iter().filter_map(|it| it.submitted_at));
-    days.retain(|time| roster.days_without_hour.contains(time));
+    let mut days = Vec::new();
+    for number in list_decisive_attempts(scorer, student, number) {
+        let time = student.attempt(number).submitted_at;
+        let day = time.filter(|time| roster.days_without_hour.contains(time));
+        days.extend(day.map(|day| (number, day)));
+    }
 
     // A grace period that reaches past midnight leaves the next day late.
     let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes) + 1);
     let zone = roster.time_zone().unwrap_or(rules.time_zone.clone());
-    for end_of_day in days {
+    for (number, end_of_day) in days {
         let day = end_of_day.to_zoned(zone.clone());
         let midnight = day.start_of_day().ok()?;
 
@@ -202,7 +283,8 @@ fn find_day_without_hour(scorer: &Scorer<'_>, student: &Student, number: usize) 
 
             let kept = |time| late::fraction_kept(&rules.late, late::count_days(rules, due, time));
             if kept(earliest) != kept(end_of_day) {
-                return Some(msg!("remark-no-hour", date = day.date().to_string()));
+                let text = msg!("remark-no-hour", date = day.date().to_string());
+                return Some(undated(text, number, earliest));
             }
         }
     }
@@ -235,35 +317,4 @@ pub(crate) fn find_release(catalog: &Catalog) -> Option<Timestamp> {
     rules
         .assignment(rules.selected_assignment.as_ref()?)?
         .release
-}
-
-/// Returns the number of students whose last upload is late, if everybody is late. Students with an
-/// extension that they have met are left out, and so are a few students without a time.
-pub(crate) fn count_late_students(state: &ClassState, catalog: &Catalog) -> Option<usize> {
-    let rules = &catalog.rules;
-    let exercises = || catalog.packages.keys();
-    let course_due = exercises().filter_map(|id| rules.due(id)).max()?;
-
-    let mut late_count = 0;
-    let mut other_count = 0;
-    for student in state.students.iter().filter(|it| !it.is_unmatched_author) {
-        // A late commit does not replace one that was on time.
-        let attempt = if state.has_commits(student) {
-            student.attempts.iter().min_by_key(|it| it.submitted_at)
-        } else {
-            student.attempts.last()
-        };
-        let Some(attempt) = attempt else {
-            continue;
-        };
-        let own_due = student.last_due_date(catalog)?;
-
-        match attempt.submitted_at {
-            Some(time) if late::count_days(rules, course_due, time) == 0 => return None,
-            Some(time) if late::count_days(rules, own_due, time) > 0 => late_count += 1,
-            None if state.upload_of(attempt).found.late => late_count += 1,
-            _ => other_count += 1,
-        }
-    }
-    (late_count > other_count).then_some(late_count)
 }

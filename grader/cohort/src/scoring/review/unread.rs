@@ -5,9 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::questions::{Alternative, Finding};
 use crate::scoring::entry::Scorer;
 use crate::uploads::attempts;
-use crate::{Attempt, Attention, Class, CohortError, Concern, Row, Status, Student, Upload};
+use crate::{Attempt, Class, CohortError, Remark, RemarkKind, Row, Status, Student, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
@@ -16,7 +17,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::text::list_first;
-use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, NO_ENTRY_FILE, UNPLACED_FILE};
+use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
 
@@ -37,7 +38,7 @@ pub(super) fn review(
     row: &Row<'_>,
     card: &Scorecard,
     number: usize,
-) -> Result<Vec<Attention>, CohortError> {
+) -> Result<Vec<Remark>, CohortError> {
     let Scorer { class, catalog, .. } = scorer;
     let student = row.student;
     let choice = scorer.choice(student);
@@ -64,46 +65,66 @@ pub(super) fn review(
     if row.status == Status::Empty {
         remarks.retain(|remark| remark.concern.is_doubt());
     }
+    Ok(remarks)
+}
+
+/// Returns a doubt for each exercise that has lost points in `card`, the scorecard of attempt `number`,
+/// and lacks work that an earlier attempt had.
+pub(super) fn review_dropped_work(
+    scorer: &Scorer<'_>,
+    row: &Row<'_>,
+    card: &Scorecard,
+    number: usize,
+) -> Result<Vec<Finding>, CohortError> {
+    let Scorer { class, catalog, .. } = scorer;
+    let student = row.student;
+    let mut findings = Vec::new();
 
     // An instructor who chooses an attempt knows what it lacks.
     let imperfect = list_imperfect(card);
-    if choice != Choice::Attempt(number) && !imperfect.is_empty() {
-        for (id, text) in list_dropped_work(class, catalog, student, student.attempt(number))? {
-            if imperfect.iter().any(|exercise| exercise.id == id) {
-                let text = msg!("remark-dropped-work", problem = text);
-                remarks.push(Attention::new(Concern::Unread, text));
-            }
+    if scorer.choice(student) == Choice::Attempt(number) || imperfect.is_empty() {
+        return Ok(findings);
+    }
+
+    let others = (1..=student.attempts.len()).filter(|&other| other != number);
+    let mut alternatives = Vec::from_iter(others.map(Alternative::Attempt));
+    alternatives.push(Alternative::UnreadWork);
+
+    for (id, text) in list_dropped_work(class, catalog, student, student.attempt(number))? {
+        if imperfect.iter().any(|exercise| exercise.id == id) {
+            let text = msg!("remark-dropped-work", problem = text);
+            findings.push(Finding::new(RemarkKind::Unread, text, alternatives.clone()));
         }
     }
-    Ok(remarks)
+    Ok(findings)
 }
 
 /// Returns a remark on each file of the student of `row` that an earlier version passed over, and that
 /// may be the attempt that counts.
-pub(super) fn review_passed_over(scorer: &Scorer<'_>, row: &Row<'_>) -> Vec<Attention> {
+pub(super) fn review_passed_over(scorer: &Scorer<'_>, row: &Row<'_>) -> Vec<Remark> {
     let state = &scorer.class.state;
     let student = row.student;
     let counted = row.attempt.map(|it| state.upload_of(student.attempt(it)));
 
     let mut remarks = Vec::new();
-    for (name, download) in state.list_passed_over_of(student) {
+    for name in state.list_passed_over_of(student) {
         let may_count = match scorer.choice(student) {
             Choice::Rule(AttemptRule::Latest) => {
-                counted.is_none_or(|upload| download >= upload.oldest_download())
+                counted.is_none_or(|upload| state.passed_over[name] >= upload.oldest_download())
             }
-            Choice::Rule(AttemptRule::Best) => row.mark != Some(row.scale.maximum()),
+            Choice::Rule(AttemptRule::Best) => true,
             Choice::Attempt(_) => false,
         };
         if may_count {
             let text = msg!("remark-passed-over", name = name);
-            remarks.push(Attention::new(Concern::Unread, text));
+            remarks.push(Remark::new(RemarkKind::Unread, text));
         }
     }
     remarks
 }
 
 /// Returns the exercises of `card` that have lost points before any deduction for lateness.
-fn list_imperfect(card: &Scorecard) -> Vec<&ExerciseScore> {
+pub(super) fn list_imperfect(card: &Scorecard) -> Vec<&ExerciseScore> {
     let is_imperfect = |exercise: &&ExerciseScore| {
         let lost_by_lateness = exercise.late.as_ref().map(|late| late.lost);
         exercise
@@ -120,7 +141,7 @@ fn review_upload(
     catalog: &Catalog,
     upload: &Upload,
     card: &Scorecard,
-) -> Result<Vec<Attention>, CohortError> {
+) -> Result<Vec<Remark>, CohortError> {
     let imperfect = list_imperfect(card);
     if imperfect.is_empty() {
         return Ok(Vec::new());
@@ -141,12 +162,11 @@ fn review_upload(
 
         let outcome = submission.exercises.get(&exercise.id);
         remarks.extend(outcome.and_then(|outcome| review_limits(exercise, outcome, is_gap)));
-        remarks.extend(outcome.and_then(|outcome| review_entry(upload, &exercise.id, outcome)));
         if let Some(LoadOutcome::Received(sources)) = outcome
             && sources.is_starter(&catalog.packages[&exercise.id].exercise)
         {
             let text = msg!("remark-starter", id = exercise.id.as_str());
-            remarks.push(Attention::new(Concern::Starter, text));
+            remarks.push(Remark::new(RemarkKind::Starter, text));
         }
     }
 
@@ -164,7 +184,7 @@ fn review_upload(
                 Some("remark-other-sources" | "remark-submodule" | "remark-git-link")
             )
         {
-            remarks.push(Attention::new(Concern::Unread, note.text.clone()));
+            remarks.push(Remark::new(RemarkKind::Unread, note.text.clone()));
         }
     }
     Ok(remarks)
@@ -183,11 +203,11 @@ fn may_be_later_version(note: &Message) -> bool {
 
 /// Returns the remark on something that was not graded, for the reason in `problem`. The remark is
 /// a doubt if that thing `may_be_work`.
-fn describe_ungraded(problem: Message, may_be_work: bool) -> Attention {
+fn describe_ungraded(problem: Message, may_be_work: bool) -> Remark {
     if !may_be_work {
-        return Attention::new(Concern::Ignored, problem);
+        return Remark::new(RemarkKind::Ignored, problem);
     }
-    Attention::new(Concern::Unread, msg!("remark-unread", problem = problem))
+    Remark::new(RemarkKind::Unread, msg!("remark-unread", problem = problem))
 }
 
 /// Returns a remark for each source file of `exercise` that is in a place where it was not graded.
@@ -195,7 +215,7 @@ fn describe_ungraded(problem: Message, may_be_work: bool) -> Attention {
 fn review_misplaced_files(
     exercise: &ExerciseScore,
     own_files: Option<&BTreeSet<String>>,
-) -> Vec<Attention> {
+) -> Vec<Remark> {
     let mut remarks = Vec::new();
     for finding in &exercise.findings {
         if ![AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()) {
@@ -217,11 +237,7 @@ fn review_misplaced_files(
 
 /// Returns a remark if a limit kept a file of `exercise` from being read, and the exercise may need
 /// that file. `outcome` is the result of reading the exercise.
-fn review_limits(
-    exercise: &ExerciseScore,
-    outcome: &LoadOutcome,
-    is_gap: bool,
-) -> Option<Attention> {
+fn review_limits(exercise: &ExerciseScore, outcome: &LoadOutcome, is_gap: bool) -> Option<Remark> {
     let compiles = exercise.state == State::Graded && exercise.errors.is_empty();
     if compiles && !is_gap {
         return None;
@@ -237,30 +253,15 @@ fn review_limits(
     Some(describe_ungraded(problem, true))
 }
 
-/// Returns a remark if an earlier version found no entry file for the exercise `id` in `upload`. This
-/// version also takes a lone Rust file of another name.
-fn review_entry(upload: &Upload, id: &ExerciseId, outcome: &LoadOutcome) -> Option<Attention> {
-    let LoadOutcome::Malformed(findings) = outcome else {
-        return None;
-    };
-    let lacks_entry = findings.iter().any(|it| it.rule == NO_ENTRY_FILE);
-    if !lacks_entry || !upload.is_read_by_earlier_version() {
-        return None;
-    }
-
-    let text = msg!("remark-read-earlier", id = id.as_str());
-    Some(Attention::new(Concern::Unread, text))
-}
-
 /// Returns a remark if `upload` is from a repository with newer work on the exercise `id` on another branch.
-fn review_branch(upload: &Upload, id: &ExerciseId) -> Option<Attention> {
+fn review_branch(upload: &Upload, id: &ExerciseId) -> Option<Remark> {
     let branch = upload.found.newer_branches.get(id)?;
     let (id, branch) = (id.as_str(), branch.as_str());
     let text = match upload.commit() {
         Some(_) => msg!("remark-unmerged-branch", id = id, branch = branch),
         None => msg!("remark-branch", id = id, branch = branch),
     };
-    Some(Attention::new(Concern::Unread, text))
+    Some(Remark::new(RemarkKind::Unread, text))
 }
 
 /// Returns each exercise in which `attempt` lacks work that an earlier attempt of `student` has,

@@ -186,7 +186,6 @@ impl Class {
                 Some(old) => old.found.newer_branches = new.found.newer_branches,
                 None => uploads.push(Upload {
                     download_number: download,
-                    is_in_latest_download: true,
                     ..new
                 }),
             }

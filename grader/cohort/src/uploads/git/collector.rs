@@ -33,6 +33,12 @@ impl<'a> Collector<'a> {
         }
     }
 
+    /// Returns whether the class or the term in `dir` has collected repositories before.
+    pub fn has_collected(dir: &Path) -> bool {
+        let stores = [Store::inside(dir), Store::of_class(dir)];
+        stores.into_iter().flatten().any(|store| store.dir.is_dir())
+    }
+
     /// Collects the repositories of the list of students at `list` for the term in `dir`.
     ///
     /// # Errors
@@ -59,8 +65,13 @@ impl<'a> Collector<'a> {
             None => BTreeMap::new(),
         };
 
+        let mut repositories = class.state.list_repositories();
+        for student in &class.state.removed {
+            repositories.remove(&student.id);
+        }
+
         let mut addresses = BTreeMap::new();
-        for public in BTreeSet::from_iter(class.state.list_repositories().into_values().flatten()) {
+        for public in BTreeSet::from_iter(repositories.into_values().flatten()) {
             let address = written.remove(&public).or_else(|| Address::parse(&public));
             addresses.extend(address.map(|address| (public, address)));
         }

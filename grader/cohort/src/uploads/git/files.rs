@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::Git;
 use super::command::GitError;
 use super::store::LOCAL_LIMIT;
-use crate::{Attention, Concern};
+use crate::{Remark, RemarkKind};
 use moulinette_model::clutter;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -56,7 +56,7 @@ pub(crate) fn export(
     copy: &Path,
     hash: &str,
     destination: &Path,
-) -> Result<Option<Attention>, ExportError> {
+) -> Result<Option<Remark>, ExportError> {
     let listing = Git::local(copy).run(&["ls-tree", "-r", "-z", "--long", hash], LOCAL_LIMIT)?;
 
     // One entry too many shows that the limit is exceeded.
@@ -74,7 +74,7 @@ pub(crate) fn export(
     pointers.retain(|it| !clutter::is_hidden_or_generated(Path::new(""), &it.path));
     Ok(pointers.first().map(|entry| {
         let path = archive::escape_name(entry.path.as_os_str().as_bytes());
-        Attention::new(Concern::Ignored, msg!("remark-git-link", path = path))
+        Remark::new(RemarkKind::Ignored, msg!("remark-git-link", path = path))
     }))
 }
 

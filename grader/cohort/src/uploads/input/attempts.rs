@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{Found, Loaded, Part};
 use crate::uploads::work;
-use crate::{Attention, Concern, Platform};
+use crate::{Platform, Remark, RemarkKind};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_submission::archive;
@@ -185,7 +185,7 @@ fn parts_with_folders(parts: &[Part], folders: &[String]) -> Vec<Part> {
 
 /// Returns remarks for the instructor if an upload has several copies of the work whose order is
 /// unknown, or has sources that belong to none of these copies.
-fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
+fn remarks_on_versions(all: &Versions) -> Vec<Remark> {
     let mut remarks = Vec::new();
     if !all.is_ordered {
         let mut folders = Vec::new();
@@ -193,12 +193,12 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
             folders.extend_from_slice(&version.folders);
         }
         let text = msg!("remark-several-versions", text = quote_all(&folders));
-        remarks.push(Attention::new(Concern::Conflict, text));
+        remarks.push(Remark::new(RemarkKind::Conflict, text));
     }
 
     if !all.passed_over.is_empty() {
         let text = msg!("remark-other-sources", text = quote_all(&all.passed_over));
-        remarks.push(Attention::new(Concern::Attempts, text));
+        remarks.push(Remark::new(RemarkKind::Attempts, text));
     }
     remarks
 }
@@ -232,7 +232,7 @@ pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
         .map(|(attempt, _)| attempt.version.clone())
         .collect();
     let text = msg!("remark-several-attempts", text = quote_all(&versions));
-    let remark = Attention::new(Concern::Attempts, text);
+    let remark = Remark::new(RemarkKind::Attempts, text);
 
     let mut previous_sequence = 0_u64;
     for (attempt, _) in attempts {
@@ -241,7 +241,7 @@ pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
         let is_unordered = attempt
             .notes
             .iter()
-            .any(|note| note.concern == Concern::Conflict);
+            .any(|note| note.concern == RemarkKind::Conflict);
         if is_unordered {
             continue;
         }

@@ -9,7 +9,7 @@ use std::io::{self, BufRead};
 
 use super::tree::{Entries, Tree};
 use super::{Author, Found, Part};
-use crate::{Attention, Concern};
+use crate::{Remark, RemarkKind};
 use moulinette_model::locale::msg;
 
 mod scores;
@@ -184,11 +184,7 @@ fn group_by_clone<'a>(
 /// Returns a remark if a student has work in two repositories. `name` is the repository that is
 /// graded, and `scores` are Classroom 50's scores for it. The remark is made if one of the scores
 /// comes from another repository among the downloaded `clones`.
-fn check_repositories(
-    name: &str,
-    scores: &[&Score],
-    clones: &BTreeSet<String>,
-) -> Option<Attention> {
+fn check_repositories(name: &str, scores: &[&Score], clones: &BTreeSet<String>) -> Option<Remark> {
     let lower_name = name.to_lowercase();
     let other = scores
         .iter()
@@ -199,7 +195,7 @@ fn check_repositories(
         other = other.as_str(),
         name = name
     );
-    Some(Attention::new(Concern::Conflict, text))
+    Some(Remark::new(RemarkKind::Conflict, text))
 }
 
 /// Returns the description of the upload in the folder `name`, a clone of a git repository from
@@ -219,11 +215,11 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
     let is_head_unlisted = head.is_some() && head_score.is_none();
     if is_head_unlisted && newest.is_some() {
         let text = msg!("remark-unlisted-commit");
-        notes.push(Attention::new(Concern::Undated, text));
+        notes.push(Remark::new(RemarkKind::Undated, text));
     }
     if scores.iter().any(|score| score.is_overridden) {
         let text = msg!("remark-overridden-score");
-        notes.push(Attention::new(Concern::Ignored, text));
+        notes.push(Remark::new(RemarkKind::Ignored, text));
     }
 
     let mut upload = Found {

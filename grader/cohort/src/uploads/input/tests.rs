@@ -7,7 +7,7 @@ use zip::write::SimpleFileOptions;
 
 use super::*;
 use crate::uploads::matching;
-use crate::{Concern, Upload};
+use crate::{RemarkKind, Upload};
 use moulinette_submission::load::LoadOutcome;
 
 /// Returns a zip whose entries are each a minute later than the one before.
@@ -63,7 +63,7 @@ pub(super) fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
     let is_ordered = found.is_sorted_by(|a, b| a.sequence < b.sequence);
     assert_eq!(
         is_ordered,
-        !concerns(&found[0]).contains(&Concern::Conflict)
+        !concerns(&found[0]).contains(&RemarkKind::Conflict)
     );
     (found, codes)
 }
@@ -81,7 +81,7 @@ pub(super) fn code(outcome: &LoadOutcome) -> String {
     }
 }
 
-fn concerns(found: &Found) -> Vec<Concern> {
+fn concerns(found: &Found) -> Vec<RemarkKind> {
     found.notes.iter().map(|note| note.concern).collect()
 }
 
@@ -104,7 +104,7 @@ fn canvas_files_are_attempts_in_the_order_of_their_ids() {
         ]);
         assert_eq!(codes, ["first", "second"], "{names:?}");
         assert_eq!([found[0].late, found[1].late], [false, true], "{names:?}");
-        assert_eq!(concerns(&found[1]), [Concern::Attempts]);
+        assert_eq!(concerns(&found[1]), [RemarkKind::Attempts]);
     }
 }
 
@@ -147,7 +147,7 @@ fn moodle_archives_are_attempts_in_the_order_of_their_times() {
         ]);
         let (found, codes) = attempts(&[("download.zip", &download)]);
         assert_eq!(codes, ["first", "second"]);
-        assert_eq!(concerns(&found[1]), [Concern::Attempts]);
+        assert_eq!(concerns(&found[1]), [RemarkKind::Attempts]);
     }
 }
 
@@ -166,14 +166,14 @@ fn archives_that_differ_only_in_a_text_are_attempts() {
         for (files, concern) in [
             (
                 pair("ada_1_901_hw.zip", "ada_1_902_hw-1.zip"),
-                Concern::Attempts,
+                RemarkKind::Attempts,
             ),
             (
                 pair("ada_1_901_hw.zip", "ada_1_902_hw.zip"),
-                Concern::Attempts,
+                RemarkKind::Attempts,
             ),
-            (pair("ada/hw.zip", "ada/hw-1.zip"), Concern::Conflict),
-            (vec![("download.zip", &moodle[..])], Concern::Attempts),
+            (pair("ada/hw.zip", "ada/hw-1.zip"), RemarkKind::Conflict),
+            (vec![("download.zip", &moodle[..])], RemarkKind::Attempts),
         ] {
             let (found, codes) = attempts(&files);
             assert_eq!(codes, ["same", "same"], "{answer} in {}", files[0].0);
@@ -203,7 +203,7 @@ fn versions_without_times_are_a_conflict() {
     ] {
         let (found, codes) = attempts(&files);
         assert_eq!(codes, expected);
-        assert_eq!(concerns(&found[1]), [Concern::Conflict]);
+        assert_eq!(concerns(&found[1]), [RemarkKind::Conflict]);
     }
 }
 
@@ -215,7 +215,7 @@ fn backups_and_identical_copies_are_no_attempts() {
     ]);
     assert_eq!(
         (codes, concerns(&found[0])),
-        (vec!["new".to_owned()], vec![Concern::Attempts])
+        (vec!["new".to_owned()], vec![RemarkKind::Attempts])
     );
     let (found, codes) = attempts(&[
         ("ada/a/ex00/src/lib.rs", b"same"),

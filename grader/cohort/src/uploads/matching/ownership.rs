@@ -8,7 +8,7 @@ use unicode_normalization::UnicodeNormalization;
 use super::decision::Basis;
 use super::{Authorship, NO_UPLOAD};
 use crate::uploads::roster::Line;
-use crate::{Attention, Author, Concern, Platform, Student, Upload, escape_cell};
+use crate::{Author, Platform, Remark, RemarkKind, Student, Upload, escape_cell};
 use moulinette_model::locale::msg;
 
 /// A set of indices into the class's list of uploads.
@@ -85,7 +85,7 @@ pub(super) fn assign(
 fn resolve_upload_cell(
     cell: &str,
     uploads_by_name: &BTreeMap<String, UploadSet>,
-    attention: &mut Vec<Attention>,
+    attention: &mut Vec<Remark>,
 ) -> UploadSet {
     if cell.is_empty() || cell == NO_UPLOAD {
         return UploadSet::new();
@@ -107,7 +107,7 @@ fn resolve_upload_cell(
         let named = uploads_named(name);
         if named.is_empty() {
             let text = msg!("remark-unknown-upload", name = name);
-            attention.push(Attention::new(Concern::Roster, text));
+            attention.push(Remark::new(RemarkKind::Roster, text));
         }
         all_named.extend(named);
     }
@@ -136,7 +136,7 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
             let text = msg!("remark-number-alone");
             student
                 .attention
-                .push(Attention::new(Concern::Roster, text));
+                .push(Remark::new(RemarkKind::Roster, text));
         }
 
         // Only these platforms give a person's real name. A folder's name is an identifier, and the

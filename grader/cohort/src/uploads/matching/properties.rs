@@ -114,7 +114,7 @@ proptest! {
         };
 
         for (person, grade) in world.people.iter().zip(grades) {
-            if let Some(at) = grade.strip_suffix(".00").map(|at| at.parse::<usize>().unwrap()) {
+            if let Some(at) = grade.split_once('.').map(|(at, _)| at.parse::<usize>().unwrap()) {
                 prop_assert!(is_among(person.id, &authors[at]), "{} has the mark of {}", person.id, uploads[at].name);
             }
         }

@@ -9,7 +9,7 @@ use super::{Authorship, NO_UPLOAD};
 use crate::uploads::attempts;
 use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{Attention, Concern, Platform, Student, Upload};
+use crate::{Platform, Remark, RemarkKind, Student, Upload};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
@@ -28,7 +28,7 @@ pub(super) fn suggest_owners(
     authorship: &Authorship<'_>,
     lines: &[Line],
     students: &mut [Student],
-) -> Attention {
+) -> Remark {
     let name = &upload.name;
     let decision = &authorship.decision;
 
@@ -37,7 +37,7 @@ pub(super) fn suggest_owners(
     possible_owners.retain(|&index| lines[index].upload != NO_UPLOAD);
     if possible_owners.is_empty() {
         let text = msg!("remark-no-owner", name = name.as_str());
-        return Attention::new(Concern::Unmatched, text);
+        return Remark::new(RemarkKind::Unmatched, text);
     }
 
     let ids = list_ids(&possible_owners, students);
@@ -52,7 +52,7 @@ pub(super) fn suggest_owners(
         ids = ids,
         reason = reason
     );
-    let remark = Attention::new(Concern::Unmatched, text);
+    let remark = Remark::new(RemarkKind::Unmatched, text);
 
     let has_single_owner = decision.outcome == Err(Doubt::Inexact);
     for index in possible_owners {
@@ -92,31 +92,35 @@ pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, upload
 }
 
 /// Compares the student's status in Moodle's worksheet with their uploads. `line` is the student's
-/// line in the roster, and `uploads` are all uploads of the class. Returns a remark if the status
-/// and the uploads disagree, or if the upload is unsubmitted or was reopened.
+/// line in the roster, `own` has the uploads under the student's name, and `uploads` are all uploads
+/// of the class. Returns a remark if the status and the uploads disagree,
+/// or if the upload is unsubmitted or was reopened.
 pub(super) fn check_moodle_status(
     line: &Line,
     student: &Student,
+    own: &UploadSet,
     uploads: &[Upload],
-) -> Option<Attention> {
+) -> Option<Remark> {
     // The stage is Moodle's status of the student's latest attempt. Only a worksheet gives a stage.
     let stage = line.moodle.as_ref()?.stage;
 
-    let is_from_moodle = match student.attempts.last() {
-        Some(latest) => uploads[latest.upload].found.platform == Platform::Moodle,
-        None => false,
-    };
+    let is_from_moodle = |index: &usize| uploads[*index].found.platform == Platform::Moodle;
+    let last_upload = student.attempts.last().map(|attempt| attempt.upload);
+    let has_work_from_moodle = last_upload.as_ref().is_some_and(is_from_moodle);
+
+    // In an individual assignment, Moodle shows no submission for the partner who did not upload.
+    let has_uploaded = own.last().is_some_and(is_from_moodle);
 
     let remark = match stage {
-        Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => {
-            Attention::new(Concern::Unsubmitted, msg!("remark-draft"))
+        Stage::Unsubmitted if has_work_from_moodle || student.attempts.is_empty() => {
+            Remark::new(RemarkKind::Unsubmitted, msg!("remark-draft"))
         }
-        Stage::Reopened => Attention::new(Concern::Attempts, msg!("remark-reopened")),
+        Stage::Reopened => Remark::new(RemarkKind::Attempts, msg!("remark-reopened")),
         Stage::Submitted if seems_absent(line, student) => {
-            Attention::new(Concern::Conflict, msg!("remark-lost-upload"))
+            Remark::new(RemarkKind::Conflict, msg!("remark-lost-upload"))
         }
-        Stage::Missing if is_from_moodle => {
-            Attention::new(Concern::Conflict, msg!("remark-unsubmitted"))
+        Stage::Missing if has_uploaded => {
+            Remark::new(RemarkKind::Conflict, msg!("remark-unsubmitted"))
         }
         _ => return None,
     };
@@ -125,16 +129,16 @@ pub(super) fn check_moodle_status(
 
 /// Returns a remark if `line`, the student's line in the roster, has a submission time although the
 /// student seems absent.
-pub(super) fn check_time(line: &Line, student: &Student) -> Option<Attention> {
+pub(super) fn check_time(line: &Line, student: &Student) -> Option<Remark> {
     let has_time = line.student.submitted_at.is_some() && line.moodle.is_none();
     let text = msg!("remark-time-without-upload");
-    (has_time && seems_absent(line, student)).then(|| Attention::new(Concern::Conflict, text))
+    (has_time && seems_absent(line, student)).then(|| Remark::new(RemarkKind::Conflict, text))
 }
 
 /// Returns whether `student` has no upload, no unmatched upload may be theirs, and the instructor
 /// has not filled in the `upload` cell of their `line`.
 fn seems_absent(line: &Line, student: &Student) -> bool {
-    let has_doubtful_upload = student.has_concern(Concern::Unmatched);
+    let has_doubtful_upload = student.has_concern(RemarkKind::Unmatched);
     student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty()
 }
 
@@ -153,7 +157,7 @@ pub(super) fn report_shared_numbers(students: &mut [Student]) {
         let ids = list_ids(&indices, students);
         let text = msg!("remark-shared-number", number = number, ids = ids);
         for index in indices {
-            let remark = Attention::new(Concern::Identity, text.clone());
+            let remark = Remark::new(RemarkKind::Identity, text.clone());
             students[index].attention.push(remark);
         }
     }
@@ -187,7 +191,7 @@ pub(super) fn report_mixed_lines(students: &mut [Student]) {
                 id = student.id.as_str(),
                 other = students[other].id.as_str()
             );
-            let remark = Attention::new(Concern::Identity, text);
+            let remark = Remark::new(RemarkKind::Identity, text);
             students[index].attention.push(remark.clone());
             students[other].attention.push(remark);
         }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::ownership::UploadSet;
 use super::spellings::is_placeholder;
 use crate::uploads::roster::Line;
-use crate::{Attention, ClassState, Concern, Student, StudentId, Upload};
+use crate::{ClassState, Remark, RemarkKind, Student, StudentId, Upload};
 use moulinette_model::locale::msg;
 
 impl ClassState {
@@ -88,7 +88,7 @@ pub(super) fn report_shared(lines: &[Line], students: &mut [Student]) {
         let ids = Vec::from_iter(sharing.iter().map(Owner::name)).join(", ");
         let text = msg!("remark-shared-repository", ids = ids);
         for owner in sharing {
-            remarks.insert(owner, Attention::new(Concern::Identity, text.clone()));
+            remarks.insert(owner, Remark::new(RemarkKind::Identity, text.clone()));
         }
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::uploads::roster::Roster;
-use crate::{Attempt, Concern, Student, Upload};
+use crate::{Attempt, RemarkKind, Student, Upload};
 
 /// Returns the students of `roster`, sorted by ID, each with their uploads as attempts.
 pub(super) fn students(uploads: &[Upload], roster: &Roster) -> Vec<Student> {
@@ -49,7 +49,7 @@ fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
         let is_last = upload.stamp() == last_stamp;
 
         let notes = upload.found.notes.iter();
-        let relevant = notes.filter(|note| is_last || note.concern != Concern::Conflict);
+        let relevant = notes.filter(|note| is_last || note.concern != RemarkKind::Conflict);
         student.attention.extend(relevant.cloned());
     }
     student.attention.sort();

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use super::candidate::Candidate;
 use super::ownership::UploadSet;
 use crate::uploads::roster::Line;
-use crate::{Attempt, Attention, Concern, Student};
+use crate::{Attempt, Remark, RemarkKind, Student};
 use moulinette_model::locale::msg;
 
 /// Sets each student's attempts to their own uploads and those of their team. A member without a
@@ -50,7 +50,7 @@ pub(super) fn give_attempts(
                 let text = msg!("remark-placeholder-team", team = team);
                 student
                     .attention
-                    .push(Attention::new(Concern::Roster, text));
+                    .push(Remark::new(RemarkKind::Roster, text));
             }
         }
     }
@@ -58,7 +58,7 @@ pub(super) fn give_attempts(
 
 /// Returns a remark if the `members` of `team` are in several tutorial groups, each of which may
 /// have a team of that name.
-fn review_groups(team: &str, members: &[usize], lines: &[Line]) -> Option<Attention> {
+fn review_groups(team: &str, members: &[usize], lines: &[Line]) -> Option<Remark> {
     let mut groups = BTreeMap::new();
     for &member in members {
         let group = lines[member].group.as_str();
@@ -72,7 +72,7 @@ fn review_groups(team: &str, members: &[usize], lines: &[Line]) -> Option<Attent
 
     let names = Vec::from_iter(groups.into_values()).join(", ");
     let text = msg!("remark-team-in-groups", team = team, groups = names);
-    Some(Attention::new(Concern::Identity, text))
+    Some(Remark::new(RemarkKind::Identity, text))
 }
 
 /// Groups the indices of `lines` by the name in their `team` column. Lines without a team are left

@@ -5,7 +5,7 @@ use jiff::tz::TimeZone;
 use super::*;
 use crate::uploads::input;
 use crate::uploads::roster::suggestions;
-use crate::{Concern, Found, Platform};
+use crate::{Found, Platform, RemarkKind};
 
 pub(crate) fn roster(text: &str) -> Roster {
     Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap()
@@ -62,7 +62,7 @@ fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
         if student
             .attention
             .iter()
-            .any(|item| item.concern == Concern::Unmatched)
+            .any(|item| item.concern == RemarkKind::Unmatched)
         {
             description += "?";
         }
@@ -188,7 +188,7 @@ fn the_upload_column_settles_doubts() {
         ],
     );
     let all = students(&[], Some(&roster("id,upload\nada,typo")));
-    assert_eq!(all[0].attention[0].concern, Concern::Roster);
+    assert_eq!(all[0].attention[0].concern, RemarkKind::Roster);
 }
 
 #[test]
@@ -353,6 +353,10 @@ fn one_number_with_two_names_is_a_doubt_about_both() {
     let uploads = entries.map(|entry| upload(Platform::Moodle, entry));
 
     let students = students(&uploads, None);
-    let doubts = Vec::from_iter(students.iter().map(|it| it.has_concern(Concern::Identity)));
+    let doubts = Vec::from_iter(
+        students
+            .iter()
+            .map(|it| it.has_concern(RemarkKind::Identity)),
+    );
     assert_eq!(doubts, [true, true, false]);
 }

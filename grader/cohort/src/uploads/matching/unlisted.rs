@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Authorship;
-use crate::{Attempt, Attention, Author, Concern, Platform, Student, StudentId, Upload};
+use crate::{Attempt, Author, Platform, Remark, RemarkKind, Student, StudentId, Upload};
 use moulinette_model::locale::msg;
 
 /// The authors who are not on the roster, in order of arrival.
@@ -65,7 +65,7 @@ impl UnlistedAuthors {
         &mut self,
         upload: &Upload,
         authorship: &Authorship<'_>,
-        remark: Option<Attention>,
+        remark: Option<Remark>,
     ) {
         let author = authorship.author;
 
@@ -122,7 +122,7 @@ impl UnlistedAuthors {
                 name = upload.name.as_str(),
                 id = other.id.as_str()
             );
-            let remark = Attention::new(Concern::Unmatched, text);
+            let remark = Remark::new(RemarkKind::Unmatched, text);
             other.attention.push(remark.clone());
             student.attention.push(remark);
         }

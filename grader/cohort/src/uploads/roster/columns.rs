@@ -5,8 +5,8 @@ use super::headings::{
     FRENCH, GROUP, OWN, find_canvas_id, is_french, lms_meaning, own_meaning, simplify,
 };
 use crate::Platform;
-use crate::attention::{Separator, join};
 use crate::disk::sheet::{Sheet, normalize, unescape_cell};
+use crate::remark::{Separator, join};
 use crate::uploads::worksheet_wording;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;

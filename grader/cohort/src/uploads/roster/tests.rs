@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::*;
 use crate::uploads::matching;
 use crate::uploads::matching::tests::upload;
-use crate::{Concern, Platform, RosterFiles};
+use crate::{Platform, RemarkKind, RosterFiles};
 use moulinette_model::rules::CourseRules;
 
 const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,\"Allow submissions from\",\
@@ -58,9 +58,14 @@ fn read(
         roster: roster.as_deref(),
         worksheet: worksheet.as_deref(),
         time_zone,
+        is_followed: true,
+    };
+    let class = crate::ClassState {
+        roster: earlier.cloned(),
+        ..Default::default()
     };
     files
-        .read(earlier, &rules(), &["ex00".parse().unwrap()])
+        .read(&class, &rules(), &["ex00".parse().unwrap()])
         .unwrap()
         .unwrap()
 }
@@ -69,7 +74,7 @@ fn time(day_and_hour: &str) -> Option<Timestamp> {
     Some(format!("2027-03-{day_and_hour}Z").parse().unwrap())
 }
 
-fn concerns(student: &Student) -> Vec<Concern> {
+fn concerns(student: &Student) -> Vec<RemarkKind> {
     student.attention.iter().map(|item| item.concern).collect()
 }
 
@@ -142,8 +147,8 @@ fn extensions_overrides_and_unsubmitted_uploads_are_read_in_both_languages() {
             (time("08T08:00"), time("09T17:00"), vec![]),
             (time("08T08:00"), time("10T17:00"), vec![]),
             (time("08T08:00"), None, vec![]),
-            (time("05T08:00"), None, vec![Concern::Unsubmitted]),
-            (None, None, vec![Concern::Attempts]),
+            (time("05T08:00"), None, vec![RemarkKind::Unsubmitted]),
+            (None, None, vec![RemarkKind::Attempts]),
             (None, None, vec![]),
         ];
         assert_eq!(Vec::from_iter(facts), expected);
@@ -168,8 +173,9 @@ fn a_time_without_an_offset_needs_a_time_zone_if_work_is_due() {
             roster: Some(file.path()),
             worksheet: None,
             time_zone,
+            is_followed: true,
         };
-        let roster = files.read(None, &rules, &["ex00".parse().unwrap()]);
+        let roster = files.read(&Default::default(), &rules, &["ex00".parse().unwrap()]);
         roster.map(|roster| roster.unwrap().lines[1].student.submitted_at)
     };
     let due = time("05T17:00");

@@ -6,39 +6,20 @@ use std::collections::BTreeMap;
 
 use crate::uploads::matching;
 use crate::uploads::roster::{Line, Roster};
-use crate::{Attention, Concern, Platform, Student};
+use crate::{Platform, Remark, RemarkKind, Student};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
-/// Combines the instructor's `roster` and Moodle's `worksheet`, as given in this run, into one
-/// roster. Returns `None` if the run has neither. A worksheet that comes alone updates the
-/// `earlier` roster of the class.
-pub(super) fn combine(
-    roster: Option<Roster>,
-    worksheet: Option<Roster>,
-    earlier: Option<&Roster>,
-) -> Option<Roster> {
-    let Some(worksheet) = worksheet else {
-        return roster;
-    };
-
-    if let Some(roster) = roster {
-        // A roster with Moodle's statuses is itself a worksheet, so the other one is not needed.
-        if roster.has_worksheet() {
-            return Some(roster);
-        }
-        return Some(roster.completed_by(&worksheet));
-    }
-
+/// Returns the roster of a class that gets only a new `worksheet`, and had the roster `earlier`.
+pub(super) fn renew(worksheet: Roster, earlier: Option<Roster>) -> Roster {
     match earlier {
-        None => Some(worksheet),
+        None => worksheet,
         // The new worksheet replaces the old one, but keeps the cells that the instructor added.
-        Some(earlier) if earlier.is_worksheet() => Some(worksheet.with_additions_of(earlier)),
+        Some(earlier) if earlier.is_worksheet() => worksheet.with_additions_of(&earlier),
         // The instructor's own roster stays, and the worksheet fills in what it lacks.
-        Some(earlier) => {
-            let mut roster = earlier.clone();
+        Some(mut roster) => {
             roster.warnings.clear();
-            Some(roster.completed_by(&worksheet))
+            roster.completed_by(&worksheet)
         }
     }
 }
@@ -74,7 +55,7 @@ impl Roster {
     /// `worksheet`. Adds a warning about students who have no certain line in the worksheet.
     ///
     /// The instructor's own values stay, and the values from an earlier worksheet are replaced.
-    fn completed_by(mut self, worksheet: &Self) -> Self {
+    pub(super) fn completed_by(mut self, worksheet: &Self) -> Self {
         let students: Vec<&Student> = self.lines.iter().map(Line::as_written).collect();
         let matches = matching::find_lines(&students, &worksheet.lines);
 
@@ -102,14 +83,14 @@ impl Roster {
 impl Line {
     /// Returns the student as the instructor wrote them in the roster, without the values that a
     /// Moodle worksheet has added.
-    fn as_written(&self) -> &Student {
+    pub(crate) fn as_written(&self) -> &Student {
         self.as_written.as_deref().unwrap_or(&self.student)
     }
 
     /// Adds `text` to this student's attention items, as a problem with the roster. Does nothing if
     /// the student has that item already.
     fn warn(&mut self, text: Message) {
-        let item = Attention::new(Concern::Roster, text);
+        let item = Remark::new(RemarkKind::Roster, text);
         if !self.student.attention.contains(&item) {
             self.student.attention.push(item);
         }
@@ -129,7 +110,7 @@ impl Line {
     /// Completes this line of the roster from `worksheet_line`, the same student's line in Moodle's
     /// worksheet. Takes Moodle's status, and fills in the name, email address, team and number
     /// where this line lacks them.
-    fn complete_from(&mut self, worksheet_line: &Self) {
+    pub(crate) fn complete_from(&mut self, worksheet_line: &Self) {
         let participant = &worksheet_line.student;
 
         // Go back to the instructor's own cells, so that values from an earlier worksheet are

@@ -2,7 +2,7 @@
 
 use super::Scorer;
 use crate::scoring::entry::Entry;
-use crate::{Attention, CohortError, Concern};
+use crate::{CohortError, Remark, RemarkKind};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -16,7 +16,7 @@ impl Scorer<'_> {
         &self,
         entry: &Entry<'_>,
         rules: &CourseRules,
-    ) -> Result<Option<Attention>, CohortError> {
+    ) -> Result<Option<Remark>, CohortError> {
         let student = entry.row.student;
 
         // Without its cap, another attempt could be the best.
@@ -48,7 +48,7 @@ impl Scorer<'_> {
             );
         }
         let text = msg!("remark-capped", place = place);
-        Ok(Some(Attention::new(Concern::Capped, text)))
+        Ok(Some(Remark::new(RemarkKind::Capped, text)))
     }
 }
 

@@ -16,7 +16,8 @@ impl Scorer<'_> {
             |time| due.is_none_or(|due| late::count_days(&self.catalog.rules, due, time) == 0);
         let position_on_time = |number| {
             let commit = upload(number).commit()?;
-            is_on_time(commit.time).then_some(commit.position)
+            let time = student.attempt(number).submitted_at?;
+            is_on_time(time).then_some(commit.position)
         };
 
         let accepted = self.list_accepted(student)?;

@@ -96,7 +96,6 @@ impl<'a> Inputs<'a> {
         // The attempt that counts is a result of scoring, and no input.
         let mut student = student.clone();
         student.select_attempt(None, &state.uploads);
-        student.upload = student.upload.map(without_presence);
 
         storage::digest_json(&(
             &student,
@@ -118,7 +117,7 @@ impl<'a> Inputs<'a> {
                 .zip(attempt.submitted_at)
                 .is_some_and(|(roster, time)| roster.days_without_hour.contains(&time));
             attempts.push((
-                without_presence(upload.clone()),
+                upload,
                 lacks_hour,
                 class.results_key(upload),
                 class.digest_results(upload)?,
@@ -137,6 +136,7 @@ impl<'a> Inputs<'a> {
         storage::digest_json(&(
             format!("{:?}", decisions.adjustments.get(id)),
             decisions.choices.get(id),
+            format!("{:?}", decisions.times.get(id)),
             decisions.excused.get(id),
             decisions.extensions.get(id),
             self.judgements.get(id),
@@ -218,13 +218,13 @@ fn digest_shared(state: &ClassState) -> String {
     shared.sandbox = None;
     shared.marks.clear();
     shared.removed.clear();
-    shared.superseded_values.clear();
+    shared.confirmed_stops.clear();
 
     // `Inputs::digest` covers each student's share of these.
     shared.students.clear();
     shared.uploads.clear();
     shared.collected.clear();
-    shared.ignored_paths.clear();
+    shared.facts = Default::default();
     shared.unlisted.clear();
     shared.regrades.clear();
     shared.adjustments.clear();
@@ -243,13 +243,4 @@ fn digest_shared(state: &ClassState) -> String {
 
     let deductions = state.marks_files.texts_of(DEDUCTIONS_FILE);
     storage::digest_json(&(shared, state.has_collected(), deductions))
-}
-
-/// Returns `upload` without the fact whether the latest download has it. A download with one late
-/// upload changes that fact for everybody, so only its effects count, in [`review::digest_influence`].
-fn without_presence(upload: Upload) -> Upload {
-    Upload {
-        is_in_latest_download: false,
-        ..upload
-    }
 }

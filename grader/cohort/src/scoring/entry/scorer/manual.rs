@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use super::Scorer;
-use crate::attention::{Separator, join};
 use crate::class::ResultsError;
 use crate::decisions::adjustments;
 use crate::decisions::marking::{Stage, Standing};
+use crate::remark::{Separator, join};
 use crate::scoring::entry::Entry;
-use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
+use crate::{CohortError, Record, Remark, RemarkKind, Row, Status, Student};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
 use moulinette_model::advise;
@@ -66,7 +66,7 @@ impl Scorer<'_> {
             automatic
         } else {
             let text = msg!("remark-given-mark");
-            attention.push(Attention::new(Concern::Absent, text));
+            attention.push(Remark::new(RemarkKind::Absent, text));
             self.mark_absentee(student, rules, marks, &applied)
         };
 
@@ -76,7 +76,7 @@ impl Scorer<'_> {
                 standing.add_comments(card);
             } else if standing.has_comments() {
                 let text = msg!("remark-unused-comments");
-                attention.push(Attention::new(Concern::Decision, text));
+                attention.push(Remark::new(RemarkKind::Decision, text));
             }
         }
 
@@ -139,7 +139,7 @@ impl Scorer<'_> {
         };
         Ok(self.score(
             rules,
-            attempt.submitted_at,
+            self.find_counted_time(row.student, number),
             *grading,
             Some(marks),
             adjustments,

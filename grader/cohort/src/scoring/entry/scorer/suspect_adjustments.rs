@@ -3,7 +3,7 @@
 use super::Scorer;
 use crate::decisions::adjustments;
 use crate::scoring::entry::Entry;
-use crate::{Attention, Concern};
+use crate::{Remark, RemarkKind};
 use moulinette_model::adjustment::{Adjustment, Change};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -11,7 +11,7 @@ use moulinette_score::scorecard::Scorecard;
 
 impl Scorer<'_> {
     /// Returns a doubt for each suspect adjustment of the student in `entry`.
-    pub(super) fn review_adjustments(&self, entry: &Entry<'_>) -> Vec<Attention> {
+    pub(super) fn review_adjustments(&self, entry: &Entry<'_>) -> Vec<Remark> {
         let Some(card) = &entry.card else {
             return Vec::new();
         };
@@ -32,7 +32,7 @@ impl Scorer<'_> {
         }
         let remarks = texts
             .into_iter()
-            .map(|text| Attention::new(Concern::Decision, text));
+            .map(|text| Remark::new(RemarkKind::Decision, text));
         remarks.collect()
     }
 

@@ -1,16 +1,14 @@
 //! The things in a class that the instructor should look at.
 //!
-//! A remark either informs, or is a *doubt*, which holds the student's mark until the instructor
-//! settles or accepts it. The kind of the remark decides: see [`Concern::is_doubt`].
+//! A remark either informs, or is a *doubt*: see [`RemarkKind::is_doubt`]. A doubt whose answers give
+//! different marks is a *question*, which holds the student's mark until the instructor answers.
 
 use serde::{Deserialize, Serialize};
 
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
-pub(crate) mod stored;
-
-/// The kind of an [`Attention`], most urgent first.
+/// The kind of an [`Remark`], most urgent first.
 #[derive(
     Debug,
     Clone,
@@ -26,7 +24,7 @@ pub(crate) mod stored;
 )]
 #[serde(rename_all = "lowercase")]
 #[display(rename_all = "lowercase")]
-pub enum Concern {
+pub enum RemarkKind {
     /// An upload could not be read or graded, through no fault of the student.
     Failed,
     /// An upload is not graded yet.
@@ -95,8 +93,8 @@ pub enum Concern {
     Absent,
 }
 
-impl Concern {
-    /// Returns whether a remark of this kind holds the mark of the student whom it concerns.
+impl RemarkKind {
+    /// Returns whether a remark of this kind may hold the mark of the student whom it concerns.
     pub(crate) fn is_doubt(self) -> bool {
         let concerns_work = matches!(self, Self::Failed | Self::Unsubmitted | Self::Unread);
         let concerns_person = matches!(self, Self::Conflict | Self::Unmatched | Self::Identity);
@@ -114,17 +112,16 @@ impl Concern {
 
 /// One item in the list of things that the instructor should look at.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Attention {
+pub struct Remark {
     /// The kind of problem.
-    pub concern: Concern,
+    pub concern: RemarkKind,
     /// One line that says what happened and what to do. The line need not name the student.
-    #[serde(deserialize_with = "stored::one")]
     pub text: Message,
 }
 
-impl Attention {
+impl Remark {
     /// Creates an item of the kind `concern`.
-    pub(crate) fn new(concern: Concern, text: Message) -> Self {
+    pub(crate) fn new(concern: RemarkKind, text: Message) -> Self {
         Self { concern, text }
     }
 }
@@ -165,19 +162,19 @@ mod tests {
     fn every_kind_has_a_french_name() {
         use clap::ValueEnum;
 
-        let mut kinds = Concern::value_variants().to_vec();
+        let mut kinds = RemarkKind::value_variants().to_vec();
         kinds.extend([
-            Concern::Pending,
-            Concern::Held,
-            Concern::Awaiting,
-            Concern::Provisional,
+            RemarkKind::Pending,
+            RemarkKind::Held,
+            RemarkKind::Awaiting,
+            RemarkKind::Provisional,
         ]);
         kinds.retain(|kind| {
             let name = msg!("class-concern", kind = kind.to_string());
             locale::with(Language::French, || translate_stored(&name)) == name.text
         });
         // These are the same word in French.
-        assert_eq!(kinds, [Concern::Signature, Concern::Absent]);
+        assert_eq!(kinds, [RemarkKind::Signature, RemarkKind::Absent]);
     }
 
     #[test]

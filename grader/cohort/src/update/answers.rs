@@ -8,19 +8,21 @@ use clap::ValueEnum;
 use super::Update;
 use crate::class::acceptance::Acceptance;
 use crate::class::setting_change::{Change, REMARKS};
+use crate::disk::layout::ADJUSTMENTS;
 use crate::outputs::summary::Summaries;
 use crate::scoring::entry::{Scorer, stream};
 use crate::scoring::review;
-use crate::{Class, CohortError, Concern, Row, Status, Student, StudentId};
+use crate::{Class, CohortError, RemarkKind, Row, Status, Student, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
-/// The remarks of one kind, either all of them or those on one student. Written as `unread` or
-/// `unread:ada`.
+/// The remarks of one kind, either all of them or those on some students. Written as `unread`,
+/// `unread:ada` or `unread:ada,bob`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Remarks {
-    concern: Concern,
-    student: Option<String>,
+pub struct RemarkFilter {
+    concern: RemarkKind,
+    /// The students' IDs, or none for all students.
+    students: Vec<String>,
 }
 
 /// The error that a word is no kind of remark that can be accepted.
@@ -32,33 +34,38 @@ pub struct Remarks {
 pub struct UnknownKind;
 
 fn list_kinds() -> String {
-    let kinds = Vec::from_iter(Concern::value_variants().iter().map(Concern::to_string));
+    let kinds = Vec::from_iter(
+        RemarkKind::value_variants()
+            .iter()
+            .map(RemarkKind::to_string),
+    );
     kinds.join(", ")
 }
 
-impl FromStr for Remarks {
+impl FromStr for RemarkFilter {
     type Err = UnknownKind;
 
     fn from_str(text: &str) -> Result<Self, UnknownKind> {
-        let (kind, student) = match text.split_once(':') {
-            Some((kind, id)) => (kind, Some(id.to_owned())),
-            None => (text, None),
+        let (kind, students) = match text.split_once(':') {
+            Some((kind, ids)) => (kind, ids.split(',').map(str::to_owned).collect()),
+            None => (text, Vec::new()),
         };
-        let concern = <Concern as ValueEnum>::from_str(kind, true).map_err(|_| UnknownKind)?;
-        Ok(Self { concern, student })
+        let concern = <RemarkKind as ValueEnum>::from_str(kind, true).map_err(|_| UnknownKind)?;
+        Ok(Self { concern, students })
     }
 }
 
-impl From<Concern> for Remarks {
-    fn from(concern: Concern) -> Self {
-        let student = None;
-        Self { concern, student }
+impl From<RemarkKind> for RemarkFilter {
+    fn from(concern: RemarkKind) -> Self {
+        let students = Vec::new();
+        Self { concern, students }
     }
 }
 
-impl Remarks {
+impl RemarkFilter {
     fn includes_student(&self, id: Option<&StudentId>) -> bool {
-        self.student.is_none() || self.student.as_deref() == id.map(StudentId::as_str)
+        let is_named = |id: &StudentId| self.students.iter().any(|it| it == id.as_str());
+        self.students.is_empty() || id.is_some_and(is_named)
     }
 
     fn includes(&self, acceptance: &Acceptance) -> bool {
@@ -70,7 +77,7 @@ impl Class {
     /// Returns an acceptance for each of `remarks` that the class has now.
     fn find_remarks(
         &self,
-        remarks: &Remarks,
+        remarks: &RemarkFilter,
         catalog: &Catalog,
     ) -> Result<BTreeSet<Acceptance>, CohortError> {
         let state = &self.state;
@@ -97,8 +104,8 @@ impl Class {
             },
             |reviewed: Result<_, CohortError>| -> Result<(), CohortError> {
                 let (student, own_remarks) = reviewed?;
-                for remark in own_remarks {
-                    found.insert(state.name_acceptance(Some(student), &remark));
+                for finding in own_remarks {
+                    found.insert(state.name_acceptance(Some(student), &finding.remark));
                 }
                 Ok(())
             },
@@ -111,7 +118,7 @@ impl Class {
     /// Accepts all remarks of these `kinds` in memory, and returns the acceptances that are new.
     pub(crate) fn accept_kinds(
         &mut self,
-        kinds: &[Concern],
+        kinds: &[RemarkKind],
         catalog: &Catalog,
     ) -> Result<BTreeSet<Acceptance>, CohortError> {
         let mut new = BTreeSet::new();
@@ -129,7 +136,7 @@ impl Class {
     /// Fails if the class cannot be scored.
     pub fn assume_accepted(
         &mut self,
-        kinds: &[Concern],
+        kinds: &[RemarkKind],
         catalog: &Catalog,
     ) -> Result<(), CohortError> {
         self.accept_kinds(kinds, catalog).map(drop)
@@ -142,18 +149,21 @@ impl Update {
     /// # Errors
     ///
     /// Fails if `remarks` names an unknown student, or if the class cannot be scored.
-    pub fn accept(&mut self, remarks: &Remarks, catalog: &Catalog) -> Result<(), CohortError> {
-        if let Some(id) = &remarks.student {
+    pub fn accept(&mut self, remarks: &RemarkFilter, catalog: &Catalog) -> Result<(), CohortError> {
+        for id in &remarks.students {
             self.class.state.position(id, "--accept")?;
         }
 
         let mut found = self.class.find_remarks(remarks, catalog)?;
-        if found.is_empty() {
+
+        // A new `[[choice]]` or adjustment may have answered the question.
+        let has_new_decision = self.changes.iter().any(|it| it.source == ADJUSTMENTS);
+        if found.is_empty() && !has_new_decision {
             let text = msg!(
                 "remark-nothing-to-accept",
                 kind = remarks.concern.to_string()
             );
-            self.note(Concern::Ignored, text);
+            self.note(RemarkKind::Ignored, text);
         }
         found.retain(|acceptance| self.class.state.accepted.insert(acceptance.clone()));
         self.changes.extend(describe(&found, LISTED, ACCEPTED));
@@ -165,9 +175,9 @@ impl Update {
     /// # Errors
     ///
     /// Fails if `remarks` names an unknown student.
-    pub fn unaccept(&mut self, remarks: &Remarks) -> Result<(), CohortError> {
+    pub fn unaccept(&mut self, remarks: &RemarkFilter) -> Result<(), CohortError> {
         let state = &mut self.class.state;
-        if let Some(id) = &remarks.student {
+        for id in &remarks.students {
             state.position(id, "--unaccept")?;
         }
 
@@ -180,7 +190,7 @@ impl Update {
     /// Accepts all remarks of these `kinds`, if there are any.
     pub(super) fn accept_kinds(
         &mut self,
-        kinds: &[Concern],
+        kinds: &[RemarkKind],
         catalog: &Catalog,
     ) -> Result<(), CohortError> {
         let new = self.class.accept_kinds(kinds, catalog)?;
@@ -190,7 +200,7 @@ impl Update {
 }
 
 /// Returns whether the review that gave `row` may have found a remark of this `kind`.
-fn may_have_had(row: &Row<'_>, kind: Concern) -> bool {
+fn may_have_had(row: &Row<'_>, kind: RemarkKind) -> bool {
     // A doubt takes some remarks out of the row.
     let may_lack_remarks = matches!(row.status, Status::Held | Status::Failed);
     let is_listed = row.attention.iter().any(|remark| remark.concern == kind);

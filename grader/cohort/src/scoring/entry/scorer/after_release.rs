@@ -3,7 +3,7 @@
 use super::Scorer;
 
 use crate::scoring::entry::Entry;
-use crate::{Attention, CohortError, Concern, Student};
+use crate::{CohortError, Remark, RemarkKind, Student};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::locale::msg;
 
@@ -60,7 +60,7 @@ impl Scorer<'_> {
         entry
             .row
             .attention
-            .push(Attention::new(Concern::Decision, text));
+            .push(Remark::new(RemarkKind::Decision, text));
         Ok(())
     }
 }

@@ -1,0 +1,221 @@
+//! Turns the times in the present roster into [facts](super::facts).
+//!
+//! A roster has one time per student, and does not say which upload that time is for. This module
+//! names the upload, and records the time if it is news.
+
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+
+use super::facts::{Basis, DownloadFact, Fact, StatedTime};
+use crate::uploads::roster::Line;
+use crate::{Attempt, ClassState, Student, StudentId, Upload};
+
+/// What a run has brought, besides the roster's lines.
+#[derive(Default)]
+pub(super) struct Occasion {
+    /// Whether the instructor means to change the times that the class has.
+    pub(super) is_correction: bool,
+    /// The uploads in the run's download.
+    pub(super) uploads: BTreeSet<usize>,
+    /// The known uploads that have gained the files of an exercise which was added to the class.
+    pub(super) extended: BTreeSet<usize>,
+    /// The known uploads whose files have a later date in Moodle's zip than they had before, with
+    /// that date as if it were in UTC.
+    pub(super) saved_again: BTreeMap<usize, Timestamp>,
+}
+
+/// One student, as the present roster and as the facts describe them.
+struct Comparison<'a> {
+    state: &'a ClassState,
+    /// The student with the roster's times.
+    listed: &'a Student,
+    /// The same attempts, with the times that the facts give.
+    known: &'a [Attempt],
+}
+
+impl ClassState {
+    /// Adds a fact for each time in the roster that is news.
+    pub(super) fn record_times(&mut self, occasion: &Occasion) {
+        let (listed, known) = self.list_with_and_without_roster();
+        let lines = self.roster.iter().flat_map(|roster| &roster.lines);
+        let lines: BTreeMap<&StudentId, &Line> = lines.map(|it| (&it.student.id, it)).collect();
+        let times = self.facts.times_by_student();
+
+        let mut news = Vec::new();
+        for (listed, known) in listed.iter().zip(&known) {
+            let Some(line) = lines.get(&listed.id) else {
+                continue;
+            };
+            let comparison = Comparison {
+                state: self,
+                listed,
+                known: &known.attempts,
+            };
+            let earlier = times.get(&listed.id).map_or(&[][..], Vec::as_slice);
+            for index in 0..listed.attempts.len() {
+                news.extend(comparison.find_news(index, line, earlier, occasion));
+            }
+        }
+
+        for stated in news {
+            self.facts.add(Fact::Time(stated));
+        }
+    }
+
+    /// Copies each earlier upload in `download` that a student has handed in a second time, and puts
+    /// the copy in its place. A student who hands in A, then B, then A again has three attempts.
+    pub(super) fn repeat_returned_uploads(&mut self, download: &mut DownloadFact, number: u32) {
+        let (listed, known) = self.list_with_and_without_roster();
+
+        let mut repeated = BTreeSet::new();
+        for (listed, known) in listed.iter().zip(&known) {
+            let comparison = Comparison {
+                state: self,
+                listed,
+                known: &known.attempts,
+            };
+            for (index, attempt) in known.attempts.iter().enumerate() {
+                if comparison.is_handed_in_again(index, &download.uploads) {
+                    repeated.insert(attempt.upload);
+                }
+            }
+        }
+
+        for original in repeated {
+            download.uploads.remove(&original);
+            download.uploads.insert(self.uploads.len());
+            self.uploads.push(Upload {
+                download_number: number,
+                ..self.uploads[original].clone()
+            });
+        }
+    }
+
+    /// Returns the students with the times of the present roster, and with those of the facts.
+    fn list_with_and_without_roster(&self) -> (Vec<Student>, Vec<Student>) {
+        let listed = self.match_uploads();
+        let mut known = listed.clone();
+        self.give_times(&mut known);
+        (listed, known)
+    }
+}
+
+impl Comparison<'_> {
+    /// Returns the time that the roster gives for the attempt at `index`.
+    fn listed_time(&self, index: usize) -> Option<Timestamp> {
+        let of_attempt = self.listed.attempts[index].submitted_at;
+        of_attempt.or(self.listed.submitted_at)
+    }
+
+    /// Returns the fact that `line` states about the attempt at `index`, unless the student's
+    /// `earlier` facts say the same.
+    fn find_news(
+        &self,
+        index: usize,
+        line: &Line,
+        earlier: &[&StatedTime],
+        occasion: &Occasion,
+    ) -> Option<StatedTime> {
+        let attempt = &self.known[index];
+        let time = self.listed_time(index)?;
+        if !self.is_about(attempt, time) {
+            return None;
+        }
+
+        let basis = find_basis(attempt, time, line, occasion);
+        let is_draft = line.is_draft();
+        let last = earlier.iter().rfind(|fact| fact.upload == attempt.upload);
+        if let Some(last) = last.filter(|it| it.time == time && it.is_draft == is_draft) {
+            // A download can explain a time that an earlier line gave without files.
+            let is_explained = matches!(basis, Basis::Completion | Basis::SavedAgain);
+            if !is_explained || last.basis == basis || attempt.submitted_at == Some(time) {
+                return None;
+            }
+        }
+
+        Some(StatedTime {
+            student: self.listed.id.clone(),
+            upload: attempt.upload,
+            time,
+            basis,
+            is_draft,
+        })
+    }
+
+    /// Returns whether `time`, which the roster gives, can be that of `attempt`.
+    fn is_about(&self, attempt: &Attempt, time: Timestamp) -> bool {
+        let upload = self.state.upload_of(attempt);
+        let is_replaced = self.known.iter().any(|other| self.replaces(other, attempt));
+        if is_replaced || upload.commit().is_some() {
+            return false;
+        }
+
+        // An outdated roster repeats the time of another download's upload. For a new upload, that
+        // time is still the best estimate, unless the upload may be the older of the two.
+        let is_outdated_by = |other: &Attempt| {
+            let other_upload = self.state.upload_of(other);
+            let has_better_estimate = match attempt.submitted_at {
+                Some(_) => other_upload.download_number != upload.download_number,
+                None => upload.may_precede(other_upload),
+            };
+            has_better_estimate && other.submitted_at == Some(time)
+        };
+        !self.known.iter().any(is_outdated_by)
+    }
+
+    /// Returns whether `newer` takes the place of `older` as the student's work.
+    fn replaces(&self, newer: &Attempt, older: &Attempt) -> bool {
+        let [new, old] = [newer, older].map(|attempt| self.state.upload_of(attempt));
+        let has_same_name = new.name == old.name;
+        match new.download_number.cmp(&old.download_number) {
+            Ordering::Greater => has_same_name || (older.is_withdrawn && !newer.is_withdrawn),
+            Ordering::Equal => has_same_name && new.found.late && !old.found.late,
+            Ordering::Less => false,
+        }
+    }
+
+    /// Returns whether the student has handed in the attempt at `index` a second time: a download
+    /// with these `uploads` has it in place of a later attempt, with a time that is later than all.
+    fn is_handed_in_again(&self, index: usize, uploads: &BTreeSet<usize>) -> bool {
+        let attempt = &self.known[index];
+        let later_attempts = &self.known[index + 1..];
+
+        let number = self.state.upload_of(attempt).download_number;
+        let was_replaced = later_attempts.iter().any(|later| {
+            self.state.upload_of(later).download_number > number && !uploads.contains(&later.upload)
+        });
+        if !uploads.contains(&attempt.upload) || !was_replaced {
+            return false;
+        }
+
+        let time = self.listed_time(index);
+        let is_earlier =
+            |other: &Attempt| other.submitted_at.is_some() && other.submitted_at < time;
+        attempt.submitted_at < time && later_attempts.iter().all(is_earlier)
+    }
+}
+
+/// Returns the circumstances in which `line` gives this `time` to `attempt`.
+fn find_basis(attempt: &Attempt, time: Timestamp, line: &Line, occasion: &Occasion) -> Basis {
+    let has_files = occasion.uploads.contains(&attempt.upload);
+    let saved_at = occasion.saved_again.get(&attempt.upload);
+    let is_saved_again = saved_at.is_some_and(|saved_at| {
+        saved_at.duration_since(time).abs() <= crate::disk::time::MAX_ZONE_DIFFERENCE
+    });
+
+    if occasion.is_correction {
+        Basis::Correction
+    } else if occasion.extended.contains(&attempt.upload) || (has_files && attempt.is_draft) {
+        Basis::Completion
+    } else if is_saved_again {
+        Basis::SavedAgain
+    } else if line.is_dated_by_worksheet() {
+        Basis::Worksheet
+    } else if has_files {
+        Basis::RosterWithFiles
+    } else {
+        Basis::RosterWithoutFiles
+    }
+}
