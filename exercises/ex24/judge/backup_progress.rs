@@ -10,19 +10,20 @@ use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, Proposal};
 
 /// Returns a proposal with the submission's first sequence number, which may be 0 or 1.
 pub fn first_proposal(property: &mut PropertyRunner<Script>) -> Proposal {
-    let [executes_0, executes_1] = [0, 1].map(|seq| {
-        let script = unanimous_run(FIRST.with_seq(seq));
-        matches!(
-            property.every(shrink::never([script]), executes_each_proposal),
-            Verdict::Passed
-        )
-    });
+    let [executes_0, executes_1] = [0, 1].map(|seq| can_start_at(property, seq));
 
     if executes_0 && !executes_1 {
         FIRST.with_seq(0)
     } else {
         FIRST
     }
+}
+
+/// Returns whether a new backup executes a request under the number `seq`.
+pub fn can_start_at(property: &mut PropertyRunner<Script>, seq: u64) -> bool {
+    let script = unanimous_run(FIRST.with_seq(seq));
+    let verdict = property.every(shrink::never([script]), executes_each_proposal);
+    matches!(verdict, Verdict::Passed)
 }
 
 /// Returns the first two phases of `proposal` with the votes of all four replicas.

@@ -6,7 +6,9 @@ use judge::generators::{boundary_values, overtakings, repetitions};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::backup_model::{Rule, obeys};
-use crate::judge::backup_progress::{commits_each_request, executes_each_request, first_proposal, unanimous_run};
+use crate::judge::backup_progress::{
+    can_start_at, commits_each_request, executes_each_request, first_proposal, unanimous_run,
+};
 use crate::judge::messages::{BACKUP, FOUR, Group, PRIMARY, Proposal, SEVEN};
 
 /// The most faults of a group. The quorum then exceeds 256.
@@ -20,6 +22,9 @@ const QUICK: u16 = 33;
 
 /// A history that exceeds 1,024 requests.
 const LONGEST: u16 = 1025;
+
+/// A request that [`nth`] never proposes.
+const SPARE_REQUEST: RequestId = 201;
 
 /// The honest replicas of a group of four, in the order of their votes.
 const HONEST: [u64; 3] = [BACKUP, PRIMARY, 3];
@@ -114,13 +119,27 @@ fn check_honest_corners_after(
     let scripts = honest_runs(first).into_iter().map(after_start);
     let with_faults = |faults: u16| after_start(large_group(Group { faults: faults as u8 }, first));
     let with_pending = |count| after_start(many_pending(first, count));
-    let with_history = |count| after_start(long_history(first, count));
+    let earlier_steps = before_long_history(property, first);
+    let with_history = |count| after_start([earlier_steps.clone(), long_history(first, count)].concat());
 
     property
         .corners(|property| property.every(scripts, &predicate))
         .and_then(|| property.burst(QUICK, MOST_FAULTS, with_faults, &predicate))
         .and_then(|| property.burst(QUICK, MOST_PENDING, with_pending, &predicate))
         .and_then(|| property.burst(QUICK, LONGEST, with_history, &predicate))
+}
+
+/// Returns the run of number 0 if the backup can start both there and at `first`.
+///
+/// Such a backup waits for no earlier number, so short scripts cannot tell where it starts. If it counts
+/// from 0, its window of numbers rightly moves only once that number is executed.
+fn before_long_history(property: &mut PropertyRunner<Script>, first: Proposal) -> Vec<Step> {
+    let can_start_at_0 = can_start_at(property, 0);
+    if can_start_at_0 && first.seq > 0 {
+        run(first.with_seq(0).with_request(SPARE_REQUEST))
+    } else {
+        Vec::new()
+    }
 }
 
 /// Like [`check_honest_corners`], and with runs in which the backup owes no progress.
