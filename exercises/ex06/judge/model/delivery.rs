@@ -286,7 +286,8 @@ impl Group {
 
             for (index, (state, message)) in self.states(place).zip(log).enumerate() {
                 // A broker may keep a partition in order by waiting for this acknowledgement.
-                let is_awaited = |holder| !state.is_excused || self.has_yet_to_settle(holder, place, index);
+                let is_unacknowledged = !state.is_excused || state.may_be_awaited;
+                let is_awaited = |holder| is_unacknowledged || self.has_yet_to_settle(holder, place, index);
                 let is_in_flight = state.holder.is_some_and(is_awaited);
                 if is_in_flight && rule == Rule::Delivery {
                     break;

@@ -111,7 +111,11 @@ impl Group {
     fn acknowledge(&mut self, consumer: Slot, last: &Held, is_accepted: bool) {
         let takes_effect = is_accepted && self.certainly_holds(consumer, last);
         for state in &mut self.states_mut(&last.place, last.index + 1)[..=last.index] {
-            state.is_settled |= takes_effect && state.is_certainly_held_by(consumer);
+            let is_held = state.is_certainly_held_by(consumer);
+            state.is_settled |= takes_effect && is_held;
+
+            let may_be_ignored = is_held && !takes_effect;
+            state.may_be_awaited = !is_accepted || may_be_ignored;
         }
 
         self.excuse_up_to(consumer, last);

@@ -23,6 +23,9 @@ pub(super) struct State {
     pub is_replayed: bool,
     /// The message need not be delivered again.
     pub is_excused: bool,
+    /// The broker may have refused or ignored the last acknowledgement of the message, and so may
+    /// still wait for another.
+    pub may_be_awaited: bool,
     /// The message must not be delivered again.
     pub is_settled: bool,
     /// The message is settled once its holder leaves.
