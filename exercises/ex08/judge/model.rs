@@ -93,8 +93,18 @@ impl Task {
         if self.is_imported {
             self.is_kept_in(found)
         } else {
-            self == found
+            // A server may keep metadata of its own, such as a revision, which an update changes.
+            let has_metadata = self.metadata.iter().all(|pair| found.metadata.contains(pair));
+            let has_texts = self.title == found.title && self.description == found.description;
+            has_metadata && has_texts && self.status == found.status
         }
+    }
+
+    /// Returns this task with only those keys of its metadata that `request` has, in any case.
+    fn with_keys_of(mut self, request: &Self) -> Self {
+        let sent_keys = BTreeSet::from_iter(request.metadata.iter().map(|(key, _)| key.to_lowercase()));
+        self.metadata.retain(|(key, _)| sent_keys.contains(&key.to_lowercase()));
+        self
     }
 
     /// Returns whether the fields have a usual length, and only the letters `a` to `z` and spaces. A
@@ -232,7 +242,7 @@ impl Store {
                 Response::create(Ok(created)),
             ) => {
                 let sent = Task::pending(title, description, metadata);
-                let created = Task::from_view(created);
+                let created = Task::from_view(created).with_keys_of(&sent);
                 self.tasks.push(if sent.is_kept_in(&created) { created } else { sent });
             }
             (Step::import { titles }, Response::import(Ok(ids))) if *ids == titles.len() => {
