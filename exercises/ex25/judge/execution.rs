@@ -100,11 +100,44 @@ fn list_messages(messages: &[Message], participant: usize) -> String {
     format!("[{}]", parts.join(", "))
 }
 
-/// The last decision that each participant has received.
-type Decisions = BTreeMap<usize, Request>;
+/// The decisions of earlier transactions that a coordinator may repeat.
+#[derive(Default)]
+struct Decisions {
+    /// The last decision that each participant has received.
+    received: BTreeMap<usize, Request>,
+    /// The outcome of the last transaction that asked for a vote. A recovery repeats it to all, also
+    /// to a participant that needed no `abort` at first.
+    outcome: Option<Request>,
+}
 
-/// Returns the messages of a transaction, and whether a repeat has failed. A coordinator may repeat a
-/// participant's last decision until it asks that participant for a vote, and may give up the
+impl Decisions {
+    /// Records the decisions among the `messages` of a transaction.
+    fn record(&mut self, messages: &[Message]) {
+        for &message in messages {
+            match message {
+                // A transaction counts as aborted until it commits, even if nobody gets `abort`.
+                Message::To(_, Prepare | CanCommit) => self.outcome = Some(Abort),
+                Message::To(to, decision @ (Commit | Abort)) => {
+                    self.received.insert(to, decision);
+                }
+                _ => {}
+            }
+        }
+
+        let commits = messages.iter().any(|message| matches!(message, Message::To(_, Commit)));
+        if commits {
+            self.outcome = Some(Commit);
+        }
+    }
+
+    /// Returns whether `request` to `participant` repeats an earlier decision.
+    fn is_repeat(&self, participant: usize, request: Request) -> bool {
+        self.outcome == Some(request) || self.received.get(&participant) == Some(&request)
+    }
+}
+
+/// Returns the messages of a transaction, and whether a repeat has failed. A coordinator may repeat an
+/// earlier decision to a participant until it asks that participant for a vote, and may give up the
 /// transaction if a repeat fails.
 fn without_repeats(last_decisions: &Decisions, behaviors: &[Behavior], messages: &[Message]) -> (Vec<Message>, bool) {
     let mut asked = BTreeSet::new();
@@ -116,7 +149,7 @@ fn without_repeats(last_decisions: &Decisions, behaviors: &[Behavior], messages:
             Message::To(to, Prepare | CanCommit) => {
                 asked.insert(to);
             }
-            Message::To(to, request) if !asked.contains(&to) && last_decisions.get(&to) == Some(&request) => {
+            Message::To(to, request) if !asked.contains(&to) && last_decisions.is_repeat(to, request) => {
                 has_failed_repeat |= !behaviors[to].decision.is_in_time();
                 continue;
             }
@@ -142,14 +175,10 @@ pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
             _ => continue,
         };
 
-        let mut last_decisions = Decisions::new();
+        let mut last_decisions = Decisions::default();
         for (index, (behaviors, messages)) in scenario.transactions.iter().zip(runs).enumerate() {
             let (messages, has_failed_repeat) = without_repeats(&last_decisions, behaviors, messages);
-            for &message in &messages {
-                if let Message::To(to, decision @ (Commit | Abort)) = message {
-                    last_decisions.insert(to, decision);
-                }
-            }
+            last_decisions.record(&messages);
 
             let execution = Execution {
                 timeout_ms: scenario.timeout_ms,
