@@ -32,6 +32,16 @@ impl ClassState {
         self.select_attempts();
     }
 
+    /// Like [`Self::derive`], if the stored students may differ from the result: another version has
+    /// derived them, or a `[[choice]]` has changed a time.
+    pub(crate) fn derive_if_outdated(&mut self) {
+        let has_chosen_time =
+            |student: &Student| student.attempts.iter().any(|it| it.has_chosen_time);
+        if self.is_of_other_version() || self.everyone().any(has_chosen_time) {
+            self.derive();
+        }
+    }
+
     /// Returns the students with their readable uploads as attempts, in order of arrival. The times
     /// in the result are still those that the present roster gives.
     pub(super) fn match_uploads(&self) -> Vec<Student> {

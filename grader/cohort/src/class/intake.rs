@@ -160,8 +160,9 @@ impl ClassState {
 
         // If the earlier times needed no zone, only a zone that the instructor named counts.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
+        let zone = self.roster_zone();
         let has_other_zone =
-            self.roster_zone() != earlier_zone && (earlier_zone.is_some() || is_zone_given);
+            zone.is_some() && zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
 
         let mut occasion = Occasion {
             is_correction: is_correction || has_other_zone,

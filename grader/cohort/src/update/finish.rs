@@ -16,6 +16,7 @@ use crate::outputs::draft::{Draft, Scores};
 use crate::scoring::entry::Scorer;
 use crate::{
     CohortError, Outcome, Published, RemarkKind, Revision, Row, Status, StudentId, state_numbers,
+    term,
 };
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
@@ -80,6 +81,9 @@ impl Update {
         // The new outputs show no edit as waiting. The caller announces one that still waits.
         if self.left_out.is_none() {
             waiting::forget(&self.class.dir)?;
+            if !self.class.read_typed_marks_of_term()?.is_empty() {
+                term::withdraw_gradebook_around(&self.class.dir)?;
+            }
         }
         self.record_and_publish(catalog, command, announce, &[])
     }

@@ -37,7 +37,7 @@ impl Update {
         // state keeps its own adjustments.
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
-        self.class.state.derive();
+        self.class.state.derive_if_outdated();
         self.read_adjustments(&catalog.rules)?;
         self.read_marker_files()?;
         self.record_judgements(catalog)?;

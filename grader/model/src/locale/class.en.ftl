@@ -33,7 +33,7 @@ remark-capped = fails only because of the cap in { $place }; read the failed cri
 remark-answers = the mark is { $answers }. Then run `{ $command }`
 remark-answer-stands = { $mark } if you change nothing
 remark-answer-unmarked = that of an absentee if you change nothing
-remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"`, `attempt = { $number }` and `submitted_at = { $time }`
+remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"`, `attempt = { $number }` and `submitted_at = { $time }`, or the true time
 remark-answer-attempt = { $mark } for attempt { $number }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"` and `attempt = { $number }`
 remark-answer-no-work = 0 if the draft does not count, with an `[[adjustment]]` in adjustments.toml that has `student = "{ $id }"`, `mark = 0` and a `reason`
 remark-answer-unread = unknown if there is other work, which you must first grade

@@ -33,7 +33,7 @@ remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vé
 remark-answers = la note est { $answers }. Lancez ensuite `{ $command }`
 remark-answer-stands = { $mark } si vous ne changez rien
 remark-answer-unmarked = celle d'une absence si vous ne changez rien
-remark-answer-time = { $mark } si le travail date du { $date }, avec dans adjustments.toml un `[[choice]]` qui contient `student = "{ $id }"`, `attempt = { $number }` et `submitted_at = { $time }`
+remark-answer-time = { $mark } si le travail date du { $date }, avec dans adjustments.toml un `[[choice]]` qui contient `student = "{ $id }"`, `attempt = { $number }` et `submitted_at = { $time }`, ou l'heure exacte
 remark-answer-attempt = { $mark } pour la tentative { $number }, avec dans adjustments.toml un `[[choice]]` qui contient `student = "{ $id }"` et `attempt = { $number }`
 remark-answer-no-work = 0 si le brouillon ne compte pas, avec dans adjustments.toml un `[[adjustment]]` qui contient `student = "{ $id }"`, `mark = 0` et une `reason`
 remark-answer-unread = inconnue s'il existe un autre travail, qu'il faut d'abord noter
