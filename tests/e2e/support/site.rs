@@ -54,6 +54,20 @@ impl Site {
         finish(self.command(arguments))
     }
 
+    /// Runs the first command that `text` advises and that contains `part`. It runs in another folder.
+    pub fn follow_advice(&self, text: &str, part: &str) -> Outcome {
+        let quoted = text.split('`');
+        let mut commands = quoted.filter_map(|it| it.strip_prefix("moulinette "));
+        let Some(arguments) = commands.find(|it| it.contains(part)) else {
+            panic!("no command with `{part}` in:\n{text}");
+        };
+
+        let elsewhere = scratch();
+        let mut command = self.command(arguments);
+        command.current_dir(&elsewhere);
+        finish(command)
+    }
+
     /// Returns the named columns of each line of `grades.csv`, joined by `|`.
     pub fn grades(&self, class: &str, columns: &str) -> Vec<String> {
         let mut reader =

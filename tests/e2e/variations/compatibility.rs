@@ -220,33 +220,33 @@ fn write_download(site: &TempDir, class: &Class) {
 }
 
 #[test]
-fn other_files_in_an_upload_of_another_version_are_previewed_once() {
+fn other_files_in_an_upload_of_another_version_are_new_work_of_that_student_alone() {
     let site = unpack("5.1.0.tar.gz");
     write_download(&site, &Class::open(&site.path().join("class")).unwrap());
     run(&site, "cohort --output class --course course --confirm");
-    let recorded = read_record(&site, "class");
-
-    let source = "uploads/example-broken/example/src/lib.rs";
-    replace(&site, source, "()", "1");
-    let error = run_refused(&site, "cohort uploads --output class");
-    assert_contains(&error, "`example-broken` is new or has other files");
-    assert!(read_record(&site, "class") == recorded);
-    replace(&site, source, "1", "()");
-
-    // The other version passed over a lone Rust file.
-    let lone_file = site.path().join("uploads/example-lone.rs");
-    fs::copy(site.path().join(source), &lone_file).unwrap();
-    let error = run_refused(&site, "cohort uploads --output class");
-    assert_contains(&error, "`example-lone.rs` is new");
-    assert!(read_record(&site, "class") == recorded);
-    fs::remove_file(lone_file).unwrap();
+    let recorded = read_marks(&site);
 
     // The unchanged uploads need no confirmation.
     run(&site, "cohort uploads --output class");
+    assert_eq!(read_marks(&site), recorded);
 
-    // This version has now read the upload, so other files are the student's change.
+    // The other version passed over a lone Rust file, which is no enrolled student's.
+    let source = "uploads/example-broken/example/src/lib.rs";
+    let lone_file = site.path().join("uploads/example-lone.rs");
+    fs::copy(site.path().join(source), &lone_file).unwrap();
+    let printed = run(&site, "cohort uploads --output class");
+    assert_contains(&printed, "unmatched: example-lone");
+    let mut expected = recorded;
+    expected.insert(3, "".into());
+    assert_eq!(read_marks(&site), expected);
+
+    // The hand marks were given to the earlier files.
     replace(&site, source, "()", "1");
-    run(&site, "cohort uploads --output class");
+    let printed = run(&site, "cohort uploads --output class");
+    assert_contains(&printed, "example-broken  0.00 -> no mark");
+    assert_contains(&printed, "example has changed since it was marked");
+    expected[1] = "".into();
+    assert_eq!(read_marks(&site), expected);
 }
 
 #[test]
@@ -288,19 +288,22 @@ fn cohort_only_previews_the_marks_of_another_version_until_they_are_confirmed() 
     let checks = "course/exercises/example/checks.rs";
     replace(&site, checks, "vec(0..5, 0..12)", "vec(0..1, 0..12)");
 
+    let error = run_refused(&site, "cohort --output class --tasks 2");
+    assert_contains(&error, "without `--tasks`");
+
     let mut command = command();
     command.args(["cohort", "--output", "class", "--course", "course"]);
     command.current_dir(&site);
     let preview = finish(command).expect(2);
-    assert_contains(&preview.stdout, "14.60 -> ");
+    assert_contains(&preview.stderr, "14.60 -> ");
     assert_contains(&preview.stderr, "add `--confirm`");
-
-    let error = run_refused(&site, "cohort --output class --tasks 2");
-    assert_contains(&error, "without `--tasks`");
     assert!(read_record(&site, "class") == recorded);
 
     let applied = run(&site, "cohort --output class --course course --confirm");
     assert_contains(&applied, preview.stdout.trim_end());
+    for line in preview.stderr.lines().filter(|it| it.contains("14.60 -> ")) {
+        assert_contains(&applied, line);
+    }
     assert!(read_record(&site, "class") != recorded);
     run(&site, "cohort --output class");
 
@@ -433,7 +436,7 @@ fn read_record(site: &TempDir, class: &str) -> [Vec<u8>; 2] {
 }
 
 #[test]
-fn marks_of_another_version_move_only_after_a_preview() {
+fn marks_of_another_version_move_only_when_they_are_applied() {
     let site = unpack(CAPPED_CLASS);
     assert_eq!(read_marks(&site), MARKS_OF_VERSION_4);
     let recorded = read_record(&site, "class");
@@ -441,18 +444,17 @@ fn marks_of_another_version_move_only_after_a_preview() {
     let preview = run(&site, "rescore class --course course");
     assert_contains(&preview, "example-unwritten  70.00 -> 42.00");
     assert_contains(&preview, "Changed: 1 of 5 students");
-    assert_contains(&preview, "Add `--apply --confirm`");
+    assert_contains(&preview, "Add `--apply`");
     for (arguments, expected) in [
-        ("rescore class --apply", "only a preview"),
-        ("cohort --output class", "only a preview"),
-        ("history class --restore 1", "only a preview"),
+        ("cohort --output class", "An edit waits"),
+        ("history class --restore 1", "nothing was changed"),
         ("mark class", "preview them with"),
     ] {
         assert_contains(&run_refused(&site, arguments), expected);
         assert!(read_record(&site, "class") == recorded, "{arguments}");
     }
 
-    run(&site, "rescore class --course course --apply --confirm");
+    run(&site, "rescore class --course course --apply");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
     run(&site, "rescore class --apply");
 
@@ -462,7 +464,7 @@ fn marks_of_another_version_move_only_after_a_preview() {
     restore.current_dir(&site);
     let preview = finish(restore).expect(2);
     assert_contains(&preview.stdout, "example-unwritten  70.00 -> 42.00");
-    assert_contains(&preview.stderr, "only a preview");
+    assert_contains(&preview.stderr, "Add `--confirm`");
     run(&site, "history class --restore 1 --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
 }
@@ -479,10 +481,12 @@ fn a_term_has_the_stored_marks_of_another_version_until_the_new_ones_are_confirm
         line.unwrap().to_owned()
     };
 
-    for arguments in ["cohort --term term", "rescore term --apply"] {
-        assert_contains(&run_refused(&site, arguments), "only a preview");
+    for (arguments, status) in [("cohort --term term", 2), ("rescore term", 0)] {
+        let outcome = try_run(&site, &format!("{arguments} --course course")).expect(status);
+        assert_contains(&(outcome.stdout + &outcome.stderr), "70.00 -> 42.00");
         assert!(read_record(&site, "term/class") == recorded, "{arguments}");
         assert_contains(&read_unwritten(), "70.00");
+        assert_contains(&read_unwritten(), "an edit waits");
     }
 
     run(&site, "cohort --term term --course course --confirm");
@@ -516,17 +520,15 @@ fn an_edit_of_a_rubric_needs_no_confirmation_in_a_class_of_another_version() {
 }
 
 #[test]
-fn a_built_in_rubric_that_comes_with_an_upgrade_is_previewed() {
+fn a_built_in_rubric_that_comes_with_an_upgrade_waits() {
     let site = Site::new();
     copy(
         &repository().join("reference/ex00"),
         &site.path("in/ada/ex00"),
     );
     let rules = fs::read_to_string(crate::support::rubric_path("course.toml")).unwrap();
-    site.write(
-        "earlier/course.toml",
-        rules.replace("letter = \"A\"", "letter = \"S\""),
-    );
+    let rules = rules.replace("letter = \"A\"", "letter = \"S\"");
+    site.write("earlier/course.toml", format!("scale = 20\n{rules}"));
     site.run("cohort in -e ex00 --output class --rubrics earlier --sandbox auto")
         .expect(0);
 
@@ -536,13 +538,17 @@ fn a_built_in_rubric_that_comes_with_an_upgrade_is_previewed() {
     state["scoring"] = "5".into();
     site.write("class/class.json", state.to_string());
 
-    let preview = site.run("rescore class --apply").expect(2);
+    let preview = site.run("rescore class").expect(0);
     assert_contains(&preview.stdout, "S -> A");
-    assert_contains(&preview.stderr, "another version of moulinette");
+    assert_contains(&preview.stdout, "rules of scoring: 5 -> ");
     assert_eq!(site.json("class/class.json"), state);
 
+    let waiting = site.run("cohort --output class").expect(2);
+    assert_contains(&waiting.stderr, "20.00 -> 100.00");
+    assert_eq!(site.grades("class", "mark"), ["20.00"]);
+
     // The instructor has no file whose edit could be undone.
-    site.run("rescore class --apply --confirm").expect(0);
+    site.run("rescore class --apply").expect(0);
     let restored = site.run("history class --restore 1").expect(0);
     assert_contains(&restored.stdout, "A -> S");
     assert!(!restored.stdout.contains("not restored"));
@@ -559,7 +565,7 @@ fn a_capped_class_with_other_checks_is_graded_again_by_cohort() {
         "0..13",
     );
 
-    run(&site, "rescore class --course course --apply --confirm");
+    run(&site, "rescore class --course course --apply");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);
     run(&site, "cohort --output class --confirm");
     assert_eq!(read_marks(&site), UPGRADED_MARKS);

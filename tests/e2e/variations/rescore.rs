@@ -114,13 +114,13 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
 
     desk.write("class/adjustments.toml", "");
     desk.run("rubric export fresh ex26").expect(0);
+    let undone = "ada adjustment: points -10 -> none";
+    desk.expect("rescore class --rubrics fresh", 0, undone);
+    desk.expect(&format!("{COHORT} --rubrics fresh"), 2, undone);
+    let adjusted = format!(",{:.2}", mark - 10.0);
+    assert!(desk.read("class/grades.csv").contains(&adjusted));
     desk.expect(
         "rescore class --rubrics fresh --apply",
-        2,
-        "ada adjustment: points -10 -> none",
-    );
-    desk.expect(
-        "rescore class --rubrics fresh --apply --confirm",
         0,
         "is now in `kept/1/canvas-gradebook.csv`",
     );

@@ -412,7 +412,7 @@ fn allowed_crate_reaches_a_running_sync_without_other_edits() {
 }
 
 #[test]
-fn a_mark_that_an_upgrade_moves_reaches_moodle_only_once_it_is_confirmed() {
+fn a_mark_that_an_upgrade_moves_reaches_moodle_only_once_it_is_applied() {
     let moodle = StandIn::start(testing::Site::new(1));
     let site = Site::new();
     adopt(&site, "alpha", 2);
@@ -430,13 +430,13 @@ fn a_mark_that_an_upgrade_moves_reaches_moodle_only_once_it_is_confirmed() {
 
     let refused = run(&site, "sync class --grades --apply").expect(70);
     assert_contains(&refused.stderr, "the version of moulinette has changed");
-    let preview = run(&site, "rescore class --apply").expect(2);
+    let preview = run(&site, "rescore class").expect(0);
     assert_contains(&preview.stdout, "50.00 -> 100.00");
     run(&site, "sync class --grades --apply").expect(70);
     assert_eq!(moodle.site().users[&11].gradebook, None);
     assert_eq!(site.json("class/class.json"), state);
 
-    run(&site, "rescore class --apply --confirm").expect(0);
+    run(&site, "rescore class --apply").expect(0);
     run(&site, "sync class --grades --apply").expect(0);
     assert_eq!(moodle.site().users[&11].gradebook, Some(20.0));
 }

@@ -6,6 +6,8 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::support::{Site, assert_contains};
 
+mod edits;
+mod questions;
 mod repositories;
 mod stored;
 mod totals;
@@ -79,6 +81,16 @@ fn site_with_uploads() -> Site {
     site
 }
 
+/// Returns [`site_with_uploads`] with a term in which Ada has the total 75, and Bob 25.
+fn site_with_two_classes() -> Site {
+    let site = site_with_uploads();
+    site.run("cohort in-1 --term term --assignment week-1 --course course --roster list.csv")
+        .expect(0);
+    site.run("cohort in-2 --term term --assignment week-2")
+        .expect(0);
+    site
+}
+
 #[test]
 fn a_week_needs_only_the_folder_the_assignment_and_the_download() {
     let site = site_with_uploads();
@@ -147,8 +159,13 @@ fn a_class_can_be_moved_into_a_term_but_counts_only_once() {
         ["20.00|10.00|17.50", "10.00|0.00|7.50"]
     );
 
+    // The first class keeps its own scale until the edit is applied.
     site.run("cohort in-1 --term term --assignment week-1")
+        .expect(2);
+    assert_eq!(site.grades("term/first", "mark"), ["100.00", "50.00"]);
+    site.run("cohort in-1 --term term --assignment week-1 --confirm")
         .expect(0);
+    assert_eq!(site.grades("term/first", "mark"), ["20.00", "10.00"]);
     assert!(!site.path("term/week-1").exists());
 
     crate::support::copy(&site.path("term/first"), &site.path("term/first-copy"));
@@ -252,9 +269,50 @@ fn a_renamed_assignment_does_not_count_twice() {
     site.run("cohort in-1 --term term --assignment exam")
         .expect(0);
     assert_eq!(site.grades("term", "exam total"), ["100.00|", "50.00|"]);
-    assert_contains(&site.read("term/index.html"), "has its exercises");
+    assert_contains(
+        &site.read("term/index.html"),
+        "no longer has this assignment",
+    );
 
     fs::rename(site.path("term/week-1"), site.path("backup")).unwrap();
     site.run("cohort --term term").expect(0);
     assert_eq!(site.grades("term", "total"), ["100.00", "50.00"]);
+}
+
+#[test]
+fn a_deleted_assignment_withholds_the_totals_and_a_renamed_one_gets_them_back() {
+    let site = site_with_two_classes();
+    let rules = site.read("course/rubrics/course.toml");
+    let totals = || site.grades("term", "total");
+
+    let (first_week, _) = rules.rsplit_once("[[assignment]]").unwrap();
+    site.write("course/rubrics/course.toml", first_week);
+    let deleted = site.run("cohort --term term").expect(2);
+    assert_contains(&deleted.stderr, "week-2");
+    assert_eq!(totals(), ["", ""]);
+
+    site.write("course/rubrics/course.toml", rules.replace("week-2", "lab"));
+    site.run("cohort --term term").expect(2);
+    assert_eq!(totals(), ["", ""]);
+
+    let advice = site.grades("term", "notes")[0].replace("NAME", "lab");
+    site.follow_advice(&advice, "--assignment lab").expect(0);
+    assert_eq!(totals(), ["75.00", "25.00"]);
+    site.run("cohort --term term").expect(0);
+    assert_eq!(site.grades("term", "lab"), ["50.00", "0.00"]);
+}
+
+#[test]
+fn a_student_who_is_removed_from_a_term_stays_out_of_later_weeks() {
+    let site = site_with_uploads();
+    submit(&site, 2, "bob", 100);
+    site.run("cohort in-1 --term term --assignment week-1 --course course --roster list.csv")
+        .expect(0);
+
+    site.run("rescore term --remove bob --apply").expect(0);
+    site.run("cohort in-2 --term term --assignment week-2")
+        .expect(0);
+    site.run("cohort --term term").expect(0);
+    assert_eq!(site.grades("term/week-2", "id mark"), ["ada|50.00"]);
+    assert_eq!(site.grades("term", "id total"), ["ada|75.00"]);
 }

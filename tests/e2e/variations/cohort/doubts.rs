@@ -38,10 +38,7 @@ fn a_held_mark_is_released_by_the_advised_command() {
     let printed = site.run(COHORT).expect(0).stdout;
     assert_contains(&printed, "/course`\nAssignment: none (example)\n");
     assert_contains(&printed, "Due:        2024-01-28 18:00 UTC\n");
-    assert_contains(
-        &printed,
-        "`moulinette rescore class --accept unread --apply`",
-    );
+    assert_contains(&printed, "bob: the mark is 0 if you change nothing");
     let marks = || site.grades("class", "status mark");
     assert_eq!(marks(), ["graded|100.00", "held|"]);
 
@@ -51,7 +48,8 @@ fn a_held_mark_is_released_by_the_advised_command() {
     assert_contains(&preview.stdout, "because: no longer held");
     assert_eq!(marks(), ["graded|100.00", "held|"]);
 
-    site.run("rescore class --accept unread --apply").expect(0);
+    site.follow_advice(&printed, "--accept unread:bob --apply")
+        .expect(0);
     site.run(COHORT).expect(0);
     assert_eq!(marks(), ["graded|100.00", "empty|0.00"]);
     assert!(site.path("class/reports/bob.html").exists());
@@ -63,23 +61,27 @@ fn a_held_mark_is_released_by_the_advised_command() {
 }
 
 #[test]
-fn an_edited_roster_is_previewed_until_it_is_confirmed_or_renamed() {
+fn an_edited_roster_waits_until_it_is_applied_or_renamed() {
     let site = site();
     write_roster(&site, 0);
     site.run(&format!("{COHORT} --roster roster.csv")).expect(0);
 
     for (extension, command, before, after) in [
-        (1, "cohort -o class", "80.00", "90.00"),
+        (1, "cohort -o class --confirm", "80.00", "90.00"),
         (2, "rescore class --apply", "90.00", "100.00"),
     ] {
         write_roster(&site, extension);
-        let preview = site.run(command).expect(2);
+        let waiting = site.run("cohort -o class").expect(2);
+        assert_contains(&waiting.stderr, "An edit waits");
+        assert_contains(&waiting.stderr, &format!("{before} -> {after}"));
+
+        let preview = site.run("rescore class").expect(0);
+        assert_contains(&preview.stdout, "Using the edited roster");
         assert_contains(&preview.stdout, &format!("{before} -> {after}"));
-        assert_contains(&preview.stderr, "roster.csv` was edited");
         assert_eq!(site.grades("class", "mark"), [before]);
 
-        site.run(&format!("{command} --confirm")).expect(0);
         site.run(command).expect(0);
+        site.run("cohort -o class").expect(0);
         assert_eq!(site.grades("class", "mark"), [after]);
     }
 
@@ -108,7 +110,7 @@ fn a_new_class_stops_at_a_forgotten_course_or_assignment() {
 
     fs::remove_dir_all(site.path("course")).unwrap();
     let stopped = site.run("cohort in -o class").expect(2);
-    assert_contains(&stopped.stderr, "nobody has handed in ex00");
+    assert_contains(&stopped.stderr, "most uploads have no work on ex00");
     assert!(!site.path("class/grades.csv").exists());
 
     site.run("cohort in -o class --confirm").expect(0);
@@ -191,7 +193,8 @@ fn an_export_notices_another_column_a_typed_mark_and_a_leftover_zero() {
     let grades = site.read("class/grades.csv");
     site.write("class/grades.csv", grades.replace("100.00", "95"));
     let refused = site.run(&format!("{export} 5")).expect(2);
-    assert_contains(&refused.stderr, "the mark of `ada` was edited");
+    assert_contains(&refused.stderr, "a mark was typed into grades.csv");
+    assert_contains(&refused.stderr, "student = \"ada\"\nmark = 95\n");
 
     site.write("class/grades.csv", grades.replace("100.00", "100"));
     site.run(&format!("{export} 5")).expect(0);

@@ -73,7 +73,8 @@ fn damage_in_a_moodle_download_affects_one_student() {
         ]
     );
     for text in [
-        "absent: 16 (Noé",
+        "absent: no upload, and no 0 yet",
+        "- 16 (Noé Exemple): 0 if nothing was handed in",
         "unmatched: 99 (=1+1)",
         "download it again",
         "cannot extract `tp.zip`",

@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::{Site, broken, source};
-use crate::support::names;
+use crate::support::{assert_contains, names};
 
 const GRADE: &str = "cohort in -o out -e ex26 --seed 0";
 
@@ -69,7 +69,7 @@ fn a_run_adds_to_the_class_and_the_history_goes_back() {
 }
 
 #[test]
-fn stale_rubrics_need_confirmation() {
+fn other_rubrics_wait_for_confirmation() {
     let site = Site::new();
     site.submit("ada", &source("perfect"));
     site.write("roster.csv", "id,submitted_at\nada,2026-10-14 10:00\n");
@@ -87,7 +87,7 @@ fn stale_rubrics_need_confirmation() {
     site.run("cohort in -o out --rubrics one").expect(2);
     site.run("rubric export fresh ex26").expect(0);
     let stderr = site
-        .run("rescore out --rubrics fresh --apply")
+        .run("cohort in -o out --rubrics fresh")
         .expect(2)
         .stderr;
     assert!(
@@ -96,8 +96,13 @@ fn stale_rubrics_need_confirmation() {
         "{stderr}"
     );
 
+    let preview = site.run("rescore out --rubrics fresh").expect(0);
+    assert_contains(&preview.stdout, "late.due: 2026-10-11 -> none");
+
+    site.run("cohort in -o out --rubrics moved").expect(2);
+    assert_eq!(site.grades("out", "mark"), ["70.00"]);
     let stdout = site
-        .run("cohort in -o out --rubrics moved")
+        .run("cohort in -o out --rubrics moved --confirm")
         .expect(0)
         .stdout;
     assert!(stdout.contains("because: days late 3 -> 0"), "{stdout}");
@@ -175,7 +180,11 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
         "absent: cy",
     ] {
         let (kind, id) = line.split_once(": ").unwrap();
-        assert!(list.contains(line), "{stdout}");
+        match kind {
+            // A question has its cause first, and then a line for each student.
+            "absent" => assert_contains(list, &format!("--accept {kind}:{id} --apply")),
+            _ => assert_contains(list, line),
+        }
         assert!(
             top.contains(kind) && top.contains(&format!("#student-{id}")),
             "{line}"

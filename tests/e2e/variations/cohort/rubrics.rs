@@ -58,16 +58,34 @@ fn class_follows_its_folder_of_rubrics_until_none_is_given() {
 
     // Neither a preview nor a refused run changes the folder.
     site.run("rescore class --rubrics none").expect(0);
-    site.run("rescore class --rubrics none --apply").expect(2);
+    site.run("cohort -o class --rubrics none").expect(2);
     write_scale(&site, "mine", 30);
-    site.run("cohort -o class").expect(0);
+    site.run("cohort -o class").expect(2);
+    assert_eq!(site.grades("class", "mark"), ["20.00"]);
+    site.run("cohort -o class --confirm").expect(0);
     assert_eq!(site.grades("class", "mark"), ["30.00"]);
 
-    site.run("rescore class --rubrics none --apply --confirm")
-        .expect(0);
+    site.run("rescore class --rubrics none --apply").expect(0);
     let rescored = site.run("rescore class --apply").expect(0);
     assert_contains(&rescored.stdout, "Using the course's rubrics");
     assert_eq!(site.grades("class", "mark"), ["100.00"]);
+}
+
+#[test]
+fn other_rubrics_that_wait_are_applied_as_advised() {
+    let site = graded_class();
+    write_scale(&site, "other", 10);
+
+    let command = "cohort -o class --rubrics other";
+    let advice = site.run(command).expect(2).stderr;
+    assert_eq!(site.grades("class", "mark"), ["20.00"]);
+
+    if advice.contains("add `--confirm`") {
+        site.run(&format!("{command} --confirm")).expect(0);
+    } else {
+        site.follow_advice(&advice, "--apply").expect(0);
+    }
+    assert_eq!(site.grades("class", "mark"), ["10.00"], "{advice}");
 }
 
 #[test]

@@ -23,6 +23,14 @@ fn prepare_first_download() -> TempDir {
     let source = uploads.join("example-wrong/example/src/lib.rs");
     fs::copy(source, uploads.join("example-late.rs")).expect("the site is writable");
 
+    let ignored = r#""ignored": ["example-late.rs"]"#;
+    replace(
+        &site,
+        "class/history/0001.json",
+        r#""ignored": []"#,
+        ignored,
+    );
+
     let path = site.path().join("class/class.json");
     let bytes = fs::read(&path).expect("the state is readable");
     let mut state: Value = serde_json::from_slice(&bytes).expect("the state is JSON");
@@ -41,11 +49,12 @@ fn a_file_that_was_passed_over_holds_its_author() {
     let ignored = r#""ignored": ["example-absent.rs", "example-late.rs", "example-right.pdf"]"#;
     replace(&site, "class/class.json", r#""ignored": []"#, ignored);
 
-    let preview = try_run(&site, "rescore class --course course --apply").expect(2);
+    let preview = try_run(&site, "rescore class --course course").expect(0);
     assert_contains(&preview.stdout, "passed over `example-late.rs`");
     assert_contains(&preview.stdout, "Changed: 1 of");
+    assert_eq!(read_row(&site)["mark"], "88.20");
 
-    let output = run(&site, "rescore class --course course --apply --confirm");
+    let output = run(&site, "rescore class --course course --apply");
     assert_contains(&output, "passed over `example-absent.rs`");
     assert_eq!(read_row(&site)["status"], "held");
 }
@@ -55,11 +64,10 @@ fn a_file_that_was_passed_over_holds_its_author() {
 fn work_that_may_be_older_is_a_conflict_until_a_roster_dates_it() {
     let site = prepare_first_download();
     let cohort = "cohort uploads --course course --output class";
-    let preview = try_run(&site, cohort).expect(2).stdout;
-    assert_contains(
-        &preview,
-        "conflict: example-late: the latest upload is not known",
-    );
+    let printed = try_run(&site, cohort).expect(70).stdout;
+    assert_contains(&printed, "conflict: example-late");
+    assert_contains(&printed, "the latest upload is not known");
+    assert_eq!(read_row(&site)["status"], "conflict");
 
     try_run(&site, &format!("{cohort} --confirm")).expect(70);
     assert_eq!(read_row(&site)["status"], "conflict");

@@ -66,13 +66,16 @@ fn exercises_are_added_to_a_graded_assignment_and_removed() {
     assert!(error.contains("maps is now part of"), "{error}");
 
     fs::remove_dir_all(example.path().join("in/bob")).unwrap();
-    example.run("cohort in -o class").expect(70);
+    let only_lists = ["ada|graded|100.00|1", "bob|graded|100.00|1"];
+    example.run("cohort in -o class").expect(2);
+    assert_eq!(grades(&example), only_lists);
+    example.run("cohort in -o class --confirm").expect(70);
     assert_eq!(grades(&example), ["ada|graded|50.00|1", "bob|pending||1"]);
 
     assign(&example, "'lists'");
-    example.run("rescore class --apply").expect(2);
-    example.run("rescore class --apply --confirm").expect(0);
-    let only_lists = ["ada|graded|100.00|1", "bob|graded|100.00|1"];
+    example.run("cohort -o class").expect(2);
+    assert_eq!(grades(&example)[0], "ada|graded|50.00|1");
+    example.run("rescore class --apply").expect(0);
     assert_eq!(grades(&example), only_lists);
 
     // Exercises that were named stay as they are.
@@ -83,18 +86,48 @@ fn exercises_are_added_to_a_graded_assignment_and_removed() {
 }
 
 #[test]
-fn a_forgotten_assignment_is_named() {
+fn a_forgotten_assignment_stops_the_run() {
     let example = two_exercises();
     assign(&example, "'lists'");
     example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
 
     let output = example.run("cohort in -o class").expect(2).stderr;
-    assert!(output.contains("`--assignment hw`"), "{output}");
+    assert!(output.contains("no work on maps"), "{output}");
+    assert!(output.contains("`--assignment`"), "{output}");
 
     let advised = "cohort in -o class --assignment hw";
     let output = example.run(advised).expect(0).stdout;
     assert!(output.contains("Nothing needs attention"), "{output}");
     assert_eq!(grades(&example), ["ada|graded|100.00|1"]);
+}
+
+#[test]
+fn an_edit_that_would_reveal_a_secret_test_waits() {
+    let open = "#[test]\nfn is_small() { assert!(lists::one() < 9); }\n";
+    let secret = "#[test]\nfn is_one() { assert_eq!(lists::one(), 1, \"Example-Secret\"); }\n";
+    let setting = "[tests]\nsecret = ['tests/more.rs']\n";
+    let reference = [
+        ("src/lib.rs", RIGHT),
+        ("tests/open.rs", open),
+        ("tests/more.rs", secret),
+    ];
+    let example = course(setting, &reference);
+    let read = |path: &str| fs::read_to_string(example.path().join(path)).unwrap();
+    let shows_secret = || read("class/reports/ada.html").contains("Example-Secret");
+
+    example.write("in/ada", &[("lists/src/lib.rs", WRONG)]);
+    example.run("cohort in -o class").expect(0);
+    assert!(!shows_secret());
+
+    let path = "course/exercises/lists/exercise.toml";
+    example.write("", &[(path, &read(path).replace(setting, ""))]);
+    let error = example.run("cohort in -o class").expect(2).stderr;
+    assert!(error.contains("Reports would also show lists"), "{error}");
+    assert!(!shows_secret());
+
+    example.run("cohort in -o class --confirm").expect(0);
+    assert!(shows_secret());
+    assert_eq!(grades(&example), ["ada|graded|50.00|1"]);
 }
 
 #[test]

@@ -10,15 +10,15 @@ use jiff::Timestamp;
 use super::{ago, due, site, solution, write_rules};
 use crate::support::{Site, assert_contains, git_server};
 
-const START: &str = "cohort --term term --course course --roster list.csv";
-const COLLECT: &str = "cohort --term term";
+pub(super) const START: &str = "cohort --term term --course course --roster list.csv";
+pub(super) const COLLECT: &str = "cohort --term term";
 
 /// A student's repository, in `server/`.
-struct Repository<'a>(&'a Site, &'a str);
+pub(super) struct Repository<'a>(&'a Site, &'a str);
 
 impl<'a> Repository<'a> {
     /// Creates a repository whose first commit has the starter of the first week.
-    fn new(site: &'a Site, name: &'a str) -> Self {
+    pub(super) fn new(site: &'a Site, name: &'a str) -> Self {
         let repository = Self(site, name);
         repository.write(
             "one/src/lib.rs",
@@ -43,12 +43,12 @@ impl<'a> Repository<'a> {
         self.git(&["rev-parse", "HEAD"], time)
     }
 
-    fn solve(&self, exercise: &str, percent: u32, time: Timestamp) -> String {
+    pub(super) fn solve(&self, exercise: &str, percent: u32, time: Timestamp) -> String {
         self.write(&format!("{exercise}/src/lib.rs"), &solution(percent));
         self.commit(time)
     }
 
-    fn git(&self, arguments: &[&str], time: Timestamp) -> String {
+    pub(super) fn git(&self, arguments: &[&str], time: Timestamp) -> String {
         let output = Command::new("git")
             .args([
                 "-c",
@@ -67,7 +67,7 @@ impl<'a> Repository<'a> {
     }
 }
 
-fn write_list(site: &Site, server: &str, students: &[&str]) {
+pub(super) fn write_list(site: &Site, server: &str, students: &[&str]) {
     let lines = students.iter().map(|id| format!("{id},{server}/{id}\n"));
     site.write(
         "list.csv",
@@ -75,7 +75,7 @@ fn write_list(site: &Site, server: &str, students: &[&str]) {
     );
 }
 
-fn week(site: &Site, number: usize, columns: &str) -> Vec<String> {
+pub(super) fn week(site: &Site, number: usize, columns: &str) -> Vec<String> {
     site.grades(&format!("term/week-{number}"), columns)
 }
 
@@ -181,7 +181,7 @@ fn a_commit_is_no_earlier_than_the_collection_that_lacked_it() {
 
     // The first week was collected at its due time, and the second was not.
     let printed = site.run(START).expect(0).stdout;
-    assert_contains(&printed, "term/week-2 --accept unverified --apply");
+    assert_contains(&printed, "term/week-2 --accept unverified:ada --apply");
     assert_eq!(week(&site, 1, "mark"), ["100.00", "50.00"]);
     assert_eq!(week(&site, 2, "status"), ["held", "absent"]);
 
@@ -225,11 +225,11 @@ fn a_failed_fetch_gives_no_mark_keeps_the_work_and_shows_no_password() {
     );
     let ada = Repository::new(&site, "ada");
     ada.solve("two", 50, ago(400));
-    ada.solve("one", 100, ago(40));
+    ada.solve("one", 50, ago(40));
 
     let outcome = site.run(START).expect(70);
-    assert_eq!(week(&site, 1, "status mark"), ["graded|100.00", "failed|"]);
-    assert_eq!(site.grades("term", "total"), ["75.00", ""]);
+    assert_eq!(week(&site, 1, "status mark"), ["graded|50.00", "failed|"]);
+    assert_eq!(site.grades("term", "total"), ["50.00", ""]);
     assert!(!(outcome.stdout + &outcome.stderr).contains("Example-Secret"));
     for entry in walkdir::WalkDir::new(site.path("term"))
         .into_iter()
@@ -248,7 +248,16 @@ fn a_failed_fetch_gives_no_mark_keeps_the_work_and_shows_no_password() {
     assert_eq!(site.grades("term", "week-1 week-2")[0], "held|50.00");
     fs::rename(site.path("offline"), site.path("server")).unwrap();
     site.run(COLLECT).expect(70);
-    assert_eq!(site.grades("term", "total")[0], "75.00");
+    assert_eq!(site.grades("term", "total")[0], "50.00");
+
+    // No unread commit could improve on full points.
+    ada.solve("one", 100, ago(0));
+    let extension = "[[extension]]\nstudent = 'ada'\ndays = 2\nreason = 'Ill.'";
+    site.write("term/week-1/adjustments.toml", extension);
+    site.run(&format!("{COLLECT} --confirm")).expect(70);
+    fs::rename(site.path("server"), site.path("offline")).unwrap();
+    site.run(COLLECT).expect(70);
+    assert_eq!(site.grades("term", "week-1 week-2")[0], "100.00|50.00");
 
     site.write("list.csv", "id,repository\nada,--help\n");
     assert_contains(
@@ -332,4 +341,60 @@ fn a_team_shares_a_repository_and_others_may_not() {
         site.grades("class", "status mark"),
         ["graded|90.00", "graded|100.00", "held|", "held|"]
     );
+}
+
+#[test]
+fn a_collection_prints_only_if_it_has_news() {
+    let site = site();
+    write_rules(&site, "trust_commit_dates = true", &[due(ago(30))]);
+    write_list(&site, "server", &["ada", "bob"]);
+    let [ada, _] = ["ada", "bob"].map(|name| Repository::new(&site, name));
+    ada.solve("one", 50, ago(40));
+    site.run(START).expect(0);
+
+    let assert_silent = || {
+        let outcome = site.run(COLLECT).expect(0);
+        assert_eq!(outcome.stdout, "");
+        assert_eq!(outcome.stderr, "");
+    };
+    assert_silent();
+
+    ada.solve("one", 100, ago(0));
+    let printed = site.run(COLLECT).expect(0).stdout;
+    assert_contains(&printed, "week-1:");
+    assert_contains(&printed, "ada  50.00 -> 80.00");
+    assert_silent();
+}
+
+#[test]
+fn a_copied_assignment_stops_until_it_is_confirmed_once() {
+    let site = site();
+    write_rules(
+        &site,
+        "trust_commit_dates = true",
+        &[due(ago(300)), due(ago(30))],
+    );
+    let rules = site.read("course/rubrics/course.toml");
+    site.write("course/rubrics/course.toml", rules.replace("two", "one"));
+
+    write_list(&site, "server", &["ada", "bob", "cy"]);
+    let [ada, bob, cy] = ["ada", "bob", "cy"].map(|name| Repository::new(&site, name));
+    ada.solve("one", 100, ago(400));
+    bob.solve("one", 100, ago(400));
+    cy.solve("one", 50, ago(400));
+
+    for command in [START, COLLECT] {
+        let stopped = site.run(command).expect(2);
+        assert_contains(&stopped.stderr, "has already counted for `week-1`");
+        assert!(!site.path("term/week-2/grades.csv").exists());
+        assert_eq!(site.grades("term", "total"), ["", "", ""]);
+    }
+
+    site.run(&format!("{COLLECT} --confirm")).expect(0);
+    assert_eq!(week(&site, 2, "mark"), ["100.00", "100.00", "50.00"]);
+
+    // Most of the work is still that of the first week.
+    cy.solve("one", 100, ago(0));
+    site.run(COLLECT).expect(0);
+    assert_eq!(week(&site, 2, "mark"), ["100.00", "100.00", "80.00"]);
 }

@@ -64,7 +64,7 @@ fn a_new_test_moves_no_mark_without_a_preview() {
 
     submit(&site, 1, "ada", 50);
     let preview = site.run("cohort in-1 -o class").expect(2);
-    assert_contains(&preview.stdout, "80.00 -> 42.50");
+    assert_contains(&preview.stderr, "80.00 -> 42.50");
     assert_contains(&preview.stderr, "add `--confirm`");
     assert_eq!(marks(&site), ["100.00", "80.00"]);
     site.run("cohort in-1 -o class --confirm").expect(0);
@@ -121,12 +121,12 @@ fn a_rubric_that_came_with_an_upgrade_does_not_apply() {
         site.read("class/applied-rubrics/one.toml")
             .replacen("50", "150", 1),
     );
-    let preview = site.run("rescore class --apply").expect(2);
+    let preview = site.run("rescore class").expect(0);
     assert_contains(&preview.stdout, "55.00 -> 30.00");
-    assert_contains(&preview.stderr, "only a preview");
+    assert_contains(&preview.stdout, "Nothing was written");
     assert_eq!(marks(&site), ["100.00", "55.00"]);
 
-    site.run("rescore class --apply --confirm").expect(0);
+    site.run("rescore class --apply").expect(0);
     site.run("rescore class --apply").expect(0);
     assert_eq!(marks(&site), ["100.00", "30.00"]);
 
@@ -135,14 +135,15 @@ fn a_rubric_that_came_with_an_upgrade_does_not_apply() {
     let rules = site.read("mine/course.toml");
     site.write("mine/one.toml", export.replacen("150", "450", 1));
     site.write("mine/course.toml", rules.replace("mark = 50", "mark = 98"));
-    site.run("rescore class --apply --confirm").expect(0);
+    site.run("rescore class --apply").expect(0);
     assert_eq!(marks(&site), ["100.00", "95.00"]);
     assert_contains(&site.read("class/applied-rubrics/course.toml"), "mark = 98");
 
     site.write("mine/one.toml", &export);
     site.write("mine/course.toml", &rules);
-    site.run("rescore class --apply").expect(2);
-    site.run("rescore class --apply --confirm").expect(0);
+    let preview = site.run("rescore class").expect(0);
+    assert_contains(&preview.stdout, "95.00 -> 80.00");
+    site.run("rescore class --apply").expect(0);
     assert_eq!(marks(&site), ["100.00", "80.00"]);
     assert_eq!(site.read("class/applied-rubrics/course.toml"), rules);
 }
