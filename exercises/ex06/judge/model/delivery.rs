@@ -7,7 +7,6 @@ use super::publishing::Message;
 use super::rules::Report;
 use super::state::State;
 use super::{Logs, Model, Rule, log_of};
-use crate::judge::DEFAULT_MAX_UNACKED;
 
 /// The deliveries after which a broker may move a message to a dead letter queue. The course text
 /// names such queues, but gives no threshold and no way to read them.
@@ -96,11 +95,10 @@ impl Model {
 
         // After a refused acknowledgement, a member may be at its limit.
         let is_acknowledged = drained.batches.iter().all(|batch| batch.is_acknowledged);
-        // So may a member that still holds messages, in a shrunk script.
-        let has_low_limit = self.config.max_unacked < DEFAULT_MAX_UNACKED;
-        let may_be_full = has_low_limit && self.group(group).has_message_in_flight();
+        // A broker that waits for an acknowledgement before it delivers more has lost nothing.
+        let may_be_waiting = self.group(group).may_await_acknowledgement();
 
-        if drained.is_complete && is_acknowledged && !may_be_full {
+        if drained.is_complete && is_acknowledged && !may_be_waiting {
             let group = self.groups.entry(group).or_default();
             group.check_nothing_is_missing(&self.logs, Rule::Delivery, &mut self.report);
         }
@@ -266,14 +264,6 @@ impl Group {
         count
     }
 
-    /// Returns whether `consumer` has received the message at `index` of a partition's log, and has
-    /// neither acknowledged nor rejected it.
-    fn has_yet_to_settle(&self, consumer: Slot, place: &Place, index: usize) -> bool {
-        let is_this_message = |held: &Held| held.index == index && held.place == *place;
-        let member = self.members.get(&consumer);
-        member.is_some_and(|member| member.held.iter().any(is_this_message))
-    }
-
     /// Checks that each message of a subscribed topic is held or need not be delivered. A missing
     /// message breaks `rule`.
     pub(super) fn check_nothing_is_missing(&self, logs: &Logs, rule: Rule, report: &mut Report) {
@@ -284,15 +274,7 @@ impl Group {
                 continue;
             }
 
-            for (index, (state, message)) in self.states(place).zip(log).enumerate() {
-                // A broker may keep a partition in order by waiting for this acknowledgement.
-                let is_unacknowledged = !state.is_excused || state.may_be_awaited;
-                let is_awaited = |holder| is_unacknowledged || self.has_yet_to_settle(holder, place, index);
-                let is_in_flight = state.holder.is_some_and(is_awaited);
-                if is_in_flight && rule == Rule::Delivery {
-                    break;
-                }
-
+            for (state, message) in self.states(place).zip(log) {
                 let is_accounted_for = state.holder.is_some() || state.is_excused || message.may_vanish;
                 if !is_accounted_for {
                     let expected = format!("a delivery of {}, which the group has not acknowledged", message.id);

@@ -79,10 +79,26 @@ impl Group {
         self.states.values().flatten().any(|state| state.holder.is_some())
     }
 
-    /// Returns whether some message has a holder, and must still be acknowledged.
-    pub fn has_message_in_flight(&self) -> bool {
-        let mut states = self.states.values().flatten();
-        states.any(|state| state.holder.is_some() && !state.is_excused)
+    /// Returns whether the broker may still wait for the holder of some message to acknowledge it.
+    pub fn may_await_acknowledgement(&self) -> bool {
+        for (place, states) in &self.states {
+            for (index, state) in states.iter().enumerate() {
+                let is_unacknowledged = !state.is_excused || state.may_be_awaited;
+                let is_awaited = |holder| is_unacknowledged || self.has_yet_to_settle(holder, place, index);
+                if state.holder.is_some_and(is_awaited) {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Returns whether `consumer` has received the message at `index` of a partition's log, and has
+    /// neither acknowledged nor rejected it.
+    fn has_yet_to_settle(&self, consumer: Slot, place: &Place, index: usize) -> bool {
+        let is_this_message = |held: &Held| held.index == index && held.place == *place;
+        let member = self.members.get(&consumer);
+        member.is_some_and(|member| member.held.iter().any(is_this_message))
     }
 
     /// Records an event, such as a rebalance, after which held messages may be delivered again.
