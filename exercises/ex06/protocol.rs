@@ -545,7 +545,8 @@ runner::protocol! {
                 GiveBack::Nack => "broker.nack(/* each message in turn, newest first */);",
                 GiveBack::Leave => "broker.leave_group(..); broker.join_group(/* as before */);",
             };
-            format!("{holding} {giving_back} {polling} // how many are missing")
+            let reading = "loop { broker.poll(..); broker.acknowledge(..); }";
+            format!("{holding} {giving_back} {reading} // how many are missing")
         };
     }
     setup = setup_lines;

@@ -68,8 +68,7 @@ fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> us
         let Some(last) = deliveries.last() else {
             break;
         };
-        let place = (last.topic.clone(), last.partition);
-        let _ = acks::call_acknowledge(driver, READER, vec![(place, last.offset)]);
+        acknowledge(driver, last);
 
         for delivery in deliveries {
             if expected_ids.get(count) != Some(&delivery.message.id) {
@@ -97,15 +96,39 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
         return limit;
     }
 
-    let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
+    let owed_ids: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
     give_back(driver, held, way);
 
     // A broker may back off before it delivers again.
     clock::advance(Duration::from_millis(LINGER_MS));
-    for delivery in poll_up_to(driver, limit) {
-        missing.remove(&delivery.message.id);
+    count_missing(driver, owed_ids)
+}
+
+/// Polls and acknowledges while that brings back some of the `missing` IDs. Returns how many remain.
+fn count_missing(driver: &mut Driver, mut missing: HashSet<String>) -> usize {
+    loop {
+        let missing_before = missing.len();
+        let deliveries = poll_up_to(driver, missing_before);
+        for delivery in &deliveries {
+            missing.remove(&delivery.message.id);
+        }
+
+        let is_finished = missing.is_empty() || missing.len() == missing_before;
+        if is_finished {
+            return missing.len();
+        }
+
+        // A broker may wait for an acknowledgement before it delivers the rest again.
+        if let Some(last) = deliveries.last() {
+            acknowledge(driver, last);
+        }
     }
-    missing.len()
+}
+
+/// Acknowledges the message `last`, and with it the earlier messages.
+fn acknowledge(driver: &mut Driver, last: &ConsumedMessage) {
+    let place = (last.topic.clone(), last.partition);
+    let _ = acks::call_acknowledge(driver, READER, vec![(place, last.offset)]);
 }
 
 /// Gives back the `held` messages.

@@ -254,7 +254,7 @@ fn many_groups_and_topics_lose_messages(count: Slot) -> Vec<Step> {
     script.push(subscribe(ALICE, &topics));
     script.extend((GROUP_B..count).map(|group| subscribe(Client { group, ..ALICE }, &[TOPIC])));
     script.extend(topics.iter().map(|topic| publish(*topic, None)));
-    script.extend([consume(ALICE, ALL), rejoin(ALICE)]);
+    script.extend([consume(ALICE, ALL), rejoin(ALICE), outlast_backoff()]);
     script.extend((0..count).map(drain));
     script
 }

@@ -7,6 +7,7 @@ use ex06_protocol::{Reader, Record, Response, Script, Semantics, Step, steps::*}
 use judge::generators::{Alphabet, texts};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
 
+use crate::judge::timing::outlast_backoff;
 use crate::judge::{Case, SEVERAL};
 
 /// Everyday names that stay distinct in a design that ignores case or matches by prefix.
@@ -81,8 +82,22 @@ fn ids_are_confused(semantics: Semantics) -> Vec<Step> {
 /// Helper: requires that no message is lost or repeated for a reader with the [`DISTINCT_NAMES`].
 pub fn check_distinct_names(property: &mut PropertyRunner<Script>) -> Verdict {
     let readers = readers_named(&DISTINCT_NAMES.map(str::to_owned), |name| [name; 3]);
-    let name_is_changed = readers.chunks(1).map(names_are_confused);
-    property.corners(|property| property.every(name_is_changed, delivers_what_it_accepts))
+    let scripts = readers.iter().map(name_is_changed);
+    property.corners(|property| property.every(scripts, delivers_what_it_accepts))
+}
+
+/// Returns a script in which `reader` acknowledges its first message, and resumes at the second once
+/// any backoff after its departure has ended.
+fn name_is_changed(reader: &Reader) -> Vec<Step> {
+    let mut script = opening(std::slice::from_ref(reader));
+    script.extend([
+        poll_named(reader.clone()),
+        acknowledge_named(reader.clone()),
+        rejoin_named(reader.clone()),
+        outlast_backoff(),
+        poll_named(reader.clone()),
+    ]);
+    script
 }
 
 /// Helper: checks deliveries with unusual names, many of which resemble each other.
