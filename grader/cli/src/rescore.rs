@@ -171,8 +171,9 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     let class = Class::open(dir)?;
 
     let decides_on_remarks = !args.accept.is_empty() || !args.unaccept.is_empty();
+    let options = &args.update.narrow_to(&class, &args.dir);
     let has_options = decides_on_remarks
-        || args.update.changes_class()
+        || options.changes_class()
         || common.lang.is_some()
         || common.rubrics.is_some();
 
@@ -209,18 +210,18 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         change.grade(&class, args.grading, common)?;
     }
 
-    let options = &args.update;
     let mut pending = if args.apply {
         options.begin(dir, common)?
     } else {
         options.begin_preview(class)
     };
 
-    let (mut scoring, mut has_graded) = set_up(&mut pending, args, change.as_ref(), common)?;
+    let (mut scoring, mut has_graded) =
+        set_up(&mut pending, args, options, change.as_ref(), common)?;
 
     let mut stops = Vec::new();
     if !decides_on_remarks || args.exports.has_file() {
-        stops.extend(pending.find_dropped_marks(args.exports.has_file())?);
+        stops.extend(pending.find_dropped_marks()?);
     }
     let stops = pending.find_stops(&scoring.catalog, &[], &exports.review(), stops)?;
     if args.apply && !stops.is_empty() {
@@ -236,7 +237,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         let can_leave_out = !pending.has_other_checks();
         pending.leave_out(edit.clone());
         change = None;
-        (scoring, has_graded) = set_up(&mut pending, args, None, common)?;
+        (scoring, has_graded) = set_up(&mut pending, args, options, None, common)?;
 
         if !can_leave_out || pending.find_waiting_edit(&scoring.catalog)?.is_some() {
             return Err(CliError::Usage(format!(
@@ -286,6 +287,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 fn set_up(
     pending: &mut Update,
     args: &RescoreArgs,
+    options: &UpdateArgs,
     change: Option<&CourseChange>,
     common: &Common,
 ) -> Result<(Scoring, bool), CliError> {
@@ -336,7 +338,7 @@ fn set_up(
 
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
-    args.update.prepare(pending, course, catalog, common)?;
+    options.prepare(pending, course, catalog, common)?;
     let host = args.grading.host();
     host.remember(&mut pending.class.state);
 

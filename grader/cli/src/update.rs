@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::export::{ExportArgs, Exports};
-use super::{CliError, Common, Exit, output, selection, session};
+use super::{CliError, Common, Exit, class_folder, output, selection, session};
 use moulinette_authoring::statement;
 use moulinette_cohort::RemarkKind;
 use moulinette_cohort::{
@@ -19,7 +19,7 @@ use moulinette_model::advise;
 use moulinette_report::figures::Figures;
 use moulinette_report::{count, escape, sanitize};
 
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub(super) struct UpdateArgs {
     /// Take this student out of the grades; can be repeated
     #[arg(long, value_name = "ID")]
@@ -40,6 +40,24 @@ impl UpdateArgs {
     /// Returns whether these options change a class even if none of its files was edited.
     pub(crate) fn changes_class(&self) -> bool {
         self.require_completions || !self.remove.is_empty() || !self.reinstate.is_empty()
+    }
+
+    /// Returns these options for `class`, without the students whom only other classes in `folder`
+    /// have. An ID that no class has stays, so that it is refused.
+    pub(crate) fn narrow_to(&self, class: &Class, folder: &Path) -> Self {
+        let has_student =
+            |class: &Class, id: &str| class.state.everyone().any(|it| it.id.as_str() == id);
+        let is_in_folder = |id: &str| {
+            let dirs = class_folder::list_classes(folder).unwrap_or_default();
+            let mut classes = dirs.iter().filter_map(|dir| Class::open(dir).ok());
+            classes.any(|other| has_student(&other, id))
+        };
+
+        let mut options = self.clone();
+        for ids in [&mut options.remove, &mut options.reinstate] {
+            ids.retain(|id| has_student(class, id) || !is_in_folder(id));
+        }
+        options
     }
 
     /// Locks the class in `dir`, and begins to change it.
@@ -81,8 +99,11 @@ pub(super) fn remember_course(
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(), CliError> {
-    update.remember_folder(FolderLink::Course, common.course.as_deref())?;
-    update.remember_folder(FolderLink::Rubrics, common.rubrics.as_deref())?;
+    // Other folders may be the edit that waits.
+    if !update.leaves_out_edit() {
+        update.remember_folder(FolderLink::Course, common.course.as_deref())?;
+        update.remember_folder(FolderLink::Rubrics, common.rubrics.as_deref())?;
+    }
 
     if update.class.state.is_synced() && !update.is_preview() {
         let cache = session::cache_root(common)?;

@@ -325,7 +325,8 @@ impl Run<'_> {
         };
 
         // An edit that is only in this run's options does not outlast the run.
-        let has_own_files = self.args.input.is_some() || self.args.roster.is_some();
+        let has_own_files =
+            self.args.input.is_some() || self.args.roster.is_some() || self.has_other_folders();
         if has_taken_work || !has_own_files {
             self.update.post_notice(Some(edit), &command)?;
         }
@@ -334,15 +335,31 @@ impl Run<'_> {
             has_taken_work,
             has_own_files || self.args.exports.has_file(),
         ) {
+            (true, false) if edit.has_typed_marks() => {
+                format!(
+                    "New work is graded meanwhile. With the adjustment, `{command}` applies the edit."
+                )
+            }
             (true, false) => {
-                format!("New work was graded without the edit. `{command}` applies it.")
+                format!("New work is graded without the edit. `{command}` applies it.")
             }
             (true, true) => {
-                "New work was graded without the edit. To apply it, add `--confirm`.".to_owned()
+                "New work is graded without the edit. To apply it, add `--confirm`.".to_owned()
             }
             (false, _) => "No mark was changed. To apply the edit, add `--confirm`.".to_owned(),
         };
         Err(CliError::Usage(format!("{edit}\n{remedy}")))
+    }
+
+    /// Returns whether this run has another course or other rubrics than the class remembers.
+    fn has_other_folders(&self) -> bool {
+        let is_remembered = |link: FolderLink, given: Option<&Path>| {
+            let resolve = |path: Option<&Path>| path.and_then(|it| it.canonicalize().ok());
+            let remembered = link.find(&self.update.class.dir);
+            remembered.is_ok_and(|it| resolve(it.as_deref()) == resolve(given))
+        };
+        !is_remembered(FolderLink::Course, self.common.course.as_deref())
+            || !is_remembered(FolderLink::Rubrics, self.common.rubrics.as_deref())
     }
 
     /// Records the class. Fails, with advice, if any student's work is left without a mark.

@@ -163,8 +163,12 @@ fn follow_times(attempt: &mut Attempt, stated: &[&StatedTime]) -> Option<Timesta
             Basis::RosterWithoutFiles | Basis::Worksheet if is_later => {
                 missing = missing.max(Some(fact.time));
             }
-            Basis::SavedAgain if is_later => missing = None,
+            Basis::AfterDownload => missing = missing.max(Some(fact.time)),
+            Basis::SavedAgain if is_later || missing == Some(fact.time) => missing = None,
             basis => {
+                if basis == Basis::Correction {
+                    attempt.corrected_time = attempt.corrected_time.max(attempt.submitted_at);
+                }
                 attempt.submitted_at = Some(fact.time);
                 attempt.is_draft = fact.is_draft;
 

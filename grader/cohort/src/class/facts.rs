@@ -57,7 +57,8 @@ pub(crate) struct StatedTime {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Basis {
-    /// The instructor gave the roster without a download, or with another time zone.
+    /// The instructor gave the roster without a download or with another time zone, or gave the
+    /// right worksheet after an outdated one.
     Correction,
     /// The upload has become complete: its draft was submitted, or it has gained an exercise.
     Completion,
@@ -69,6 +70,8 @@ pub(crate) enum Basis {
     SavedAgain,
     /// Moodle's worksheet gave the time. The worksheet may be newer than any download.
     Worksheet,
+    /// Moodle's worksheet gave a time after the download was made, so it is that of other files.
+    AfterDownload,
 }
 
 impl Facts {

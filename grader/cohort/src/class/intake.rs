@@ -154,7 +154,9 @@ impl ClassState {
     ) {
         let earlier_zone = self.roster_zone();
         let has_input = download.is_some() || roster.is_some();
-        if let Some(roster) = roster {
+        let mut worksheet_time = None;
+        if let Some(mut roster) = roster {
+            worksheet_time = roster.worksheet_time.take();
             self.add_roster(roster);
         }
 
@@ -166,6 +168,8 @@ impl ClassState {
 
         let mut occasion = Occasion {
             is_correction: is_correction || has_other_zone,
+            download_time: download.as_ref().and_then(|download| download.made_at),
+            worksheet_time,
             ..Occasion::default()
         };
         if let Some(download) = download {

@@ -206,7 +206,7 @@ impl ClassState {
     }
 
     /// Returns all students of the class, followed by the removed students.
-    pub(crate) fn everyone(&self) -> impl Iterator<Item = &Student> {
+    pub fn everyone(&self) -> impl Iterator<Item = &Student> {
         self.students.iter().chain(&self.removed)
     }
 

@@ -7,8 +7,10 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 
 use super::facts::{Basis, DownloadFact, Fact, StatedTime};
+use crate::disk::time::MAX_ZONE_DIFFERENCE;
 use crate::uploads::roster::Line;
 use crate::{Attempt, ClassState, Student, StudentId, Upload};
 
@@ -19,6 +21,10 @@ pub(super) struct Occasion {
     pub(super) is_correction: bool,
     /// The uploads in the run's download.
     pub(super) uploads: BTreeSet<usize>,
+    /// The time at which the run's download was made.
+    pub(super) download_time: Option<Timestamp>,
+    /// The time at which the run's worksheet was saved.
+    pub(super) worksheet_time: Option<Timestamp>,
     /// The known uploads that have gained the files of an exercise which was added to the class.
     pub(super) extended: BTreeSet<usize>,
     /// The known uploads whose files have a later date in Moodle's zip than they had before, with
@@ -119,17 +125,22 @@ impl Comparison<'_> {
         occasion: &Occasion,
     ) -> Option<StatedTime> {
         let attempt = &self.known[index];
-        let time = self.listed_time(index)?;
+        let of_resubmission = self.find_time_of_resubmission(index, line, earlier);
+        let time = of_resubmission.or(self.listed_time(index))?;
         if !self.is_about(attempt, time) {
             return None;
         }
 
-        let basis = find_basis(attempt, time, line, occasion);
+        let is_by_worksheet = line.is_dated_by_worksheet() || of_resubmission.is_some();
+        let basis = self.find_basis(attempt, time, is_by_worksheet, occasion);
         let is_draft = line.is_draft();
         let last = earlier.iter().rfind(|fact| fact.upload == attempt.upload);
         if let Some(last) = last.filter(|it| it.time == time && it.is_draft == is_draft) {
             // A download can explain a time that an earlier line gave without files.
-            let is_explained = matches!(basis, Basis::Completion | Basis::SavedAgain);
+            let has_newer_download =
+                last.basis == Basis::AfterDownload && occasion.uploads.contains(&attempt.upload);
+            let is_explained =
+                has_newer_download || matches!(basis, Basis::Completion | Basis::SavedAgain);
             if !is_explained || last.basis == basis || attempt.submitted_at == Some(time) {
                 return None;
             }
@@ -142,6 +153,72 @@ impl Comparison<'_> {
             basis,
             is_draft,
         })
+    }
+
+    /// Returns Moodle's time for the attempt at `index`, if the instructor's own time in `line` was
+    /// for an earlier upload. `earlier` has the student's facts.
+    fn find_time_of_resubmission(
+        &self,
+        index: usize,
+        line: &Line,
+        earlier: &[&StatedTime],
+    ) -> Option<Timestamp> {
+        let own_time = line.student.submitted_at?;
+        let moodle_time = line.moodle.as_ref()?.submitted_at?;
+
+        let upload = self.known[index].upload;
+        let is_of_earlier_upload = |time| {
+            let mut facts = earlier.iter();
+            facts.any(|fact| fact.upload < upload && fact.time == time)
+        };
+        let is_resubmitted = is_of_earlier_upload(own_time) && !is_of_earlier_upload(moodle_time);
+        is_resubmitted.then_some(moodle_time)
+    }
+
+    /// Returns the circumstances in which a line gives this `time` to `attempt`.
+    fn find_basis(
+        &self,
+        attempt: &Attempt,
+        time: Timestamp,
+        is_by_worksheet: bool,
+        occasion: &Occasion,
+    ) -> Basis {
+        let has_files = occasion.uploads.contains(&attempt.upload);
+        let saved_at = occasion.saved_again.get(&attempt.upload);
+        let is_saved_again = saved_at.is_some_and(|&date| is_date_of_files(date, time));
+
+        if occasion.is_correction || (is_by_worksheet && self.replaces_estimate(attempt, time)) {
+            Basis::Correction
+        } else if is_by_worksheet && has_files && occasion.is_after_download(time) {
+            Basis::AfterDownload
+        } else if occasion.extended.contains(&attempt.upload) || (has_files && attempt.is_draft) {
+            Basis::Completion
+        } else if is_saved_again {
+            Basis::SavedAgain
+        } else if is_by_worksheet {
+            Basis::Worksheet
+        } else if has_files {
+            Basis::RosterWithFiles
+        } else {
+            Basis::RosterWithoutFiles
+        }
+    }
+
+    /// Returns whether `attempt` has its time from an outdated worksheet, and `time` fits its files.
+    fn replaces_estimate(&self, attempt: &Attempt, time: Timestamp) -> bool {
+        let Some(estimate) = attempt.submitted_at.filter(|&known| known < time) else {
+            return false;
+        };
+        let files_time = self.state.upload_of(attempt).found.files_time;
+        let date = files_time.and_then(|it| TimeZone::UTC.to_timestamp(it).ok());
+
+        let mut older = self.known.iter().filter(|it| it.upload < attempt.upload);
+        let is_inherited = older.any(|other| other.submitted_at == Some(estimate));
+        let precedes_files = date.is_some_and(|date| !is_date_of_files(date, estimate));
+
+        let fits_files = date.is_none_or(|date| is_date_of_files(date, time));
+        let fits_download = Some(time) <= attempt.first_seen;
+        (is_inherited || precedes_files) && fits_files && fits_download
     }
 
     /// Returns whether `time`, which the roster gives, can be that of `attempt`.
@@ -197,25 +274,15 @@ impl Comparison<'_> {
     }
 }
 
-/// Returns the circumstances in which `line` gives this `time` to `attempt`.
-fn find_basis(attempt: &Attempt, time: Timestamp, line: &Line, occasion: &Occasion) -> Basis {
-    let has_files = occasion.uploads.contains(&attempt.upload);
-    let saved_at = occasion.saved_again.get(&attempt.upload);
-    let is_saved_again = saved_at.is_some_and(|saved_at| {
-        saved_at.duration_since(time).abs() <= crate::disk::time::MAX_ZONE_DIFFERENCE
-    });
-
-    if occasion.is_correction {
-        Basis::Correction
-    } else if occasion.extended.contains(&attempt.upload) || (has_files && attempt.is_draft) {
-        Basis::Completion
-    } else if is_saved_again {
-        Basis::SavedAgain
-    } else if line.is_dated_by_worksheet() {
-        Basis::Worksheet
-    } else if has_files {
-        Basis::RosterWithFiles
-    } else {
-        Basis::RosterWithoutFiles
+impl Occasion {
+    /// Returns whether `time` lies between the making of the download and that of the worksheet.
+    fn is_after_download(&self, time: Timestamp) -> bool {
+        let period = self.download_time.zip(self.worksheet_time);
+        period.is_some_and(|(start, end)| start < time && time <= end)
     }
+}
+
+/// Returns whether `time` is the date of a file in Moodle's zip, which was read as if it were in UTC.
+fn is_date_of_files(date: Timestamp, time: Timestamp) -> bool {
+    date.duration_since(time).abs() <= MAX_ZONE_DIFFERENCE
 }

@@ -1,5 +1,7 @@
 //! Parses the times found in rosters and LMS exports.
 
+use std::path::Path;
+
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
@@ -127,6 +129,13 @@ fn parse_moodle_time(text: &str) -> Option<DateTime> {
     MOODLE_FORMATS
         .iter()
         .find_map(|format| DateTime::strptime(format, date_and_time.trim()).ok())
+}
+
+/// Returns the time at which the file or the folder at `path` was downloaded. The time of this run
+/// would be wrong, since an instructor may give an old download again.
+pub(crate) fn find_time_of_download(path: &Path) -> Option<Timestamp> {
+    let modified = path.metadata().ok()?.modified().ok()?;
+    Some(Timestamp::try_from(modified).ok()?.min(Timestamp::now()))
 }
 
 #[cfg(test)]

@@ -392,7 +392,7 @@ fn compare_times(line: &Line, student: &Student, zone: &TimeZone) -> Option<&'st
     let latest_attempt = student
         .attempts
         .iter()
-        .filter_map(|attempt| attempt.submitted_at)
+        .filter_map(|attempt| attempt.submitted_at.max(attempt.corrected_time))
         .max();
     match latest_attempt.or(student.submitted_at) {
         Some(graded_time) if shown_time > zone.to_datetime(graded_time) => {

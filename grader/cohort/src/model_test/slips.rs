@@ -13,6 +13,7 @@ mod histories;
 mod questions;
 mod rosters;
 pub(crate) mod runs;
+mod worksheets;
 
 use runs::{Directory, Run, SOLVED, STARTER};
 
@@ -428,6 +429,11 @@ impl World {
     }
 }
 
+/// Returns whether the only stop in `error` is that most uploads are late.
+fn is_about_lateness(error: &str) -> bool {
+    error.starts_with("most uploads came after") && error.lines().count() == 1
+}
+
 #[test]
 fn after_any_slip_each_student_has_the_right_mark_or_none() {
     for seed in seeds(10) {
@@ -439,14 +445,19 @@ fn after_any_slip_each_student_has_the_right_mark_or_none() {
 
             let mut clean = Directory::new();
             for run in &clean_runs {
-                // An adjustment of a final mark waits for the instructor.
-                let confirms = run.file.is_some();
-                clean
-                    .cohort(&Run {
-                        confirms,
-                        ..run.clone()
-                    })
-                    .unwrap_or_else(|error| panic!("{context}: {error}"));
+                // An adjustment of a final mark waits for the instructor, and so does a class that
+                // really is mostly late.
+                let confirmed = Run {
+                    confirms: true,
+                    ..run.clone()
+                };
+                let result = match clean.cohort(run) {
+                    Err(error) if run.file.is_some() || is_about_lateness(&error) => {
+                        clean.cohort(&confirmed)
+                    }
+                    result => result,
+                };
+                result.unwrap_or_else(|error| panic!("{context}: {error}"));
             }
             let marks = world.marks();
             assert_eq!(

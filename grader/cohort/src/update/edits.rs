@@ -38,6 +38,8 @@ pub struct WaitingEdit {
     typed_marks: TypedMarks,
     /// The settings that differ and the marks that would move, as a preview lists them.
     details: String,
+    /// Whether the late policy differs.
+    has_other_late_policy: bool,
     /// Whether markers have changed points of the students in `moved`.
     pub(super) has_hand_marks: bool,
 }
@@ -68,6 +70,7 @@ impl Update {
         };
 
         let mut edit = self.find_moved_marks(catalog)?;
+        edit.has_other_late_policy = self.changes.iter().any(|it| it.key.starts_with("late."));
         edit.heirs = list_heirs(saved, &self.class.state);
         edit.revealed = self.list_revealed_checks(saved, catalog);
         if self.left_out.is_none() {
@@ -347,6 +350,13 @@ impl fmt::Display for WaitingEdit {
         }
         if !self.details.is_empty() {
             write!(out, "\n{}", self.details.trim_end())?;
+        }
+
+        if self.has_other_late_policy {
+            write!(
+                out,
+                "\n  If that policy is only for later assignments, give those a `late` of their own."
+            )?;
         }
 
         if self.has_typed_marks() {

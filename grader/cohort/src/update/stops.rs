@@ -169,20 +169,14 @@ impl Update {
         Ok(Vec::new())
     }
 
-    /// Returns a stop if the update would drop a typed mark that no run has shown yet. If the update
-    /// `exports` the marks, any typed mark that still waits counts.
+    /// Returns a stop if the update would drop marks that were typed into `grades.csv`.
     ///
     /// # Errors
     ///
     /// Fails if `grades.csv` cannot be read.
-    pub fn find_dropped_marks(&self, exports: bool) -> Result<Option<Stop>, CohortError> {
-        let mut marks = self.find_typed_marks()?;
-        let shown = self.recall_typed_marks();
-        if exports {
-            marks.extend(shown);
-        } else {
-            marks.retain(|id, mark| shown.get(id) != Some(mark));
-        }
+    pub fn find_dropped_marks(&self) -> Result<Option<Stop>, CohortError> {
+        let mut marks = self.recall_typed_marks();
+        marks.extend(self.find_typed_marks()?);
 
         let tables = typed_marks::write_adjustments(&marks);
         Ok((!marks.is_empty()).then_some(Stop::TypedMarks(tables)))

@@ -24,7 +24,7 @@ impl Update {
         Ok(self.without_adjusted(marks))
     }
 
-    /// Returns the typed marks that an earlier run has shown, and that have no new adjustment.
+    /// Returns the typed marks that an earlier run has found, and that have no new adjustment.
     pub(super) fn recall_typed_marks(&self) -> TypedMarks {
         let notice = waiting::read(&self.class.dir).unwrap_or_default();
         self.without_adjusted(notice.typed_marks)

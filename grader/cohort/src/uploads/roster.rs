@@ -98,6 +98,9 @@ pub struct Roster {
     /// Whether the roster comes from Moodle's web services.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_synced: bool,
+    /// The time at which the worksheet was saved, until the class takes the roster in.
+    #[serde(skip)]
+    pub(crate) worksheet_time: Option<Timestamp>,
 }
 
 /// A roster as its file has it, before it is joined with what the class knows.
@@ -117,7 +120,7 @@ pub(crate) struct Line {
     /// The address of the student's git repository without its secrets, or empty.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) repository: String,
-    /// The student's tutorial group, if the roster has both groups and teams.
+    /// The student's tutorial group if the roster has teams too, or else their section in the LMS.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) group: String,
     /// The status and the times of the student's submission, if a Moodle worksheet gave them.
@@ -240,6 +243,7 @@ impl RosterFile {
                 && columns.position(Column::Team).is_some(),
             is_from_download: false,
             is_synced: false,
+            worksheet_time: None,
         };
         Ok(Self { roster, columns })
     }

@@ -12,7 +12,7 @@ use super::roster::{
     name_zone,
 };
 use crate::disk::sheet::Sheet;
-use crate::disk::storage;
+use crate::disk::{storage, time};
 use crate::{ClassState, CohortError, StudentId};
 use moulinette_host::input;
 use moulinette_model::dates;
@@ -106,6 +106,9 @@ impl RosterFiles<'_> {
         if uses_course_zone && roster.course_zone.is_none() {
             roster.course_zone = Some(name_zone(&zone).to_owned());
         }
+
+        let worksheet = self.worksheet.or(self.roster);
+        roster.worksheet_time = worksheet.and_then(time::find_time_of_download);
 
         // Warn where Moodle's due dates or delays contradict the course.
         roster.check_deadlines(rules, exercises, &zone);

@@ -232,6 +232,9 @@ pub struct Attempt {
     /// A later time that a roster gave for the same files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) second_time: Option<Timestamp>,
+    /// The latest time that a correction has replaced. The LMS may still show it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) corrected_time: Option<Timestamp>,
     /// The time of the first download that had the upload, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) first_seen: Option<Timestamp>,

@@ -33,15 +33,16 @@ remark-capped = fails only because of the cap in { $place }; read the failed cri
 remark-answers = the mark is { $answers }. Then run `{ $command }`
 remark-answer-stands = { $mark } if you change nothing
 remark-answer-unmarked = that of an absentee if you change nothing
-remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"`, `attempt = { $number }` and `submitted_at = { $time }`, or the true time
-remark-answer-attempt = { $mark } for attempt { $number }, with a `[[choice]]` in adjustments.toml that has `student = "{ $id }"` and `attempt = { $number }`
-remark-answer-no-work = 0 if the draft does not count, with an `[[adjustment]]` in adjustments.toml that has `student = "{ $id }"`, `mark = 0` and a `reason`
+remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `{ $target }`, `attempt = { $number }` and `submitted_at = { $time }`, or the true time
+remark-answer-attempt = { $mark } for attempt { $number }, with a `[[choice]]` in adjustments.toml that has `{ $target }` and `attempt = { $number }`
+remark-answer-no-work = 0 if the draft does not count, with an `[[adjustment]]` in adjustments.toml that has `{ $target }`, `mark = 0` and a `reason`
 remark-answer-unread = unknown if there is other work, which you must first grade
 remark-answer-mistake = unknown if this is a mistake, which you must first mend
 remark-answer-adjusted = { $mark } if you keep the adjustment
 remark-answer-absent = 0 if nothing was handed in, with `{ $command }`
 remark-unknown-mark = unknown
 remark-accept-all = To change nothing for all of them, run `{ $command }`
+remark-zero-for-all = To give all of them 0, run `{ $command }`
 remark-missed-collection = no collection at the due time has seen these commits, and students can set the date of a commit; look up the time of each push on the server
 remark-absence-unknown = no upload, and no 0 yet. An absentee gets 0 from a download or a collection that is made after the late period, if nothing suggests missing work
 remark-edit-waits = an edit waits, and these marks are without it; `{ $command }` applies it
@@ -271,20 +272,20 @@ remark-group-reopened = the attempt of another member of the group was reopened,
 
 ## Submissions in Moodle
 
-remark-draft = uploaded to Moodle, but not submitted; ask the student, or submit the draft for the student
+remark-draft = uploaded to Moodle, but not submitted; ask the student, or submit the draft for the student (it then has the present time)
 remark-reopened = reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted
 remark-time-without-upload = the roster has a submission time, but no upload matches; add the upload, or remove the time
 remark-mixed-lines = the roster gives { $other } an email address that seems to be { $id }'s; check that no column was sorted alone
 remark-lost-upload = submitted according to Moodle, but no upload matches; download the submissions again
 remark-unsubmitted = there is an upload, but no submission according to Moodle; download the worksheet again
-remark-later-draft = the latest attempt is a draft, and the mark is for the last submitted upload; ask the student, or submit the draft for the student
+remark-later-draft = the latest attempt is a draft, and the mark is for the last submitted upload; ask the student, or submit the draft for the student (it then has the present time)
 remark-changed-group = the student's group has changed since the work was uploaded; move the student back, wait for the new group's next upload, or set the mark with an adjustment
 remark-needed-group = the student's group has changed in Moodle, but an adjustment or a choice needs an earlier group or its attempts; take that decision out, and apply the change
 remark-unused-attempt = the new attempt is unused, and a grade could use it up; wait for an upload, or set "Grant attempts" to "Manually"
 remark-no-group = in no group or in several, and Moodle shares one upload among all such students; put the student in one group, or set the mark with an adjustment
 remark-unfetched-attempts = Moodle has earlier attempts that are not fetched yet
 remark-unfetched-upload = Moodle has an upload that is not fetched yet
-remark-never-submitted = uploaded to Moodle, but never submitted; submit the draft for the student, or set the mark with an adjustment
+remark-never-submitted = uploaded to Moodle, but never submitted; submit the draft for the student (it then has the present time), or set the mark with an adjustment
 remark-removed-upload = the upload was removed in Moodle; wait for the next, or set the mark with an adjustment
 remark-no-own-due-date = an override removes the student's due date; give it a date
 remark-unread-dates = the student's dates are not read yet

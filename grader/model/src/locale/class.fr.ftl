@@ -33,15 +33,16 @@ remark-capped = n'échoue qu'à cause du plafond dans { $place } ; lisez les vé
 remark-answers = la note est { $answers }. Lancez ensuite `{ $command }`
 remark-answer-stands = { $mark } si vous ne changez rien
 remark-answer-unmarked = celle d'une absence si vous ne changez rien
-remark-answer-time = { $mark } si le travail date du { $date }, avec dans adjustments.toml un `[[choice]]` qui contient `student = "{ $id }"`, `attempt = { $number }` et `submitted_at = { $time }`, ou l'heure exacte
-remark-answer-attempt = { $mark } pour la tentative { $number }, avec dans adjustments.toml un `[[choice]]` qui contient `student = "{ $id }"` et `attempt = { $number }`
-remark-answer-no-work = 0 si le brouillon ne compte pas, avec dans adjustments.toml un `[[adjustment]]` qui contient `student = "{ $id }"`, `mark = 0` et une `reason`
+remark-answer-time = { $mark } si le travail date du { $date }, avec dans adjustments.toml un `[[choice]]` qui contient `{ $target }`, `attempt = { $number }` et `submitted_at = { $time }`, ou l'heure exacte
+remark-answer-attempt = { $mark } pour la tentative { $number }, avec dans adjustments.toml un `[[choice]]` qui contient `{ $target }` et `attempt = { $number }`
+remark-answer-no-work = 0 si le brouillon ne compte pas, avec dans adjustments.toml un `[[adjustment]]` qui contient `{ $target }`, `mark = 0` et une `reason`
 remark-answer-unread = inconnue s'il existe un autre travail, qu'il faut d'abord noter
 remark-answer-mistake = inconnue s'il s'agit d'une erreur, qu'il faut d'abord réparer
 remark-answer-adjusted = { $mark } si vous gardez l'ajustement
 remark-answer-absent = 0 si rien n'a été rendu, avec `{ $command }`
 remark-unknown-mark = inconnue
 remark-accept-all = Pour ne rien changer pour tous, lancez `{ $command }`
+remark-zero-for-all = Pour leur donner 0 à tous, lancez `{ $command }`
 remark-missed-collection = aucune collecte à l'échéance n'a vu ces commits, et les étudiants peuvent choisir la date d'un commit ; cherchez l'heure de chaque push sur le serveur
 remark-absence-unknown = aucun dépôt, et pas encore de 0. Un absent reçoit 0 après un téléchargement ou une collecte qui suit la période de retard, si rien n'indique un travail manquant
 remark-edit-waits = une modification attend, et ces notes n'en tiennent pas compte ; `{ $command }` l'applique
@@ -269,20 +270,20 @@ remark-group-reopened = la tentative d'un autre membre du groupe a été rouvert
 
 ## Submissions in Moodle
 
-remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place
+remark-draft = déposé dans Moodle, mais non remis ; contactez l'étudiant, ou remettez le brouillon à sa place (il prend alors l'heure actuelle)
 remark-reopened = rouvert dans Moodle, dont le téléchargement omet les tentatives précédentes ; relancez la notation après la nouvelle remise
 remark-time-without-upload = la liste donne une date de remise, mais aucun dépôt ne correspond ; ajoutez le dépôt, ou retirez la date
 remark-mixed-lines = la liste donne à { $other } une adresse qui semble être celle de { $id } ; vérifiez qu'aucune colonne n'a été triée seule
 remark-lost-upload = remis d'après Moodle, mais aucun dépôt ne correspond ; téléchargez de nouveau les travaux
 remark-unsubmitted = un dépôt existe, mais rien n'est remis d'après Moodle ; téléchargez de nouveau la feuille d'évaluation
-remark-later-draft = la dernière tentative est un brouillon, et la note porte sur le dernier dépôt remis ; contactez l'étudiant, ou remettez le brouillon à sa place
+remark-later-draft = la dernière tentative est un brouillon, et la note porte sur le dernier dépôt remis ; contactez l'étudiant, ou remettez le brouillon à sa place (il prend alors l'heure actuelle)
 remark-changed-group = le groupe de l'étudiant a changé depuis le dépôt du travail ; remettez l'étudiant dans son ancien groupe, attendez le prochain dépôt du nouveau, ou fixez la note par un ajustement
 remark-needed-group = le groupe de l'étudiant a changé dans Moodle, mais un ajustement ou un choix a besoin d'un ancien groupe ou de ses tentatives ; retirez cette décision, puis appliquez le changement
 remark-unused-attempt = la nouvelle tentative est inutilisée, et une note pourrait la consommer ; attendez un dépôt, ou réglez l'octroi des tentatives sur « Manuellement »
 remark-no-group = dans aucun groupe ou dans plusieurs, et Moodle partage un même dépôt entre tous ces étudiants ; placez l'étudiant dans un seul groupe, ou fixez la note par un ajustement
 remark-unfetched-attempts = Moodle a des tentatives antérieures qui ne sont pas encore récupérées
 remark-unfetched-upload = Moodle a un dépôt qui n'est pas encore récupéré
-remark-never-submitted = déposé dans Moodle, mais jamais remis ; remettez le brouillon pour l'étudiant, ou fixez la note par un ajustement
+remark-never-submitted = déposé dans Moodle, mais jamais remis ; remettez le brouillon pour l'étudiant (il prend alors l'heure actuelle), ou fixez la note par un ajustement
 remark-removed-upload = le dépôt a été supprimé dans Moodle ; attendez le suivant, ou fixez la note par un ajustement
 remark-no-own-due-date = une dérogation supprime l'échéance de l'étudiant ; donnez-lui une date
 remark-unread-dates = les dates de l'étudiant n'ont pas encore été lues

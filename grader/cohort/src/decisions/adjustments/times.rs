@@ -51,6 +51,7 @@ pub(crate) fn give(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
 
             let student = &mut state.students[index];
             let attempt = &mut student.attempts[place];
+            attempt.corrected_time = attempt.corrected_time.max(attempt.submitted_at);
             attempt.submitted_at = Some(chosen.time);
             attempt.has_chosen_time = true;
 

@@ -246,6 +246,23 @@ fn an_absentee_gets_0_only_from_a_download_after_the_late_period() {
 }
 
 #[test]
+fn a_section_without_any_work_gets_no_0() {
+    let counts_as_zero = |section_of_bob: &str| {
+        let roster = format!(
+            "Student,ID,SIS Login ID,Section\nPoints Possible,,,\n\
+             \"Example, Ada\",101,ada,A\n\"Example, Bob\",102,bob,{section_of_bob}\n\
+             \"Example, Zoe\",199,zoe,A\n"
+        );
+        let mut run = on_day(without_ada(&world()), 20);
+        run.download.retain(|path, _| path.contains("bob"));
+        run.roster = Some(roster);
+        graded(&run).rescore(|_, _| (), |rows| rows[0].zero_after.is_some())
+    };
+    assert!(counts_as_zero("A"));
+    assert!(!counts_as_zero("B"));
+}
+
+#[test]
 fn a_shared_cause_is_one_question_with_a_line_for_each_student() {
     let mut run = on_day(with_time(world().run(0), ""), 16);
     run.roster = run

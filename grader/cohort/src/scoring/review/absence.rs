@@ -1,11 +1,13 @@
 //! Decides from when an absentee goes to the LMS as 0.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use jiff::Timestamp;
 
 use super::review_ignored_paths;
 use crate::class::collected::Period;
 use crate::scoring::entry::Scorer;
-use crate::{ClassState, RemarkKind, Row, Status, Student};
+use crate::{ClassState, RemarkKind, Row, Status, Student, StudentId};
 use moulinette_score::late;
 
 /// Returns the time after which the absentee of `row` goes to the LMS as 0. Returns `None` for any
@@ -26,7 +28,7 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
         .iter()
         .any(|it| it.concern != RemarkKind::Absent);
     let may_own_upload = row.accepted.contains(&RemarkKind::Unmatched);
-    if has_other_remark || may_own_upload || scorer.classmates.has_unmatched_upload {
+    if has_other_remark || may_own_upload || suggests_missing_work(scorer, student) {
         return None;
     }
 
@@ -36,6 +38,31 @@ pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Ti
         None => has_download_after(scorer, end),
     };
     has_looked.then_some(end)
+}
+
+/// Returns whether the rest of the class suggests that `student` has work which the class lacks.
+pub(super) fn suggests_missing_work(scorer: &Scorer<'_>, student: &Student) -> bool {
+    let classmates = &scorer.classmates;
+    classmates.has_unmatched_upload || classmates.in_absent_groups.contains(&student.id)
+}
+
+/// Returns the students of each group of several in which nobody has work. An LMS can limit a
+/// download to one group.
+pub(super) fn list_absent_groups(state: &ClassState) -> BTreeSet<&StudentId> {
+    let lines = state.roster.iter().flat_map(|roster| &roster.lines);
+    let lines = lines.filter(|line| !line.group.is_empty());
+    let group_names = BTreeMap::from_iter(lines.map(|line| (&line.student.id, &line.group)));
+
+    let mut groups: BTreeMap<&String, Vec<&Student>> = BTreeMap::new();
+    for student in &state.students {
+        if let Some(name) = group_names.get(&student.id) {
+            groups.entry(name).or_default().push(student);
+        }
+    }
+
+    groups
+        .retain(|_, members| members.len() > 1 && members.iter().all(|it| it.attempts.is_empty()));
+    groups.into_values().flatten().map(|it| &it.id).collect()
 }
 
 /// Returns the time after which work of `student` or their team can earn nothing.

@@ -1,13 +1,13 @@
 //! The ways in which the rest of a class affects the remarks on one student.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
 use super::{absence, attempt, review_team, time};
 use crate::disk::storage;
 use crate::scoring::entry::Scorer;
-use crate::{ClassState, Student};
+use crate::{ClassState, Student, StudentId};
 use moulinette_model::rules::CourseRules;
 
 /// The facts about a whole class that the review of each student needs.
@@ -16,6 +16,8 @@ pub(crate) struct Classmates<'a> {
     teams: BTreeMap<&'a str, Vec<&'a Student>>,
     /// Whether the class has an upload that may be an absentee's.
     pub(super) has_unmatched_upload: bool,
+    /// The students in whose groups nobody has work.
+    pub(super) in_absent_groups: BTreeSet<&'a StudentId>,
     /// The time at which the newest download was made.
     pub(super) newest_download: Option<Timestamp>,
     /// Whether any attempt has a submission time.
@@ -43,6 +45,7 @@ impl<'a> Classmates<'a> {
         Self {
             teams,
             has_unmatched_upload: absence::has_unmatched_upload(state),
+            in_absent_groups: absence::list_absent_groups(state),
             newest_download: state.facts.time_of_newest_download(),
             has_times: attempts.any(|attempt| attempt.submitted_at.is_some()),
             first_files_time: files_times.min(),
@@ -64,7 +67,8 @@ pub(crate) fn digest_influence(scorer: &Scorer<'_>, student: &Student) -> String
     if student.attempts.is_empty() {
         let end = absence::find_end_of_late_period(scorer, student);
         let has_looked = end.map(|end| absence::has_download_after(scorer, end));
-        of_absentee = Some((scorer.classmates.has_unmatched_upload, end, has_looked));
+        let may_have_work = absence::suggests_missing_work(scorer, student);
+        of_absentee = Some((may_have_work, end, has_looked));
     }
 
     let mut of_attempts = Vec::new();

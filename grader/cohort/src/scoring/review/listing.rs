@@ -58,7 +58,10 @@ pub(crate) fn list<'a>(
     for (item, listing) in list.iter_mut().filter(|(_, it)| it.questions.len() > 1) {
         let students = Vec::from_iter(listing.questions.iter().map(|(student, _)| *student));
         let command = questions::advise_accepting(class, item.concern, &students);
-        listing.for_all = Some(msg!("remark-accept-all", command = command));
+        listing.for_all = Some(match item.concern {
+            RemarkKind::Absent => msg!("remark-zero-for-all", command = command),
+            _ => msg!("remark-accept-all", command = command),
+        });
     }
     list
 }

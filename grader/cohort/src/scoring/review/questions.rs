@@ -112,7 +112,7 @@ pub(super) fn ask(
     }
 
     for (concern, others) in answers {
-        let text = describe_answers(scorer.class, row, concern, others);
+        let text = describe_answers(scorer, row, concern, others);
         row.answers.insert(concern, text);
     }
     hold(scorer.class, entry, &doubts);
@@ -166,7 +166,7 @@ fn evaluate(
     alternative: Alternative,
 ) -> Result<Answer, CohortError> {
     let row = &entry.row;
-    let id = row.student.id.as_str();
+    let target = name_target(scorer, row.student);
 
     Ok(match alternative {
         Alternative::Time(number, time) => {
@@ -179,7 +179,7 @@ fn evaluate(
                 "remark-answer-time",
                 mark = show(mark),
                 date = dates::show(time, &scorer.catalog.rules.time_zone),
-                id = id,
+                target = target,
                 number = number.to_string(),
                 time = format!("{time:.0}")
             );
@@ -191,7 +191,7 @@ fn evaluate(
             let text = msg!(
                 "remark-answer-attempt",
                 mark = show(mark),
-                id = id,
+                target = target,
                 number = number
             );
             Answer { mark, text }
@@ -199,7 +199,7 @@ fn evaluate(
         // In a synced class, the mark is for an earlier upload than the draft.
         Alternative::NoWork if !scorer.class.state.is_synced() && row.attempt.is_some() => Answer {
             mark: Some(Points::ZERO),
-            text: msg!("remark-answer-no-work", id = id),
+            text: msg!("remark-answer-no-work", target = target),
         },
         Alternative::UnreadWork | Alternative::NoWork => Answer {
             mark: read_mark(row).filter(|_| has_full_points(entry, concern)),
@@ -210,6 +210,15 @@ fn evaluate(
             text: msg!("remark-answer-mistake"),
         },
     })
+}
+
+/// Returns the line of `adjustments.toml` that names `student`, or the team whose work they share.
+fn name_target(scorer: &Scorer<'_>, student: &Student) -> String {
+    if scorer.classmates.team_of(student).len() > 1 {
+        format!("team = {}", toml::Value::from(student.team.as_str()))
+    } else {
+        format!("student = {}", toml::Value::from(student.id.as_str()))
+    }
 }
 
 /// Returns whether no work that a doubt of the kind `concern` is about could earn more than `entry`.
@@ -270,7 +279,7 @@ fn ask_about_absence(scorer: &Scorer<'_>, row: &mut Row<'_>) {
 /// Returns the answers to the question of the kind `concern` about `row`: that the mark stands, and
 /// the `others`.
 fn describe_answers(
-    class: &Class,
+    scorer: &Scorer<'_>,
     row: &Row<'_>,
     concern: RemarkKind,
     others: Vec<Message>,
@@ -285,10 +294,17 @@ fn describe_answers(
         }
     }
 
+    // The time of an upload is the same for a whole team.
+    let mut students = vec![row.student];
+    let team = scorer.classmates.team_of(row.student);
+    if concern.is_doubt_on_time() && !team.is_empty() {
+        students = team.to_vec();
+    }
+
     msg!(
         "remark-answers",
         answers = join(&answers, Separator::Semicolon),
-        command = advise_accepting(class, concern, &[row.student])
+        command = advise_accepting(scorer.class, concern, &students)
     )
 }
 
@@ -336,9 +352,9 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
         }
 
         // Accepting gives no mark to such a student, whose remark has its own remedy.
-        if row.status != Status::Awaiting {
-            row.answers.clear();
-        }
+        let is_awaiting = row.status == Status::Awaiting;
+        row.answers
+            .retain(|&kind, _| is_awaiting && kind != RemarkKind::Decision);
         return;
     }
 

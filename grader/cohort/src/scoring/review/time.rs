@@ -148,7 +148,7 @@ pub(super) fn find_later_files(
             let is_by_worksheet = scorer
                 .line_of(student)
                 .is_some_and(Line::is_dated_by_worksheet);
-            is_by_worksheet && earliest > time && kept(earliest) != kept(time)
+            is_by_worksheet && earliest > time && kept(files_time) != kept(time)
         }
         None => kept(files_time) != kept(due),
     };

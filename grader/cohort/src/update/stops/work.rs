@@ -74,8 +74,10 @@ pub(super) fn find_repeated_work(class: &Class, catalog: &Catalog) -> Option<Sto
         earlier.any(|it| it.name == name)
     };
     for other in &rules.assignments {
-        let is_earlier =
-            other.due < own.due || (other.due == own.due && is_listed_earlier(&other.name));
+        let is_earlier = match other.due.zip(own.due) {
+            Some((other_due, own_due)) if other_due != own_due => other_due < own_due,
+            _ => is_listed_earlier(&other.name),
+        };
         let shares_exercise = other.exercises.iter().any(|id| own.exercises.contains(id));
         if !is_earlier || !shares_exercise {
             continue;

@@ -5,12 +5,11 @@ use std::io;
 use std::mem;
 use std::path::Path;
 
-use jiff::Timestamp;
-
 use super::classroom50::{self, ClassroomError};
 use super::gradescope::{self, MetadataError};
 use super::tree::{Entries, Tree};
 use super::{DownloadError, Found, Input, entry_names};
+use crate::disk::time;
 use crate::{CohortError, Platform};
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
@@ -106,19 +105,12 @@ impl Input {
                 .map(|upload| Found { platform, ..upload })
                 .collect(),
             ignored,
-            made_at: find_time_of_download(path),
+            made_at: time::find_time_of_download(path),
             scores,
             file_times: None,
             tree,
         })
     }
-}
-
-/// Returns the time at which the archive or the folder at `path` was made. The time of this run would
-/// be wrong, since an instructor may give an old download again.
-fn find_time_of_download(path: &Path) -> Option<Timestamp> {
-    let modified = path.metadata().ok()?.modified().ok()?;
-    Some(Timestamp::try_from(modified).ok()?.min(Timestamp::now()))
 }
 
 fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {

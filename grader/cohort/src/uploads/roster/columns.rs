@@ -104,12 +104,17 @@ impl Columns {
             meanings.push(column);
         }
 
-        // Without a column of teams, the instructor may mean teams, and is told of the column.
-        if own_columns.iter().any(|(_, it)| *it == Column::Team) {
-            for (meaning, heading) in meanings.iter_mut().zip(&headings) {
-                if *meaning == Column::Unknown && GROUP.contains(&simplify(heading).as_str()) {
-                    *meaning = Column::Group;
-                }
+        // Without a column of teams, the instructor may mean teams, and is told of the column. A
+        // team may span the sections of an LMS, so those count only where there are no teams.
+        let has_teams = own_columns.iter().any(|(_, it)| *it == Column::Team);
+        let of_groups = if has_teams {
+            Column::Unknown
+        } else {
+            Column::Unused
+        };
+        for (meaning, heading) in meanings.iter_mut().zip(&headings) {
+            if *meaning == of_groups && GROUP.contains(&simplify(heading).as_str()) {
+                *meaning = Column::Group;
             }
         }
 

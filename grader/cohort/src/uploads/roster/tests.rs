@@ -64,10 +64,11 @@ fn read(
         roster: earlier.cloned(),
         ..Default::default()
     };
-    files
-        .read(&class, &rules(), &["ex00".parse().unwrap()])
-        .unwrap()
-        .unwrap()
+    let roster = files.read(&class, &rules(), &["ex00".parse().unwrap()]);
+    Roster {
+        worksheet_time: None,
+        ..roster.unwrap().unwrap()
+    }
 }
 
 fn time(day_and_hour: &str) -> Option<Timestamp> {
