@@ -18,6 +18,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 
@@ -323,10 +324,10 @@ impl Run<'_> {
             Some(_) => advise!("cohort --output {} --confirm", dir.display()),
             None => advise!("rescore {} --apply", dir.display()),
         };
+        let command = self.add_other_folders(command);
 
-        // An edit that is only in this run's options does not outlast the run.
-        let has_own_files =
-            self.args.input.is_some() || self.args.roster.is_some() || self.has_other_folders();
+        // An edit that is only in this run's files does not outlast the run.
+        let has_own_files = self.args.input.is_some() || self.args.roster.is_some();
         if has_taken_work || !has_own_files {
             self.update.post_notice(Some(edit), &command)?;
         }
@@ -351,15 +352,24 @@ impl Run<'_> {
         Err(CliError::Usage(format!("{edit}\n{remedy}")))
     }
 
-    /// Returns whether this run has another course or other rubrics than the class remembers.
-    fn has_other_folders(&self) -> bool {
-        let is_remembered = |link: FolderLink, given: Option<&Path>| {
-            let resolve = |path: Option<&Path>| path.and_then(|it| it.canonicalize().ok());
+    /// Adds this run's course and rubrics to `command`, unless the class remembers them.
+    fn add_other_folders(&self, mut command: CommandLine) -> CommandLine {
+        let links = [
+            (FolderLink::Course, "--course", &self.common.course),
+            (FolderLink::Rubrics, "--rubrics", &self.common.rubrics),
+        ];
+        for (link, option, given) in links {
+            let given = given.as_ref().and_then(|path| path.canonicalize().ok());
             let remembered = link.find(&self.update.class.dir);
-            remembered.is_ok_and(|it| resolve(it.as_deref()) == resolve(given))
-        };
-        !is_remembered(FolderLink::Course, self.common.course.as_deref())
-            || !is_remembered(FolderLink::Rubrics, self.common.rubrics.as_deref())
+            if remembered.is_ok_and(|remembered| remembered == given) {
+                continue;
+            }
+            command = match given {
+                Some(folder) => command.option(option, folder.display()),
+                None => command.option(option, linked_folders::NONE),
+            };
+        }
+        command
     }
 
     /// Records the class. Fails, with advice, if any student's work is left without a mark.

@@ -80,11 +80,7 @@ fn other_rubrics_that_wait_are_applied_as_advised() {
     let advice = site.run(command).expect(2).stderr;
     assert_eq!(site.grades("class", "mark"), ["20.00"]);
 
-    if advice.contains("add `--confirm`") {
-        site.run(&format!("{command} --confirm")).expect(0);
-    } else {
-        site.follow_advice(&advice, "--apply").expect(0);
-    }
+    site.follow_advice(&advice, "--apply").expect(0);
     assert_eq!(site.grades("class", "mark"), ["10.00"], "{advice}");
 }
 
