@@ -58,6 +58,8 @@ pub struct Driver {
     stopwatch: Option<Instant>,
     /// Whether drains wait for late redeliveries.
     is_patient: bool,
+    /// Whether drains wait for a backoff that begins only at their first poll.
+    expects_backoff: bool,
 }
 
 impl Default for Driver {
@@ -73,6 +75,7 @@ impl Default for Driver {
             readers: VecMap::new(),
             stopwatch: None,
             is_patient: false,
+            expects_backoff: false,
         }
     }
 }
@@ -397,6 +400,7 @@ impl Broker for Driver {
     fn fast_forward(&mut self, millis: u64) {
         note_time(millis);
         clock::advance_or_sleep(Duration::from_millis(millis));
+        self.expects_backoff = true;
     }
 
     fn cleanup(&mut self) -> usize {

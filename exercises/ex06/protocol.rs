@@ -518,6 +518,7 @@ runner::protocol! {
         /// Lets `millis` pass, and then [`LINGER_MS`]. Later drains wait for late redeliveries.
         fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
         /// Lets `millis` pass, at no cost in real time. A thread that sleeps may not notice.
+        /// Later drains wait for a brief backoff, unless the script has started the stopwatch.
         fn fast_forward(millis: u64) => "sleep(Duration::from_millis({millis}));";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";

@@ -96,16 +96,19 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
         return limit;
     }
 
-    let owed_ids: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
+    let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
     give_back(driver, held, way);
 
-    // A broker may back off before it delivers again.
-    clock::advance(Duration::from_millis(LINGER_MS));
-    count_missing(driver, owed_ids)
+    // A broker may back off before it delivers again, either at once or from its next poll on.
+    for _ in 0..2 {
+        clock::advance(Duration::from_millis(LINGER_MS));
+        receive_missing(driver, &mut missing);
+    }
+    missing.len()
 }
 
-/// Polls and acknowledges while that brings back some of the `missing` IDs. Returns how many remain.
-fn count_missing(driver: &mut Driver, mut missing: HashSet<String>) -> usize {
+/// Polls and acknowledges while that brings back some of the `missing` IDs, and removes those.
+fn receive_missing(driver: &mut Driver, missing: &mut HashSet<String>) {
     loop {
         let missing_before = missing.len();
         let deliveries = poll_up_to(driver, missing_before);
@@ -115,7 +118,7 @@ fn count_missing(driver: &mut Driver, mut missing: HashSet<String>) -> usize {
 
         let is_finished = missing.is_empty() || missing.len() == missing_before;
         if is_finished {
-            return missing.len();
+            return;
         }
 
         // A broker may wait for an acknowledgement before it delivers the rest again.

@@ -17,6 +17,8 @@ const DRAINING_POLL: usize = 2;
 const IDLE_ROUNDS: usize = 6;
 /// The time over which a patient drain spreads its last, empty rounds.
 const PATIENCE: Duration = Duration::from_secs(60);
+/// The same time for a drain that must end well before the default acknowledgement timeout.
+const BRIEF_PATIENCE: Duration = Duration::from_secs(2);
 /// The timeout for a `poll` that tests its deadline before it looks for messages.
 const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
 /// The timeout with which the driver finds out whether `poll` needs one.
@@ -181,6 +183,18 @@ fn partitions_per_member(driver: &Driver, members: &[Client]) -> usize {
     most.div_ceil(members.len().max(1))
 }
 
+/// Returns the time over which a drain spreads its last, empty rounds, if it waits at all.
+fn patience(driver: &Driver) -> Option<Duration> {
+    let has_deadline = driver.stopwatch.is_some();
+    if driver.is_patient {
+        Some(PATIENCE)
+    } else if driver.expects_backoff && !has_deadline {
+        Some(BRIEF_PATIENCE)
+    } else {
+        None
+    }
+}
+
 /// Lets the members of `group` poll and acknowledge in turn, until several rounds in a row
 /// deliver nothing. Gives up if the broker delivers far more messages than there are.
 pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
@@ -192,8 +206,8 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let mut batches = Vec::new();
     let mut idle_rounds = 0;
     while idle_rounds < final_rounds && batches.len() <= max_batches {
-        if driver.is_patient && idle_rounds > 0 {
-            clock::advance(PATIENCE / final_rounds as u32);
+        if let Some(time) = patience(driver).filter(|_| idle_rounds > 0) {
+            clock::advance(time / final_rounds as u32);
         }
 
         idle_rounds += 1;

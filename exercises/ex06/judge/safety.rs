@@ -14,7 +14,7 @@ use crate::judge::moves::Part;
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
-use crate::judge::timing::{LONG_DEADLINE_MS, outlast_long_deadline, timed};
+use crate::judge::timing::{LONG_DEADLINE_MS, outlast_backoff, outlast_long_deadline, timed};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, FEW_CASES, GROUP, GROUP_B, GROUP_C, SLEEPING_CASES, TIMED_CASES,
     TOPIC, TOPIC_B,
@@ -128,6 +128,9 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
 /// the partition: a group that holds a removed message, a new group, and a group that resumes at a
 /// removed offset.
 fn cleanup_hides_retained_messages() -> Vec<Step> {
+    // The retained messages must also outlive a backoff after the last join.
+    const RETENTION_MS: u64 = 2 * LONG_DEADLINE_MS;
+
     let before_expiry = [
         poll(ALICE, 1),
         subscribe(ALICE_IN_C, &[TOPIC]),
@@ -135,9 +138,9 @@ fn cleanup_hides_retained_messages() -> Vec<Step> {
         leave(ALICE_IN_C),
     ];
 
-    let mut script = vec![retention(LONG_DEADLINE_MS)];
+    let mut script = vec![retention(RETENTION_MS)];
     script.extend(published(4, &before_expiry));
-    script.push(outlast_long_deadline());
+    script.extend([outlast_long_deadline(), outlast_long_deadline()]);
 
     let calls = [
         publish(TOPIC, None),
@@ -145,10 +148,11 @@ fn cleanup_hides_retained_messages() -> Vec<Step> {
         cleanup_at_once(),
         subscribe(ALICE_IN_B, &[TOPIC]),
         subscribe(ALICE_IN_C, &[TOPIC]),
+        outlast_backoff(),
         drain(GROUP),
         drain(GROUP_B),
         drain(GROUP_C),
     ];
-    script.extend(timed(LONG_DEADLINE_MS, &calls));
+    script.extend(timed(RETENTION_MS, &calls));
     script
 }
