@@ -48,6 +48,11 @@ impl ExportArgs {
         self.moodle_worksheet.is_some() || self.canvas_gradebook.is_some()
     }
 
+    /// Returns whether the students' reports are to be returned.
+    pub(crate) fn returns_reports(&self) -> bool {
+        self.moodle_feedback
+    }
+
     /// Returns the path of the Moodle worksheet, if one is given.
     pub(crate) fn worksheet(&self) -> Option<&Path> {
         self.moodle_worksheet.as_deref()

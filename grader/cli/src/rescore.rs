@@ -228,9 +228,11 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         return Err(update::refuse(&stops, None));
     }
 
-    // The answer to a question applies no other edit on the side.
+    // The answer to a question applies no other edit on the side. Nor does a run that removes a student
+    // or returns reports, if an edit has been waiting.
+    let has_other_purpose = options.changes_students() || args.exports.returns_reports();
     let mut waiting_edit = None;
-    if decides_on_remarks {
+    if decides_on_remarks || (has_other_purpose && pending.has_announced_edit()) {
         waiting_edit = pending.find_waiting_edit(&scoring.catalog)?;
     }
     if let Some(edit) = &waiting_edit {

@@ -39,7 +39,12 @@ pub(super) struct UpdateArgs {
 impl UpdateArgs {
     /// Returns whether these options change a class even if none of its files was edited.
     pub(crate) fn changes_class(&self) -> bool {
-        self.require_completions || !self.remove.is_empty() || !self.reinstate.is_empty()
+        self.require_completions || self.changes_students()
+    }
+
+    /// Returns whether these options take a student out, or put one back.
+    pub(crate) fn changes_students(&self) -> bool {
+        !self.remove.is_empty() || !self.reinstate.is_empty()
     }
 
     /// Returns these options for `class`, without the students whom only other classes in `folder`

@@ -336,11 +336,9 @@ impl Run<'_> {
             has_taken_work,
             has_own_files || self.args.exports.has_file(),
         ) {
-            (true, false) if edit.has_typed_marks() => {
-                format!(
-                    "New work is graded meanwhile. With the adjustment, `{command}` applies the edit."
-                )
-            }
+            (true, _) if edit.has_typed_marks() => format!(
+                "Write that adjustment first, or the typed mark is dropped. Then run `{command}`."
+            ),
             (true, false) => {
                 format!("New work is graded without the edit. `{command}` applies it.")
             }

@@ -13,7 +13,7 @@ use super::{Update, announce, typed_marks};
 use crate::class::facts::Fact;
 use crate::class::renumbering;
 use crate::class::setting_change::{Change, DEDUCTIONS};
-use crate::class::waiting::{Notice, TypedMarks};
+use crate::class::waiting::{self, Notice, TypedMarks};
 use crate::disk::layout::{ADJUSTMENTS, MARKS};
 use crate::outputs::summary::Summaries;
 use crate::scoring::entry::{Scorer, stream};
@@ -90,6 +90,12 @@ impl Update {
         self.notes.clear();
         self.changes.clear();
         self.left_out = Some(edit);
+    }
+
+    /// Returns whether an earlier run has left an edit waiting.
+    pub fn has_announced_edit(&self) -> bool {
+        let notice = waiting::read(&self.class.dir);
+        notice.is_some_and(|notice| notice.text.id.as_deref() == Some("remark-edit-waits"))
     }
 
     /// Returns whether this update [leaves out](Self::leave_out) an edit.

@@ -25,10 +25,24 @@ pub(crate) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
 }
 
 /// Orders two attempts by their submission times. If the times are equal or unknown, the sequence
-/// numbers from the LMS decide, and then the order of the downloads.
+/// numbers from the LMS decide, then the dates in Moodle's zips, and then the order of the downloads.
 pub(crate) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
-    let by_download = order_by_download(&uploads[first.upload], &uploads[second.upload]);
-    order_by_record(first, second, uploads).then(by_download.unwrap_or(Ordering::Equal))
+    let (first_upload, second_upload) = (&uploads[first.upload], &uploads[second.upload]);
+    let by_download = order_by_download(first_upload, second_upload);
+    order_by_record(first, second, uploads)
+        .then(order_by_files_time(first_upload, second_upload))
+        .then(by_download.unwrap_or(Ordering::Equal))
+}
+
+/// Orders two uploads of one author by the dates of their files in Moodle's zips. An instructor may
+/// give an old zip after a new one.
+fn order_by_files_time(first: &Upload, second: &Upload) -> Ordering {
+    match first.found.files_time.zip(second.found.files_time) {
+        Some((first_time, second_time)) if first.has_author_of(second) => {
+            first_time.cmp(&second_time)
+        }
+        _ => Ordering::Equal,
+    }
 }
 
 /// Orders two attempts by their submission times, and then by the sequence numbers from the LMS.
@@ -63,5 +77,35 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
         first.found.sequence.cmp(&second.found.sequence)
     } else {
         Ordering::Equal
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Found;
+
+    fn upload(download_number: u32, files_time: &str) -> Upload {
+        let found = Found {
+            files_time: files_time.parse().ok(),
+            ..Found::default()
+        };
+        Upload {
+            found,
+            download_number,
+            ..Upload::default()
+        }
+    }
+
+    #[test]
+    fn an_old_zip_that_arrives_last_does_not_have_the_latest_attempt() {
+        let attempts = [Attempt::of(0), Attempt::of(1)];
+        let latest_with = |second_time| {
+            let uploads = [upload(1, "2027-01-05T17:00"), upload(2, second_time)];
+            latest(&attempts, &uploads)
+        };
+        assert_eq!(latest_with("2027-01-05T12:00"), [1]);
+        assert_eq!(latest_with("2027-01-05T19:00"), [2]);
+        assert_eq!(latest_with(""), [2]);
     }
 }

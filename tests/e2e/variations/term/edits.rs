@@ -68,6 +68,25 @@ fn another_late_policy_waits_while_the_term_collects_and_takes_answers() {
 }
 
 #[test]
+fn removing_a_student_leaves_an_edit_waiting() {
+    let site = site();
+    write_rules(&site, "trust_commit_dates = true", &[due(ago(30))]);
+    write_list(&site, "server", &["ada", "bob"]);
+    for name in ["ada", "bob"] {
+        Repository::new(&site, name).solve("one", 100, ago(20));
+    }
+    site.run(START).expect(0);
+
+    let rules = site.read(RULES);
+    site.write(RULES, rules.replace("per_day = 10", "per_day = 20"));
+    site.run(COLLECT).expect(2);
+
+    site.run("rescore term --remove bob --apply").expect(0);
+    assert_eq!(week(&site, 1, "mark"), ["90.00"]);
+    assert_notices(&site, &[EDIT_WAITS]);
+}
+
+#[test]
 fn a_mark_that_is_typed_into_the_gradebook_waits_with_its_adjustment() {
     let site = site_with_two_classes();
     let grades = site.read("term/grades.csv");

@@ -64,6 +64,14 @@ fn the_right_worksheet_replaces_the_time_of_an_outdated_one() {
 }
 
 #[test]
+fn an_outdated_worksheet_holds_no_mark_that_a_newer_one_has_given() {
+    let mut class = graded_with_roster(run(false, 13, ON_TIME));
+    class.cohort(&run(true, 17, TWO_DAYS_LATE)).unwrap();
+    class.cohort(&run(true, 17, ON_TIME)).unwrap();
+    assert_eq!(class.column("mark")["ada"], "80.00");
+}
+
+#[test]
 fn a_corrected_time_is_not_that_of_a_resubmission() {
     let mut class = graded_with_roster(run(false, 15, JUST_LATE));
     assert_eq!(class.column("mark")["ada"], "45.00");

@@ -58,7 +58,8 @@ pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, counted: usize) -> Vec<
     );
     findings.extend(review_second_times(scorer, student, number));
     findings.extend(review_day_without_hour(scorer, student, number));
-    findings.extend(compare_with_moodle(scorer, row).map(|text| doubt(RemarkKind::Late, text)));
+    findings
+        .extend(compare_with_moodle(scorer, row, time).map(|text| doubt(RemarkKind::Late, text)));
 
     if let Some(release) = find_release(scorer.catalog)
         && time < release
@@ -291,11 +292,17 @@ fn review_day_without_hour(
     None
 }
 
-/// Describes how the lateness in `row` contradicts what Moodle shows, if it does.
-fn compare_with_moodle(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Message> {
+/// Describes how the lateness in `row`, whose work has this `time`, contradicts what Moodle shows.
+fn compare_with_moodle(scorer: &Scorer<'_>, row: &Row<'_>, time: Timestamp) -> Option<Message> {
     let line = scorer.line_of(row.student)?;
     let status = line.moodle.as_ref()?;
     let rules = &scorer.catalog.rules;
+
+    // An outdated worksheet is about an earlier attempt.
+    let is_outdated = status.submitted_at.is_some_and(|shown| shown < time);
+    if is_outdated && line.is_dated_by_worksheet() {
+        return None;
+    }
 
     let has_work = !matches!(status.stage, Stage::Unknown | Stage::Missing);
     let is_late_only_here = has_work && !line.is_late_in_moodle() && row.days_late > 0;
