@@ -8,6 +8,7 @@ mod bursts;
 mod clock;
 mod groups;
 mod names;
+mod patience;
 mod polling;
 mod publishing;
 mod seeking;
@@ -18,6 +19,7 @@ use ex06_protocol::{
     Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, LINGER_MS, Place, Reader, Record, Refusal,
     Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
+use patience::Patience;
 use runner::collections::{VecMap, VecSet};
 use runner::errors::*;
 use runner::sorting::sort;
@@ -56,10 +58,9 @@ pub struct Driver {
     /// The members whose names the script has chosen.
     readers: VecMap<Reader, names::Membership>,
     stopwatch: Option<Instant>,
-    /// Whether drains wait for late redeliveries.
-    is_patient: bool,
-    /// Whether drains wait for a backoff that begins only at their first poll.
-    expects_backoff: bool,
+    patience: Patience,
+    /// The time that the consumers have waited for messages since the stopwatch was started.
+    waited: Duration,
 }
 
 impl Default for Driver {
@@ -74,20 +75,22 @@ impl Default for Driver {
             unread_dead_letters: VecSet::new(),
             readers: VecMap::new(),
             stopwatch: None,
-            is_patient: false,
-            expects_backoff: false,
+            patience: Patience::None,
+            waited: Duration::ZERO,
         }
     }
 }
 
 impl Driver {
-    /// Resets the driver, and replaces the broker. `configure` changes the default configuration.
+    /// Resets the driver except for its patience, and replaces the broker. `configure` changes the
+    /// default configuration.
     fn restart(&mut self, configure: impl FnOnce(&mut BrokerConfig)) {
         let mut config = BrokerConfig::default();
         configure(&mut config);
 
         *self = Self {
             broker: MessageBroker::new(config),
+            patience: self.patience,
             ..Self::default()
         };
     }
@@ -394,13 +397,16 @@ impl Broker for Driver {
         note_time(millis + LINGER_MS);
         std::thread::sleep(Duration::from_millis(millis));
         clock::advance(Duration::from_millis(LINGER_MS));
-        self.is_patient = true;
+        self.patience = Patience::Long;
     }
 
     fn fast_forward(&mut self, millis: u64) {
         note_time(millis);
         clock::advance_or_sleep(Duration::from_millis(millis));
-        self.expects_backoff = true;
+    }
+
+    fn allow_pauses(&mut self) {
+        self.patience = self.patience.max(Patience::Brief);
     }
 
     fn cleanup(&mut self) -> usize {
@@ -414,6 +420,7 @@ impl Broker for Driver {
 
     fn start_stopwatch(&mut self) {
         self.stopwatch = Some(Instant::now());
+        self.waited = Duration::ZERO;
     }
 
     fn is_within(&mut self, millis: u64) -> bool {
@@ -422,11 +429,14 @@ impl Broker for Driver {
         };
 
         let limit = Duration::from_millis(millis.saturating_sub(WAIT_MS));
-        let is_in_time = start.elapsed() < limit;
-        if !is_in_time {
+        let elapsed = start.elapsed();
+
+        // A broker that pauses would miss the deadline again, so its pauses are no stall.
+        let has_stalled = elapsed.saturating_sub(self.waited) >= limit;
+        if has_stalled {
             real_time::report_stall();
         }
-        is_in_time
+        elapsed < limit
     }
 
     fn read_backlog(&mut self, messages: u32) -> Backlog {

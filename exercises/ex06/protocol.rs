@@ -30,6 +30,10 @@ pub const WAIT_MS: u64 = 3;
 /// The time that `linger` adds to its argument, in milliseconds. It costs no real time.
 pub const LINGER_MS: u64 = 10_000;
 
+/// The time for which consumers wait for a message after `allow_pauses`, in milliseconds. It costs no
+/// real time.
+pub const PATIENCE_MS: u64 = 6000;
+
 /// The number of the key that is not UTF-8.
 const BINARY_KEY: u8 = 5;
 
@@ -518,8 +522,10 @@ runner::protocol! {
         /// Lets `millis` pass, and then [`LINGER_MS`]. Later drains wait for late redeliveries.
         fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
         /// Lets `millis` pass, at no cost in real time. A thread that sleeps may not notice.
-        /// Later drains wait for a brief backoff, unless the script has started the stopwatch.
         fn fast_forward(millis: u64) => "sleep(Duration::from_millis({millis}));";
+        /// Makes later drains, bursts, `poll_contents` and `poll_named` wait up to [`PATIENCE_MS`]
+        /// for each delivery.
+        fn allow_pauses() => "let patience = Duration::from_secs(6); // how long a message may be late";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
         /// Removes the expired messages without waiting.

@@ -2,12 +2,12 @@
 //!
 //! They ignore the errors of their setup, which show up as refused messages or empty polls.
 
+use super::patience::insist;
 use super::polling::call_poll;
-use super::{Driver, Subscription, acks, clock, groups, topics};
+use super::{Driver, Subscription, acks, groups, topics};
 use ex06::ConsumedMessage;
-use ex06_protocol::{Backlog, Client, GiveBack, LINGER_MS, Semantics, Slot, topic_name};
+use ex06_protocol::{Backlog, Client, GiveBack, Semantics, Slot, topic_name};
 use std::collections::HashSet;
-use std::time::Duration;
 
 /// The only topic of a burst.
 const TOPIC: Slot = 0;
@@ -64,7 +64,9 @@ pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> Backlog {
 fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> usize {
     let mut count = 0;
     while count < expected_ids.len() {
-        let deliveries = call_poll(driver, READER, BACKLOG_POLL).unwrap_or_default();
+        let deliveries = insist(driver, |driver| {
+            call_poll(driver, READER, BACKLOG_POLL).unwrap_or_default()
+        });
         let Some(last) = deliveries.last() else {
             break;
         };
@@ -91,19 +93,14 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
     subscribe_reader(driver);
     publish_many(driver, u32::from(messages));
 
-    let held = poll_up_to(driver, limit);
+    let held = insist(driver, |driver| poll_up_to(driver, limit));
     if held.is_empty() {
         return limit;
     }
 
     let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
     give_back(driver, held, way);
-
-    // A broker may back off before it delivers again, either at once or from its next poll on.
-    for _ in 0..2 {
-        clock::advance(Duration::from_millis(LINGER_MS));
-        receive_missing(driver, &mut missing);
-    }
+    receive_missing(driver, &mut missing);
     missing.len()
 }
 
@@ -111,7 +108,7 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
 fn receive_missing(driver: &mut Driver, missing: &mut HashSet<String>) {
     loop {
         let missing_before = missing.len();
-        let deliveries = poll_up_to(driver, missing_before);
+        let deliveries = insist(driver, |driver| poll_up_to(driver, missing_before));
         for delivery in &deliveries {
             missing.remove(&delivery.message.id);
         }

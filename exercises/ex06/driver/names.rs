@@ -1,5 +1,6 @@
 //! Calls with names that the script chooses. Each of their topics has one partition.
 
+use super::patience::insist;
 use super::{Driver, group_refusal, groups, polling, topics};
 use ex06_protocol::{Place, Reader, Record, Refusal, Semantics};
 
@@ -59,13 +60,20 @@ pub(super) fn rejoin(driver: &mut Driver, reader: Reader) -> Result<(), Refusal>
 
 /// Polls one message, and records that `reader` holds it.
 pub(super) fn poll(driver: &mut Driver, reader: &Reader) -> Result<Vec<Record>, Refusal> {
-    let result = polling::poll_broker(driver, &reader.group, &reader.consumer, 1);
-    let records: Vec<Record> = result
-        .map_err(group_refusal)?
-        .into_iter()
-        .map(polling::to_record)
-        .collect();
+    let mut refusal = None;
+    let deliveries = insist(driver, |driver| {
+        let result = polling::poll_broker(driver, &reader.group, &reader.consumer, 1);
+        refusal = None;
+        result.unwrap_or_else(|error| {
+            refusal = Some(group_refusal(error));
+            Vec::new()
+        })
+    });
+    if let Some(refusal) = refusal {
+        return Err(refusal);
+    }
 
+    let records: Vec<Record> = deliveries.into_iter().map(polling::to_record).collect();
     if let (Some(membership), Some(last)) = (driver.readers.get_mut(reader), records.last()) {
         membership.held_offset = Some(last.offset);
     }

@@ -1,5 +1,6 @@
 //! Polling, once or in a loop.
 
+use super::patience::insist;
 use super::{Driver, Position, acks, clock, group_refusal, node_name};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
@@ -15,10 +16,6 @@ pub(super) const LARGE_POLL: usize = 255;
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
-/// The time over which a patient drain spreads its last, empty rounds.
-const PATIENCE: Duration = Duration::from_secs(60);
-/// The same time for a drain that must end well before the default acknowledgement timeout.
-const BRIEF_PATIENCE: Duration = Duration::from_secs(2);
 /// The timeout for a `poll` that tests its deadline before it looks for messages.
 const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
 /// The timeout with which the driver finds out whether `poll` needs one.
@@ -143,8 +140,10 @@ fn record_poll(driver: &mut Driver, client: Client, result: Polled) -> Result<Ve
 
 /// Polls, and returns the contents of the messages. An error gives an empty list.
 pub(super) fn poll_contents(driver: &mut Driver, client: Client, max: usize) -> Vec<Contents> {
+    let deliveries = insist(driver, |driver| call_poll(driver, client, max).unwrap_or_default());
+
     let mut contents = Vec::new();
-    for delivery in call_poll(driver, client, max).unwrap_or_default() {
+    for delivery in deliveries {
         contents.push(Contents {
             key: delivery.message.key,
             payload: delivery.message.payload,
@@ -183,16 +182,36 @@ fn partitions_per_member(driver: &Driver, members: &[Client]) -> usize {
     most.div_ceil(members.len().max(1))
 }
 
-/// Returns the time over which a drain spreads its last, empty rounds, if it waits at all.
-fn patience(driver: &Driver) -> Option<Duration> {
-    let has_deadline = driver.stopwatch.is_some();
-    if driver.is_patient {
-        Some(PATIENCE)
-    } else if driver.expects_backoff && !has_deadline {
-        Some(BRIEF_PATIENCE)
-    } else {
-        None
+/// Lets each of the `members` poll once, and acknowledge if it has received something.
+fn poll_round(driver: &mut Driver, members: &[Client]) -> Vec<Batch> {
+    let mut batches = Vec::new();
+    for client in members {
+        // The next round makes up for a stall.
+        let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), DRAINING_POLL, 1);
+        let records = record_poll(driver, *client, result).unwrap_or_default();
+        if records.is_empty() {
+            continue;
+        }
+
+        let is_acknowledged = acks::acknowledge_batch(driver, *client, &records);
+        batches.push(Batch {
+            consumer: client.consumer,
+            records,
+            is_acknowledged,
+        });
     }
+    batches
+}
+
+/// Returns the batches of the first round that delivers something, out of at most `rounds`.
+fn next_batches(driver: &mut Driver, members: &[Client], rounds: usize) -> Vec<Batch> {
+    for _ in 0..rounds {
+        let batches = poll_round(driver, members);
+        if !batches.is_empty() {
+            return batches;
+        }
+    }
+    Vec::new()
 }
 
 /// Lets the members of `group` poll and acknowledge in turn, until several rounds in a row
@@ -204,32 +223,12 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let final_rounds = partitions_per_member(driver, &members).max(IDLE_ROUNDS);
 
     let mut batches = Vec::new();
-    let mut idle_rounds = 0;
-    while idle_rounds < final_rounds && batches.len() <= max_batches {
-        if let Some(time) = patience(driver).filter(|_| idle_rounds > 0) {
-            clock::advance(time / final_rounds as u32);
-        }
-
-        idle_rounds += 1;
-        for client in &members {
-            // The next round makes up for a stall.
-            let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), DRAINING_POLL, 1);
-            let records = record_poll(driver, *client, result).unwrap_or_default();
-            if records.is_empty() {
-                continue;
-            }
-
-            idle_rounds = 0;
-            let is_acknowledged = acks::acknowledge_batch(driver, *client, &records);
-            batches.push(Batch {
-                consumer: client.consumer,
-                records,
-                is_acknowledged,
-            });
-        }
+    let mut is_complete = false;
+    while !is_complete && batches.len() <= max_batches {
+        let next = insist(driver, |driver| next_batches(driver, &members, final_rounds));
+        is_complete = next.is_empty();
+        batches.extend(next);
     }
-
-    let is_complete = idle_rounds == final_rounds;
     Drained { batches, is_complete }
 }
 

@@ -1,13 +1,14 @@
 //! The critical check of the contents of messages.
 
-use ex06_protocol::{Contents, Response, Script, Semantics, Step, steps::*};
+use ex06_protocol::{Contents, Response, Script, Step, steps::*};
 use judge::generators::{Alphabet, texts};
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::{after, any_contents};
-use crate::judge::progress::require_delivery;
+use crate::judge::progress::require_eventual_delivery;
 use crate::judge::scenarios::{configured, empty_topic, large_contents, plain_contents, subscribe, unusual_contents};
+use crate::judge::timing::{Pace, patient};
 use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, MANY, SLEEPING_CASES, TOPIC};
 
 /// A payload size that becomes 1 in 16 bits.
@@ -17,22 +18,23 @@ const PAST_U16_BYTES: usize = (1 << 16) + 1;
 pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .every(
-            shrink::never([read_two_copies(plain_contents())]),
+            shrink::never([patient(read_two_copies(plain_contents()))]),
             each_poll_delivers_the_contents,
         )
-        .and_then(|| check_unusual_contents(property, Alphabet::Unicode, each_poll_delivers_the_contents))
+        .and_then(|| check_unusual_contents(property, patient, Alphabet::Unicode, each_poll_delivers_the_contents))
         .and_then(|| {
             property
                 .cases(SLEEPING_CASES)
                 .forall(histories_with_contents(), delivers_only_published_contents)
         });
-    require_delivery(property, Semantics::AtLeastOnce, verdict)
+    require_eventual_delivery(property, verdict)
 }
 
 /// Helper: checks `holds` on messages with unusual bytes, with a header for each text of `alphabet`,
 /// and with large parts.
 pub fn check_unusual_contents(
     property: &mut PropertyRunner<Script>,
+    pace: Pace,
     alphabet: Alphabet,
     holds: fn(&Case<'_>) -> Result<(), Violation>,
 ) -> Verdict {
@@ -53,7 +55,7 @@ pub fn check_unusual_contents(
         large_contents(1, 1, MANY),
     ]);
 
-    let contents_are_changed = contents.into_iter().map(read_two_copies);
+    let contents_are_changed = contents.into_iter().map(read_two_copies).map(pace);
     property.corners(|property| property.every(shrink::never(contents_are_changed), holds))
 }
 

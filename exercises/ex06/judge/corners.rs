@@ -23,7 +23,9 @@ use crate::judge::scenarios::{
 };
 use crate::judge::sizes::creates_topic;
 use crate::judge::statistics::matches_reference_except_receipts;
-use crate::judge::timing::{FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, check_in_time, outlast, outlast_backoff, timed};
+use crate::judge::timing::{
+    FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, Pace, check_in_time, outlast, patient, prompt, timed,
+};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALL, BOB, BRIEF_MS, Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RETENTION_MS,
     GROUP, GROUP_B, MANY, PARTITION, SEVERAL, TOPIC, TOPIC_B,
@@ -97,7 +99,7 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
     // A broker may refuse these calls.
     let nothing_is_asked = published(2, &[fill(TOPIC, 0), poll(ALICE, 0), drain(GROUP)]);
 
-    reading_corners(property, &is_right)
+    reading_corners(property, prompt, &is_right)
         .and_then(|| {
             check_corners(
                 property,
@@ -108,19 +110,19 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
         .and_then(|| property.sizes(MANY, offsets_restart, &is_right))
         .and_then(|| check_backlogs(property))
         .and_then(|| check_long_keys(property))
-        .and_then(|| check_unusual_contents(property, Alphabet::Any, accepts_and_delivers_the_contents))
+        .and_then(|| check_unusual_contents(property, prompt, Alphabet::Any, accepts_and_delivers_the_contents))
         .and_then(|| check_similar_headers(property))
 }
 
 /// Helper: checks `holds` on unusual values of `max_messages`, and on many messages and partitions.
-pub fn reading_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
+pub fn reading_corners(property: &mut PropertyRunner<Script>, pace: Pace, holds: Property<'_>) -> Verdict {
     let mut max_messages_is_misread = published(2, &[]);
     for max in boundary_values(1..=PAST_U16) {
         max_messages_is_misread.extend([publish(TOPIC, None), consume(ALICE, max)]);
     }
     max_messages_is_misread.push(drain(GROUP));
 
-    let long_poll_skips_messages = |count| published(count + 2, &[poll(ALICE, count), drain(GROUP)]);
+    let long_poll_skips_messages = |count| pace(published(count + 2, &[poll(ALICE, count), drain(GROUP)]));
 
     let batch_or_partition_is_cut = |partitions: u16| {
         let count = usize::from(partitions);
@@ -131,13 +133,13 @@ pub fn reading_corners(property: &mut PropertyRunner<Script>, holds: Property<'_
         ];
         script.extend(publish_keys(count));
         script.extend([consume(ALICE, 2 * count), drain(GROUP)]);
-        script
+        pace(script)
     };
 
     // More keys than a cache of partitions holds come between the two uses of each key.
     let key_moves = [vec![create(TOPIC, 7)], publish_keys(2 * SEVERAL)].concat();
 
-    check_corners(property, &[max_messages_is_misread, key_moves], holds)
+    check_corners(property, &[pace(max_messages_is_misread), key_moves], holds)
         .and_then(|| property.sizes(SEVERAL, long_poll_skips_messages, holds))
         .and_then(|| property.sizes(MOST_PARTITIONS, batch_or_partition_is_cut, holds))
 }
@@ -226,10 +228,10 @@ fn repeated_departures() -> Vec<Vec<Step>> {
     };
 
     let opening = [create(TOPIC, 2), subscribe(ALICE, &[TOPIC]), subscribe(BOB, &[TOPIC])];
-    let ending = [publish(TOPIC, None), outlast_backoff(), drain(GROUP)];
+    let ending = [publish(TOPIC, None), drain(GROUP)];
     let scripts = outages(&absences, MOST_FAULTS, work).into_iter();
     scripts
-        .map(|faults| [&opening[..], &faults, &ending].concat())
+        .map(|faults| patient([&opening[..], &faults, &ending].concat()))
         .collect()
 }
 
@@ -242,8 +244,8 @@ fn many_members_lose_messages(count: Slot) -> Vec<Step> {
     script.extend(publish_keys(2 * members.len()));
     script.extend(members.iter().map(|client| poll(*client, 1)));
     script.extend(members[..members.len() - 1].iter().map(|client| leave(*client)));
-    script.extend([outlast_backoff(), drain(GROUP)]);
-    script
+    script.push(drain(GROUP));
+    patient(script)
 }
 
 /// Returns a script in which one group reads `count` topics, and `count` groups read one topic.
@@ -254,9 +256,9 @@ fn many_groups_and_topics_lose_messages(count: Slot) -> Vec<Step> {
     script.push(subscribe(ALICE, &topics));
     script.extend((GROUP_B..count).map(|group| subscribe(Client { group, ..ALICE }, &[TOPIC])));
     script.extend(topics.iter().map(|topic| publish(*topic, None)));
-    script.extend([consume(ALICE, ALL), rejoin(ALICE), outlast_backoff()]);
+    script.extend([consume(ALICE, ALL), rejoin(ALICE)]);
     script.extend((0..count).map(drain));
-    script
+    patient(script)
 }
 
 /// R8, R7: the delivery guarantees hold with any timeout and message ID, with many held messages,
@@ -461,7 +463,7 @@ pub fn cleanup_handles_any_retention_and_size(property: &mut PropertyRunner<Scri
     ];
     let large_count_is_cut = |retention_ms| count_misses_messages(retention_ms, SEVERAL);
 
-    let verdict = retention_corners(property, &is_right)
+    let verdict = retention_corners(property, prompt, &is_right)
         .and_then(|| check_corners(property, &zero_disables_the_retention, &is_right))
         .and_then(|| property.sizes(MANY, |count| expire(BRIEF_MS, count), &is_right))
         .and_then(|| {
@@ -471,7 +473,7 @@ pub fn cleanup_handles_any_retention_and_size(property: &mut PropertyRunner<Scri
 }
 
 /// Helper: checks `holds` on long retentions of the broker and of a topic.
-pub fn retention_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
+pub fn retention_corners(property: &mut PropertyRunner<Script>, pace: Pace, holds: Property<'_>) -> Verdict {
     let long_retention_is_cut = |retention_ms| {
         vec![
             retention(retention_ms),
@@ -486,11 +488,8 @@ pub fn retention_corners(property: &mut PropertyRunner<Script>, holds: Property<
         ]
     };
 
-    let scripts = Vec::from_iter(
-        long_durations_ms(DEFAULT_RETENTION_MS)
-            .into_iter()
-            .map(long_retention_is_cut),
-    );
+    let retentions_ms = long_durations_ms(DEFAULT_RETENTION_MS).into_iter();
+    let scripts = Vec::from_iter(retentions_ms.map(long_retention_is_cut).map(pace));
     check_corners(property, &scripts, holds)
 }
 

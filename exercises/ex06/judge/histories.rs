@@ -13,8 +13,8 @@ use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
 use crate::judge::moves::{Moves, Part, moves_with_departures, moves_with_joins, rejecting_moves, steady_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
-use crate::judge::timing::{LONG_DEADLINE_MS, outlast_backoff, outlast_long_deadline};
-use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::timing::{LONG_DEADLINE_MS, LONG_RETENTION_MS, outlast_long_deadline};
+use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, GROUP, GROUP_B, TOPIC, TOPIC_B, TOPIC_C};
 
 /// A `max_unacked_messages` that polls often reach.
 pub const LOW_LIMIT: u8 = 2;
@@ -86,7 +86,6 @@ fn handover(group_count: Slot) -> Part {
         always(&departures),
         idle_cleanup.boxed(),
         always(&arrivals),
-        always(&[outlast_backoff()]),
         drains(group_count),
     ])
 }
@@ -96,7 +95,6 @@ fn histories_with_handover(group_count: Slot, moves: &Moves) -> Part {
     concatenate(vec![
         opening(group_count),
         moves.sequence(),
-        always(&[outlast_backoff()]),
         drains(group_count),
         handover(group_count),
     ])
@@ -166,19 +164,19 @@ pub fn histories_with_old_messages() -> Part {
 }
 
 /// Generates histories in whose middle all messages so far expire. The second half is timed, so
-/// its messages must survive its cleanups.
+/// its messages must survive its cleanups. They outlive only one drain, so one group is drained.
 pub fn histories_with_expiry() -> Part {
     let mut moves = steady_moves(2);
     moves.add(4, Just(cleanup_at_once()));
 
     concatenate(vec![
-        always(&[retention(LONG_DEADLINE_MS)]),
+        always(&[retention(LONG_RETENTION_MS)]),
         steady_opening(),
         moves.sequence(),
-        always(&[outlast_long_deadline(), start_stopwatch()]),
+        always(&[outlast_long_deadline(), outlast_long_deadline(), start_stopwatch()]),
         moves.sequence(),
-        drains(2),
-        always(&[is_within(LONG_DEADLINE_MS)]),
+        select(vec![vec![drain(GROUP)], vec![drain(GROUP_B)]]).boxed(),
+        always(&[is_within(LONG_RETENTION_MS)]),
     ])
 }
 

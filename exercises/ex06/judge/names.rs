@@ -7,7 +7,7 @@ use ex06_protocol::{Reader, Record, Response, Script, Semantics, Step, steps::*}
 use judge::generators::{Alphabet, texts};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
 
-use crate::judge::timing::outlast_backoff;
+use crate::judge::timing::patient;
 use crate::judge::{Case, SEVERAL};
 
 /// Everyday names that stay distinct in a design that ignores case or matches by prefix.
@@ -82,19 +82,17 @@ fn ids_are_confused(semantics: Semantics) -> Vec<Step> {
 /// Helper: requires that no message is lost or repeated for a reader with the [`DISTINCT_NAMES`].
 pub fn check_distinct_names(property: &mut PropertyRunner<Script>) -> Verdict {
     let readers = readers_named(&DISTINCT_NAMES.map(str::to_owned), |name| [name; 3]);
-    let scripts = readers.iter().map(name_is_changed);
+    let scripts = readers.iter().map(name_is_changed).map(patient);
     property.corners(|property| property.every(scripts, delivers_what_it_accepts))
 }
 
-/// Returns a script in which `reader` acknowledges its first message, and resumes at the second once
-/// any backoff after its departure has ended.
+/// Returns a script in which `reader` acknowledges its first message, and resumes at the second.
 fn name_is_changed(reader: &Reader) -> Vec<Step> {
     let mut script = opening(std::slice::from_ref(reader));
     script.extend([
         poll_named(reader.clone()),
         acknowledge_named(reader.clone()),
         rejoin_named(reader.clone()),
-        outlast_backoff(),
         poll_named(reader.clone()),
     ]);
     script

@@ -4,7 +4,8 @@ use ex06_protocol::{Response, Script, Semantics, steps::*, topic_name};
 use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::scenarios::{create_with_retention, published};
-use crate::judge::{ALICE, BRIEF_MS, PARTITION, TOPIC};
+use crate::judge::timing::patient;
+use crate::judge::{ALICE, BRIEF_MS, GROUP, PARTITION, TOPIC};
 
 /// Turns a passing `verdict` into a failure unless a published message is delivered to a consumer
 /// with these `semantics`.
@@ -16,6 +17,19 @@ pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semant
         poll(ALICE, 1),
     ];
     let progress = Progress::new(&script, "the published message is not delivered", is_delivery);
+    property.require_progress(verdict, progress)
+}
+
+/// Turns a passing `verdict` of a critical check into a failure unless a published message is
+/// delivered, even if late.
+pub fn require_eventual_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = patient(published(1, &[drain(GROUP)]));
+
+    let is_drained = |response: &Response| match response {
+        Response::drain(drained) => drained.records().any(|record| record.topic == topic_name(TOPIC)),
+        _ => false,
+    };
+    let progress = Progress::new(&script, "the published message is not delivered", is_drained);
     property.require_progress(verdict, progress)
 }
 

@@ -1,6 +1,6 @@
 //! The critical checks of redelivery: after departures and timeouts.
 
-use ex06_protocol::{Script, Semantics, Step, WAIT_MS, steps::*};
+use ex06_protocol::{Script, Step, WAIT_MS, steps::*};
 use judge::{BURST, PropertyRunner, Verdict};
 
 use crate::judge::bursts::check_departure_burst;
@@ -11,11 +11,11 @@ use crate::judge::histories::{
 };
 use crate::judge::lateness::check_unless_late;
 use crate::judge::names::check_distinct_names;
-use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
+use crate::judge::progress::{require_acknowledge_and_leave, require_eventual_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
 use crate::judge::scenarios::{configured, published, subscribe, two_topics};
-use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast_backoff, timed};
+use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, patient, timed};
 use crate::judge::{ALICE, ALL, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TIMED_CASES, TOPIC};
 
 /// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
@@ -37,29 +37,22 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     ];
     let messages_of_a_former_member_still_count = configured(
         limit_unacked(LOW_LIMIT.into()),
-        published(
-            3,
-            &[
-                poll(ALICE, LOW_LIMIT.into()),
-                rejoin(ALICE),
-                outlast_backoff(),
-                drain(GROUP),
-            ],
-        ),
+        published(3, &[poll(ALICE, LOW_LIMIT.into()), rejoin(ALICE), drain(GROUP)]),
     );
     let mut fixed = handover_mistakes();
     fixed.push(messages_of_a_former_member_still_count);
     fixed.push(messages_of_a_reassigned_partition_are_lost());
     fixed.push(timed_out_messages_leave_with_their_holder());
+    fixed.push(late_acknowledgement_skips_new_messages());
 
     let verdict = property
-        .every(fixed, membership_is_safe)
+        .every(fixed.into_iter().map(patient), membership_is_safe)
         .and_then(|| check_histories(property, samples, membership_is_safe))
         .and_then(|| membership_corners(property, &membership_is_safe))
         .and_then(|| check_distinct_names(property))
         .and_then(|| check_departure_burst(property, BURST));
 
-    let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
+    let verdict = require_eventual_delivery(property, verdict);
     require_acknowledge_and_leave(property, verdict)
 }
 
@@ -78,7 +71,7 @@ fn handover_mistakes() -> Vec<Vec<Step>> {
         rejection_covers_earlier_messages,
     ] {
         let mut script = published(3, &calls);
-        script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), outlast_backoff(), drain(GROUP)]);
+        script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
         scripts.push(script);
     }
     scripts
@@ -88,7 +81,16 @@ fn handover_mistakes() -> Vec<Vec<Step>> {
 /// Bob leaves.
 fn messages_of_a_reassigned_partition_are_lost() -> Vec<Step> {
     let mut script = published(2, &[leave(ALICE), subscribe(BOB, &[TOPIC]), poll(BOB, 2)]);
-    script.extend([subscribe(ALICE, &[TOPIC]), leave(BOB), outlast_backoff(), drain(GROUP)]);
+    script.extend([subscribe(ALICE, &[TOPIC]), leave(BOB), drain(GROUP)]);
+    script
+}
+
+/// Returns a script in which Alice acknowledges a message that her `nack` may have given back. Bob
+/// takes over, because the broker may ignore that call and still wait for her.
+fn late_acknowledgement_skips_new_messages() -> Vec<Step> {
+    let mut script = published(3, &[poll(ALICE, 3), nack_nth(ALICE, 1), acknowledge(ALICE)]);
+    script.extend([publish(TOPIC, None), drain(GROUP)]);
+    script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
     script
 }
 
@@ -103,7 +105,7 @@ fn timed_out_messages_leave_with_their_holder() -> Vec<Step> {
 /// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_unless_late(property, check_timeouts);
-    require_delivery(property, Semantics::AtLeastOnce, verdict)
+    require_eventual_delivery(property, verdict)
 }
 
 /// Helper: checks the timeouts of a broker whose calls read the clock.

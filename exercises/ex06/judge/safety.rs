@@ -1,8 +1,9 @@
 //! The critical check of order and loss in a partition, and the function with which critical checks
 //! run their histories.
 
-use ex06_protocol::{Script, Semantics, Step, steps::*};
+use ex06_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
+use proptest::strategy::Strategy;
 
 use crate::judge::bursts::check_publishing_bursts;
 use crate::judge::corners::{reading_corners, retention_corners};
@@ -11,10 +12,10 @@ use crate::judge::histories::{
     histories_with_old_messages,
 };
 use crate::judge::moves::Part;
-use crate::judge::progress::require_delivery;
+use crate::judge::progress::require_eventual_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
-use crate::judge::timing::{LONG_DEADLINE_MS, outlast_backoff, outlast_long_deadline, timed};
+use crate::judge::timing::{LONG_RETENTION_MS, outlast_long_deadline, patient, timed};
 use crate::judge::{
     ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, FEW_CASES, GROUP, GROUP_B, GROUP_C, SLEEPING_CASES, TIMED_CASES,
     TOPIC, TOPIC_B,
@@ -39,7 +40,8 @@ pub fn check_histories(
 
     let mut verdict = Verdict::Passed;
     for sample in samples {
-        verdict = verdict.and_then(|| property.cases(sample.cases).forall(sample.histories, is_safe));
+        let histories = sample.histories.prop_map(patient);
+        verdict = verdict.and_then(|| property.cases(sample.cases).forall(histories, is_safe));
     }
     verdict
 }
@@ -66,13 +68,13 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     ];
     let fixed = [reading_mistakes(), retention_mistakes()].concat();
 
-    let verdict = reading_corners(property, &delivery_is_safe)
-        .and_then(|| retention_corners(property, &delivery_is_safe))
+    let verdict = reading_corners(property, patient, &delivery_is_safe)
+        .and_then(|| retention_corners(property, patient, &delivery_is_safe))
         .and_then(|| check_histories(property, samples, delivery_is_safe))
-        .and_then(|| property.every(fixed, delivery_is_safe))
+        .and_then(|| property.every(fixed.into_iter().map(patient), delivery_is_safe))
         .and_then(|| check_publishing_bursts(property));
 
-    require_delivery(property, Semantics::AtLeastOnce, verdict)
+    require_eventual_delivery(property, verdict)
 }
 
 /// Returns scripts for mistakes that need many keys, or a low limit.
@@ -120,17 +122,16 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
     vec![
         emptied_partition_reuses_offsets,
         cleanup_removes_consumed_messages,
-        cleanup_hides_retained_messages(),
+        cleanup_hides_retained_messages(GROUP),
+        cleanup_hides_retained_messages(GROUP_B),
+        cleanup_hides_retained_messages(GROUP_C),
     ]
 }
 
-/// Returns a script in which a cleanup removes four messages and keeps two. Then three groups read
-/// the partition: a group that holds a removed message, a new group, and a group that resumes at a
+/// Returns a script in which a cleanup removes four messages and keeps two. Then `group` reads the
+/// partition. The first group holds a removed message, the second is new, and the third resumes at a
 /// removed offset.
-fn cleanup_hides_retained_messages() -> Vec<Step> {
-    // The retained messages must also outlive a backoff after the last join.
-    const RETENTION_MS: u64 = 2 * LONG_DEADLINE_MS;
-
+fn cleanup_hides_retained_messages(group: Slot) -> Vec<Step> {
     let before_expiry = [
         poll(ALICE, 1),
         subscribe(ALICE_IN_C, &[TOPIC]),
@@ -138,7 +139,7 @@ fn cleanup_hides_retained_messages() -> Vec<Step> {
         leave(ALICE_IN_C),
     ];
 
-    let mut script = vec![retention(RETENTION_MS)];
+    let mut script = vec![retention(LONG_RETENTION_MS)];
     script.extend(published(4, &before_expiry));
     script.extend([outlast_long_deadline(), outlast_long_deadline()]);
 
@@ -148,11 +149,8 @@ fn cleanup_hides_retained_messages() -> Vec<Step> {
         cleanup_at_once(),
         subscribe(ALICE_IN_B, &[TOPIC]),
         subscribe(ALICE_IN_C, &[TOPIC]),
-        outlast_backoff(),
-        drain(GROUP),
-        drain(GROUP_B),
-        drain(GROUP_C),
+        drain(group),
     ];
-    script.extend(timed(RETENTION_MS, &calls));
+    script.extend(timed(LONG_RETENTION_MS, &calls));
     script
 }

@@ -83,6 +83,7 @@ impl Model {
     /// messages came, no message may be missing.
     fn drain(&mut self, group: Slot, drained: &Drained) {
         for batch in &drained.batches {
+            self.allow_for_wait();
             self.deliver_all(
                 Client {
                     group,
@@ -92,6 +93,7 @@ impl Model {
             );
             self.group(group).acknowledge_all(batch.consumer, batch.is_acknowledged);
         }
+        self.allow_for_wait();
 
         // After a refused acknowledgement, a member may be at its limit.
         let is_acknowledged = drained.batches.iter().all(|batch| batch.is_acknowledged);

@@ -105,6 +105,7 @@ impl Group {
     pub fn doubt_holders(&mut self) {
         for state in self.all_states_mut() {
             state.is_certain = false;
+            state.may_be_revoked = true;
         }
     }
 

@@ -110,11 +110,17 @@ impl Group {
     /// certainly takes effect, those that `consumer` certainly holds must not come again.
     fn acknowledge(&mut self, consumer: Slot, last: &Held, is_accepted: bool) {
         let takes_effect = is_accepted && self.certainly_holds(consumer, last);
-        for state in &mut self.states_mut(&last.place, last.index + 1)[..=last.index] {
+        let may_be_stale = !takes_effect && self.state(&last.place, last.index).may_be_revoked;
+
+        let covered = &mut self.states_mut(&last.place, last.index + 1)[..=last.index];
+        for (index, state) in covered.iter_mut().enumerate() {
             let is_held = state.is_certainly_held_by(consumer);
             state.is_settled |= takes_effect && is_held;
 
-            let may_be_ignored = is_held && !takes_effect;
+            // A broker that has taken back `last` may ignore the call, and still count an earlier
+            // message as held.
+            let may_be_left_behind = may_be_stale && index < last.index && !state.is_settled;
+            let may_be_ignored = may_be_left_behind || (is_held && !takes_effect);
             state.may_be_awaited = !is_accepted || may_be_ignored;
         }
 

@@ -14,6 +14,9 @@ pub(super) struct State {
     /// Whether nothing has happened since the last delivery that could take the message from its
     /// holder.
     pub is_certain: bool,
+    /// An event since the last delivery, such as a `nack` or a rebalance, may have taken the message
+    /// from its holder.
+    pub may_be_revoked: bool,
     /// The message was given back, so it must come before messages that were never delivered.
     pub is_owed: bool,
     /// The message has timed out while its holder was the only member, and nobody has joined since.

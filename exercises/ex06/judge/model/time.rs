@@ -4,7 +4,7 @@
 //! passed. An upper bound exists only in a *timed section*: from `start_stopwatch` to an
 //! `is_within` that returns true. Elsewhere, any short deadline may pass at any moment.
 
-use ex06_protocol::{Response, Step, WAIT_MS};
+use ex06_protocol::{PATIENCE_MS, Response, Step, WAIT_MS};
 
 use super::Model;
 use super::group::Group;
@@ -14,6 +14,8 @@ use crate::judge::{Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_RETENTION_MS};
 pub(super) struct Clock {
     /// The sum of the sleeps so far.
     pub now_ms: u64,
+    /// An upper bound on the time that drains have waited, or `None` if the script allows no pauses.
+    waited_ms: Option<u64>,
     /// The current timed section, if any.
     section: Option<TimedSection>,
 }
@@ -34,6 +36,7 @@ impl Model {
             Step::sleep { millis } | Step::linger { millis } => self.let_time_pass(millis),
             // The model leaves this time out: a backoff may be a multiple of a long timeout.
             Step::fast_forward { .. } => {}
+            Step::allow_pauses {} => self.clock.waited_ms = Some(0),
             Step::start_stopwatch {} => {
                 self.end_timed_section();
                 if let Some(limit_ms) = confirmed_limit_ms(case, self.report.at) {
@@ -55,6 +58,23 @@ impl Model {
 
         for group in self.groups.values_mut() {
             group.time_out(self.clock.now_ms, self.config.ack_timeout_ms);
+        }
+    }
+
+    /// Records that a drain may have waited for a message. Many such waits add up to the default
+    /// timeout, which may then take held messages from the members of any group.
+    pub(super) fn allow_for_wait(&mut self) {
+        let Some(waited_ms) = &mut self.clock.waited_ms else {
+            return;
+        };
+        *waited_ms += PATIENCE_MS;
+
+        // The other half is left for `fast_forward` and the calls themselves.
+        let may_time_out = *waited_ms > DEFAULT_ACK_TIMEOUT_MS / 2;
+        if may_time_out {
+            for group in self.groups.values_mut() {
+                group.doubt_holders();
+            }
         }
     }
 
