@@ -269,12 +269,16 @@ fn a_class_stops_although_one_student_works_ahead() {
 fn an_adjustment_that_is_repeated_or_is_for_another_assignment_holds() {
     let adjust =
         |reason| format!("[[adjustment]]\nstudent = 'ada'\npoints = -5\nreason = '{reason}'\n");
+    let extend =
+        |reason| format!("[[extension]]\nstudent = 'ada'\ndays = 2\nreason = '{reason}'\n");
     for (text, expected) in [
         (adjust("Oral").repeat(2), "held,,held decision"),
         (adjust("Week 1: no oral"), "held,,held decision"),
         (adjust("Oral") + &adjust("Style"), "graded,90.00,"),
         (adjust("week-2 repeats week-1"), "graded,95.00,"),
         (adjust("See week-12"), "graded,95.00,"),
+        (extend("Ill in week 1"), "held,,held decision"),
+        (extend("Ill in week 2"), "graded,100.00,"),
     ] {
         let mut run = world().run(0);
         run.file = Some(("adjustments.toml", text.clone()));

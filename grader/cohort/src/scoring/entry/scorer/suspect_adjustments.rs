@@ -20,7 +20,7 @@ impl Scorer<'_> {
         let mut texts = Vec::new();
         for (index, adjustment) in all.iter().enumerate() {
             texts.extend(find_excess(adjustment, card));
-            texts.extend(self.find_other_assignment(adjustment));
+            texts.extend(self.find_other_assignment(&adjustment.reason));
 
             let adds_up = !matches!(adjustment.change, Change::Set(_));
             if adds_up && all[..index].contains(adjustment) {
@@ -30,17 +30,21 @@ impl Scorer<'_> {
                 ));
             }
         }
+        if let Some(extension) = &entry.row.student.extension {
+            texts.extend(self.find_other_assignment(&extension.reason));
+        }
+
         let remarks = texts
             .into_iter()
             .map(|text| Remark::new(RemarkKind::Decision, text));
         remarks.collect()
     }
 
-    /// Returns a message if the reason of `adjustment` names another assignment, and not the
+    /// Returns a message if the `reason` of a decision names another assignment, and not the
     /// class's own. The file was then probably copied from another class.
-    fn find_other_assignment(&self, adjustment: &Adjustment) -> Option<Message> {
+    fn find_other_assignment(&self, reason: &str) -> Option<Message> {
         let rules = &self.catalog.rules;
-        let is_named = |name: &str| mentions(&adjustment.reason, name);
+        let is_named = |name: &str| mentions(reason, name);
         if is_named(rules.selected_assignment.as_ref()?) {
             return None;
         }
@@ -48,7 +52,7 @@ impl Scorer<'_> {
         let other = rules.assignments.iter().find(|it| is_named(&it.name))?;
         Some(msg!(
             "remark-adjustment-of-other-assignment",
-            text = adjustment.reason.as_str(),
+            text = reason,
             name = other.name.as_str()
         ))
     }
