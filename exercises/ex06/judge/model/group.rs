@@ -144,6 +144,11 @@ impl Group {
         self.doubt_holders();
 
         // The new member may poll before the broker has noticed the timeouts of another member.
+        self.allow_unnoticed_timeouts();
+    }
+
+    /// Lets new messages come before those that have timed out so far. These must still come again.
+    pub fn allow_unnoticed_timeouts(&mut self) {
         for state in self.all_states_mut() {
             state.is_overdue = false;
         }

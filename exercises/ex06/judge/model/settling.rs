@@ -125,6 +125,9 @@ impl Group {
         }
 
         self.excuse_up_to(consumer, last);
+
+        // A late call may restart the timeouts that the broker has yet to notice.
+        self.allow_unnoticed_timeouts();
     }
 
     /// Records that `consumer` has tried to acknowledge or commit the message `last`. Whatever the
@@ -207,6 +210,9 @@ impl Group {
             self.reopen_from(&held.place, held.index);
         }
         self.doubt_holders();
+
+        // A late call may restart the timeouts that the broker has yet to notice.
+        self.allow_unnoticed_timeouts();
 
         self.release(consumer, |held| rejected.contains(held));
     }

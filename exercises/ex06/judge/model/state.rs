@@ -19,8 +19,8 @@ pub(super) struct State {
     pub may_be_revoked: bool,
     /// The message was given back, so it must come before messages that were never delivered.
     pub is_owed: bool,
-    /// The message has timed out while its holder was the only member, and nobody has joined since.
-    /// It must come before messages that were never delivered.
+    /// The message has timed out while its holder was the only member, and nobody has joined,
+    /// acknowledged or rejected since. It must come before messages that were never delivered.
     pub is_overdue: bool,
     /// A seek has moved the group back to the message, which has not been delivered since.
     pub is_replayed: bool,
