@@ -9,6 +9,7 @@ mod clock;
 mod groups;
 mod names;
 mod patience;
+mod poll_timeout;
 mod polling;
 mod publishing;
 mod seeking;

@@ -1,14 +1,13 @@
 //! Polling, once or in a loop.
 
 use super::patience::insist;
+use super::poll_timeout::poll_timeout;
 use super::{Driver, Position, acks, clock, group_refusal, node_name};
-use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
+use ex06::{BrokerError, ConsumedMessage, DeliverySemantics};
 use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
 use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
 use runner::trace;
-use std::sync::OnceLock;
-use std::time::Duration;
 
 /// The `max_messages` of a poll that is to return all the messages of a short script.
 pub(super) const LARGE_POLL: usize = 255;
@@ -16,52 +15,11 @@ pub(super) const LARGE_POLL: usize = 255;
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
-/// The timeout for a `poll` that tests its deadline before it looks for messages.
-const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
-/// The timeout with which the driver finds out whether `poll` needs one.
-const PROBE_TIMEOUT: Duration = Duration::from_millis(100);
 /// The most calls for one poll, of which all but one may stall.
 const ATTEMPTS: usize = 3;
 
 /// The result of the submission's `poll`.
 type Polled = Result<Vec<ConsumedMessage>, BrokerError>;
-
-/// Returns whether a new broker delivers a waiting message to a poll with this `timeout`.
-fn delivers_with(timeout: Duration) -> bool {
-    let name = "probe".to_owned();
-    let mut driver = Driver::default();
-    let message = driver.next_message(None);
-    let broker = &mut driver.broker;
-
-    // An error shows up as an empty poll.
-    let _ = broker.create_topic(TopicConfig {
-        name: name.clone(),
-        partitions: 1,
-        retention_ms: None,
-        max_message_size: None,
-    });
-    let semantics = DeliverySemantics::AtLeastOnce;
-    let _ = broker.join_group(name.clone(), name.clone(), vec![name.clone()], semantics);
-    let _ = broker.publish(&name, message);
-    broker
-        .poll(&name, &name, 1, timeout)
-        .is_ok_and(|deliveries| !deliveries.is_empty())
-}
-
-/// Returns the timeout of a poll. It is zero unless the submission then delivers nothing, because
-/// an empty poll may wait.
-fn poll_timeout(driver: &Driver) -> Duration {
-    static NEEDS_TIMEOUT: OnceLock<bool> = OnceLock::new();
-    let probe = || !delivers_with(Duration::ZERO) && (0..ATTEMPTS).any(|_| delivers_with(PROBE_TIMEOUT));
-
-    // Until then no message is due, and the script may not need the functions of the probe.
-    let has_member = !driver.members.is_empty() || !driver.readers.is_empty();
-    if has_member && driver.message_count > 0 && *NEEDS_TIMEOUT.get_or_init(probe) {
-        BRIEF_TIMEOUT
-    } else {
-        Duration::ZERO
-    }
-}
 
 /// Calls `poll` up to `attempts` times. An empty poll is repeated if its timeout has passed in real
 /// time, because the host may have stalled before the broker looked for messages.

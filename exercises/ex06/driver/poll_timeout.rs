@@ -1,0 +1,105 @@
+//! The choice of the timeout that `poll` gets.
+//!
+//! Zero is cheapest, because an empty poll may wait. But a broker may stop looking for messages at its
+//! deadline, so the driver tries out timeouts once, on brokers of its own.
+
+use super::polling::LARGE_POLL;
+use super::{Driver, clock, topics};
+use ex06::{ConsumedMessage, DeliverySemantics};
+use std::sync::OnceLock;
+use std::time::Duration;
+
+/// The timeout for a `poll` that looks for messages only until its deadline.
+const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
+/// The timeout for such a `poll` if it also waits in real time, which thousands of empty polls add up.
+const TINY_TIMEOUT: Duration = Duration::from_micros(50);
+/// The most times that a timeout is tried, of which all but one may stall.
+const ATTEMPTS: usize = 3;
+
+/// The name of the probe's group and consumer.
+const READER: &str = "probe";
+/// The probe's topics. A `poll` may test its deadline after each topic or after each partition.
+const TOPICS: [&str; 2] = ["first", "second"];
+/// The number of partitions of each topic.
+const PARTITIONS: u16 = 2;
+/// The number of keys that the probe publishes to each topic.
+const KEYS: u8 = 8;
+
+/// Returns the timeout of a poll.
+pub(super) fn poll_timeout(driver: &Driver) -> Duration {
+    static TIMEOUT: OnceLock<Duration> = OnceLock::new();
+
+    // Until then no message is due, and the script may not need the functions of the probe.
+    let has_member = !driver.members.is_empty() || !driver.readers.is_empty();
+    if has_member && driver.message_count > 0 {
+        *TIMEOUT.get_or_init(choose_timeout)
+    } else {
+        Duration::ZERO
+    }
+}
+
+/// Returns zero, unless `poll` misses fewer messages with a longer timeout.
+fn choose_timeout() -> Duration {
+    let missed = count_missed(Duration::ZERO);
+    let does_better = |timeout| (0..ATTEMPTS).any(|_| count_missed(timeout) < missed);
+
+    let needs_timeout = missed > 0 && does_better(BRIEF_TIMEOUT);
+    if !needs_timeout {
+        return Duration::ZERO;
+    }
+
+    let always_waits = (0..ATTEMPTS).all(|_| waits_in_real_time());
+    if always_waits && does_better(TINY_TIMEOUT) {
+        TINY_TIMEOUT
+    } else {
+        BRIEF_TIMEOUT
+    }
+}
+
+/// Polls a new broker after each publication. Returns how many of these polls miss the new message.
+fn count_missed(timeout: Duration) -> usize {
+    let mut driver = subscribed_driver();
+
+    let mut missed = 0;
+    for topic in TOPICS {
+        for key in 0..KEYS {
+            let message = driver.next_message(Some(vec![key]));
+            let id = message.id.clone();
+            let _ = driver.broker.publish(&topic.to_owned(), message);
+
+            let (deliveries, _) = poll(&mut driver, timeout);
+            let is_delivered = deliveries.iter().any(|delivery| delivery.message.id == id);
+            missed += usize::from(!is_delivered);
+        }
+    }
+    missed
+}
+
+/// Returns whether an empty poll lasts until its deadline without sleeping, as a busy loop does.
+fn waits_in_real_time() -> bool {
+    let (_, real_time) = poll(&mut subscribed_driver(), BRIEF_TIMEOUT);
+    real_time >= BRIEF_TIMEOUT
+}
+
+/// Returns a new driver, whose broker has the probe's topics and consumer. An error shows up as an
+/// empty poll.
+fn subscribed_driver() -> Driver {
+    let mut driver = Driver::default();
+    let broker = &mut driver.broker;
+
+    let names = Vec::from(TOPICS.map(str::to_owned));
+    for name in &names {
+        let _ = broker.create_topic(topics::default_config(name.clone(), PARTITIONS));
+    }
+
+    let semantics = DeliverySemantics::AtLeastOnce;
+    let _ = broker.join_group(READER.to_owned(), READER.to_owned(), names, semantics);
+    driver
+}
+
+/// Lets the probe's consumer poll. Returns the messages, and the real time of the call.
+fn poll(driver: &mut Driver, timeout: Duration) -> (Vec<ConsumedMessage>, Duration) {
+    let name = READER.to_owned();
+    let (result, real_time) = clock::skipping_sleeps(|| driver.broker.poll(&name, &name, LARGE_POLL, timeout));
+    (result.unwrap_or_default(), real_time)
+}
