@@ -20,3 +20,6 @@ pub(crate) use command::Git;
 pub(crate) use files::export;
 pub(crate) use history::{Commit, History};
 pub(crate) use store::{Store, Visit};
+
+/// The branch of a student's repository that gets the reports. It never counts as work.
+pub(crate) const REPORT_BRANCH: &str = "moulinette-reports";

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use super::REPORT_BRANCH;
 use crate::disk::storage::Format;
 
 /// The commits of one repository, including those that a forced push has since removed.
@@ -67,7 +68,9 @@ impl Tips {
         for (hash, name) in listing.lines().filter_map(|line| line.split_once('\t')) {
             if name == head {
                 tips.head = Some(hash.to_owned());
-            } else if let Some(branch) = name.strip_prefix(prefix) {
+            } else if let Some(branch) = name.strip_prefix(prefix)
+                && branch != REPORT_BRANCH
+            {
                 tips.branches.insert(branch.to_owned(), hash.to_owned());
             }
         }
