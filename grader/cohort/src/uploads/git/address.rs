@@ -1,15 +1,49 @@
 //! The address of a repository, with and without its secrets.
 
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStringExt;
+
 /// The text that replaces a secret in a message of git.
 const HIDDEN: &str = "***";
 
 /// The address of a repository, as a roster has it. There is no `Debug`, which would show a password.
 #[derive(Clone)]
 pub(crate) struct Address {
-    written: String,
-    /// The address without a password or a token. Only this is stored and shown.
+    /// The address without a password or a token. Only this is stored, shown, and given to git as an
+    /// argument.
     pub(crate) public: String,
+    pub(super) login: Option<Login>,
     secrets: Vec<String>,
+}
+
+/// The credentials in an address of HTTP.
+#[derive(Clone)]
+pub(super) struct Login {
+    /// The scheme, the host and the port of the only server that may get these credentials.
+    pub(super) server: String,
+    /// The name of a user, or a token.
+    pub(super) user: OsString,
+    /// Empty if the address has no password.
+    pub(super) password: OsString,
+}
+
+impl Login {
+    /// Decodes the `user` and the `password` of an address. Returns `None` for a text that would
+    /// break a setting of git, or a line of its protocol for credentials.
+    fn new(server: String, user: &str, password: &str) -> Option<Self> {
+        let user = decode_percent(user);
+        let password = decode_percent(password);
+        let has_control = user.iter().chain(&password).any(u8::is_ascii_control);
+        if has_control || server.contains('=') {
+            return None;
+        }
+
+        Some(Self {
+            server,
+            user: OsString::from_vec(user),
+            password: OsString::from_vec(password),
+        })
+    }
 }
 
 impl Address {
@@ -26,9 +60,16 @@ impl Address {
         let (login, place) = split_login(rest);
         let (user, password) = login.split_once(':').unwrap_or((login, ""));
 
-        // Over HTTP, a token may stand in place of the user, or in the query.
+        // Over HTTP, a token may stand in place of the user. One in the query is left out, since git
+        // would append its own paths to it.
+        let mut credentials = None;
         let (public, mut secrets) = if scheme.to_lowercase().starts_with("http") {
             let (place, query) = place.split_once('?').unwrap_or((place, ""));
+            if !login.is_empty() {
+                let host = place.split('/').next().unwrap_or_default();
+                credentials = Some(Login::new(format!("{scheme}{host}"), user, password)?);
+            }
+
             let token = if password.is_empty() { user } else { password };
             (format!("{scheme}{place}"), vec![login, token, query])
         } else if password.is_empty() {
@@ -37,19 +78,15 @@ impl Address {
             (format!("{scheme}{user}@{place}"), vec![password])
         };
 
-        // Git ends the host at a slash in the password, and then quotes only what came before it.
-        secrets.extend(password.split(['/', '@']));
+        // A server that quotes a password has it decoded.
+        let decoded = String::from_utf8_lossy(&decode_percent(password)).into_owned();
+        secrets.push(&decoded);
         secrets.retain(|secret| !secret.is_empty());
         Some(Self {
-            written: text.to_owned(),
             public,
+            login: credentials,
             secrets: secrets.into_iter().map(str::to_owned).collect(),
         })
-    }
-
-    /// Returns the whole address, which is only for git.
-    pub(super) fn with_secrets(&self) -> &str {
-        &self.written
     }
 
     /// Returns `text`, a message of git, without the secrets of this address.
@@ -71,6 +108,23 @@ fn split_login(address: &str) -> (&str, &str) {
         Some(parts) if before_path.contains('@') || has_password => parts,
         _ => ("", address),
     }
+}
+
+/// Returns the bytes of `text`, in which `%40` stands for `@`. Any other `%` stands for itself.
+fn decode_percent(text: &str) -> Vec<u8> {
+    let mut parts = text.split('%');
+    let mut bytes = Vec::from(parts.next().unwrap_or_default());
+    for part in parts {
+        let is_hexadecimal = |digits: &&str| digits.bytes().all(|it| it.is_ascii_hexdigit());
+        let digits = part.get(..2).filter(is_hexadecimal);
+        let (byte, rest) = match digits.map(|digits| u8::from_str_radix(digits, 16)) {
+            Some(Ok(byte)) => (byte, &part[2..]),
+            _ => (b'%', part),
+        };
+        bytes.push(byte);
+        bytes.extend(rest.bytes());
+    }
+    bytes
 }
 
 #[cfg(test)]
@@ -97,8 +151,20 @@ mod tests {
     }
 
     #[test]
-    fn an_option_or_a_helper_is_no_address() {
-        for text in ["--help", "helper::place", "a\nb"] {
+    fn a_login_is_decoded_and_belongs_to_one_server() {
+        let address = Address::parse("https://ada%40x:a%2Fb/100%+5@host:8443/a.git").unwrap();
+        assert_eq!(address.hide_secrets("not a/b/100%+5"), "not ***");
+
+        let login = address.login.unwrap();
+        assert_eq!(login.server, "https://host:8443");
+        assert_eq!(login.user, "ada@x");
+        assert_eq!(login.password, "a/b/100%+5");
+    }
+
+    #[test]
+    fn an_option_a_helper_or_a_line_break_is_no_address() {
+        let logins = ["http://ada:a%0Ab@host/a", "http://ada:b@a=b/a"];
+        for text in ["--help", "helper::place", "a\nb"].iter().chain(&logins) {
             assert!(Address::parse(text).is_none(), "{text}");
         }
     }

@@ -11,6 +11,7 @@ use std::{env, thread};
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
+use super::address::{Address, Login};
 use moulinette_host::signals;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -18,8 +19,8 @@ use moulinette_report::escape;
 
 /// The most that one call may print, or add to a repository, in MiB.
 const MAX_MIB: u64 = 512;
-/// The most characters of git's message that are quoted.
-const MAX_MESSAGE_CHARS: usize = 300;
+/// The most characters of git's message that are quoted. A server can send any number.
+const MAX_MESSAGE_CHARS: usize = 4000;
 /// The transports that run no program which an address names.
 const PROTOCOLS: &str = "file:git:http:https:ssh";
 /// The variables with which a hook that calls moulinette would redirect git to its own repository.
@@ -30,6 +31,20 @@ const LOCAL_VARIABLES: [&str; 5] = [
     "GIT_QUARANTINE_PATH",
     "GIT_WORK_TREE",
 ];
+
+/// A credential helper that answers with the login in its environment, which other users of the host
+/// cannot read. `printf` is part of the shell, so it has no command line either.
+///
+/// For a user without a password, the helpers of the account are asked. If they know none, the
+/// user is a token.
+const LOGIN_HELPER: &str = r#"!answer() {
+    test "$1" = get || return 0
+    if test -z "$MOULINETTE_GIT_PASSWORD"; then
+        { cat; printf 'username=%s\n' "$MOULINETTE_GIT_USER"; } |
+            GIT_CONFIG_PARAMETERS= git credential fill 2>/dev/null && return
+    fi
+    printf 'username=%s\npassword=%s\n' "$MOULINETTE_GIT_USER" "$MOULINETTE_GIT_PASSWORD"
+}; answer"#;
 
 /// A call of git on a bare repository that moulinette has created.
 pub(crate) struct Git {
@@ -43,9 +58,9 @@ pub(crate) enum GitError {
     /// Git has failed with this output.
     #[error("git: {0}")]
     Failed(String),
-    #[error("git took more than {0:?}")]
+    #[error("git took more than the limit of {0:?}")]
     TimedOut(Duration),
-    #[error("git wrote more than {MAX_MIB} MiB")]
+    #[error("git wrote more than the limit of {MAX_MIB} MiB")]
     TooLarge,
     /// Git is missing, the disk has failed, or the user has interrupted the run.
     #[error(transparent)]
@@ -60,16 +75,7 @@ impl GitError {
     /// Fails if the host is at fault.
     pub(crate) fn describe(self, clean: impl Fn(&str) -> String) -> io::Result<Message> {
         match self {
-            Self::Failed(output) => {
-                let output = clean(&output);
-
-                // The refusal to ask for a password is ours, and git's next line names the cause.
-                let is_telling = |line: &&str| !line.trim().is_empty() && !line.contains("askpass");
-                let lines = output.lines().filter(is_telling);
-                let start = Vec::from_iter(lines.take(2)).join(" ");
-                let text = escape::truncate(&escape::line(&start), MAX_MESSAGE_CHARS);
-                Ok(Message::from(text))
-            }
+            Self::Failed(output) => Ok(quote(&clean(&output))),
             Self::TimedOut(limit) => {
                 let seconds = limit.as_secs().to_string();
                 Ok(msg!("remark-git-time", count = seconds))
@@ -78,6 +84,23 @@ impl GitError {
             Self::Host(error) => Err(error),
         }
     }
+}
+
+/// Returns all that git has said in `output`, on one line.
+fn quote(output: &str) -> Message {
+    // The refusal to ask for a password is ours, and git's next line names the cause.
+    let is_telling = |line: &&str| !line.is_empty() && !line.contains("askpass");
+    let lines = output.lines().map(str::trim).filter(is_telling);
+    let text = escape::line(&Vec::from_iter(lines).join(" "));
+
+    // Git's own reason comes after whatever the server has sent.
+    let excess = text.chars().count().saturating_sub(MAX_MESSAGE_CHARS);
+    if excess == 0 {
+        return Message::from(text);
+    }
+    let end = String::from_iter(text.chars().skip(excess));
+    let count = MAX_MESSAGE_CHARS.to_string();
+    msg!("remark-git-long-message", count = count, text = end)
 }
 
 impl Git {
@@ -93,9 +116,10 @@ impl Git {
         Self::new(command, git_dir)
     }
 
-    /// Prepares a call that talks to a server, with the user's keys and credentials. Relative
-    /// addresses start in `folder`.
-    pub(super) fn remote(git_dir: &Path, folder: &Path) -> Self {
+    /// Prepares a call that talks to the server of `address`, with the password in that address, or
+    /// else with the user's keys and credentials. The call's arguments name [`Address::public`].
+    /// Relative addresses start in `folder`.
+    pub(super) fn remote(git_dir: &Path, folder: &Path, address: &Address) -> Self {
         let mut command = Command::new("git");
         command
             .args(["-c", "core.hooksPath=/dev/null"])
@@ -108,6 +132,9 @@ impl Git {
             .current_dir(folder);
         for name in LOCAL_VARIABLES {
             command.env_remove(name);
+        }
+        if let Some(login) = &address.login {
+            offer_login(&mut command, login);
         }
 
         // Several calls run at once, so none may ask at the terminal.
@@ -165,9 +192,16 @@ impl Git {
             child.wait()?;
         }
 
-        if !waited?.success() {
+        let status = waited?;
+        if !status.success() {
             errors.rewind()?;
-            return Err(GitError::Failed(read_text(errors)?));
+            let mut reason = read_text(errors)?;
+
+            // A limit of the host, such as one on memory, ends git without a word.
+            if status.code().is_none() || reason.trim().is_empty() {
+                reason += &status.to_string();
+            }
+            return Err(GitError::Failed(reason));
         }
         output.rewind()?;
         Ok(output)
@@ -182,6 +216,17 @@ impl Git {
             .map(|it| it.len())
             .sum()
     }
+}
+
+/// Makes the git of `command` answer with `login` when its server asks for a password.
+fn offer_login(command: &mut Command, login: &Login) {
+    // The empty value turns off the user's helpers, which would answer first, and store the password.
+    let setting = format!("credential.{}.helper", login.server);
+    command
+        .args(["-c", &format!("{setting}=")])
+        .args(["-c", &format!("{setting}={LOGIN_HELPER}")])
+        .env("MOULINETTE_GIT_USER", &login.user)
+        .env("MOULINETTE_GIT_PASSWORD", &login.password);
 }
 
 /// Waits until `child` ends, or exceeds a limit. `measure` returns the bytes that it has written.
@@ -227,11 +272,58 @@ mod tests {
     fn a_silent_server_ends_at_the_time_limit() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = format!("git://{}/example", listener.local_addr().unwrap());
+        let address = Address::parse(&address).unwrap();
         let folder = tempfile::tempdir().unwrap();
 
-        let git = Git::remote(folder.path(), folder.path());
-        let result = git.read(&["ls-remote", &address], Duration::from_millis(100));
+        let git = Git::remote(folder.path(), folder.path(), &address);
+        let result = git.read(&["ls-remote", &address.public], Duration::from_millis(100));
 
         assert!(matches!(result, Err(GitError::TimedOut(_))), "{result:?}");
+    }
+
+    /// Returns what git would send to `server` in a call for `address`, if the user's own helper
+    /// knows only a password of `bob`.
+    fn fill_credentials(address: &str, server: &str) -> Option<String> {
+        let folder = tempfile::tempdir().unwrap();
+        let [settings, known, request] =
+            ["settings", "known", "request"].map(|name| folder.path().join(name));
+        let helper = format!("[credential]\nhelper = store --file {}", known.display());
+        fs_err::write(&settings, helper).unwrap();
+        fs_err::write(known, "https://bob:stored@host\n").unwrap();
+        fs_err::write(&request, format!("url={server}\n")).unwrap();
+
+        let address = Address::parse(address).unwrap();
+        let mut git = Git::remote(folder.path(), folder.path(), &address);
+        git.command.env("GIT_CONFIG_GLOBAL", settings);
+        git.command.env("GIT_CONFIG_NOSYSTEM", "1");
+        git.command.env_remove("GIT_ASKPASS");
+        let git = git.with_input(File::open(request).unwrap());
+        let answer = git.read(&["credential", "fill"], Duration::from_secs(30));
+        Some(Vec::from_iter(answer.ok()?.lines().skip(2)).join(" "))
+    }
+
+    #[test]
+    fn only_the_server_of_an_address_gets_its_login() {
+        for (address, login) in [
+            (
+                "https://bob:$a'%20\\n@host/a",
+                "username=bob password=$a' \\n",
+            ),
+            ("https://bob@host/a", "username=bob password=stored"),
+            ("https://token@host/a", "username=token password="),
+        ] {
+            assert_eq!(fill_credentials(address, "https://host/a").unwrap(), login);
+            assert_eq!(fill_credentials(address, "https://other/a"), None);
+        }
+    }
+
+    #[test]
+    fn the_whole_reason_is_quoted_and_a_flood_keeps_its_end() {
+        let reason = "fatal: dubious ownership\nTo add an exception, call:\n\n\tgit config a b\n";
+        let whole = "fatal: dubious ownership To add an exception, call: git config a b";
+        assert_eq!(quote(reason).text, whole);
+
+        let flood = quote(&("remote: é\n".repeat(1000) + reason)).text;
+        assert!(flood.ends_with(whole) && flood.contains("4000"), "{flood}");
     }
 }

@@ -124,14 +124,14 @@ impl Store {
         history: &mut History,
     ) -> Result<(), GitError> {
         let copy = self.locate_copy(&address.public);
-        let remote = || Git::remote(&copy, folder);
+        let remote = || Git::remote(&copy, folder, address);
         let local = |arguments: &[&str]| Git::local(&copy).read(arguments, LOCAL_LIMIT);
         if history.collections.is_empty() {
             storage::create_folder(&copy)?;
             local(&["init", "--quiet", "--bare", "--template="])?;
         }
 
-        let url = address.with_secrets();
+        let url = address.public.as_str();
         let listing = remote().read(
             &["ls-remote", "--", url, "HEAD", "refs/heads/*"],
             ANSWER_LIMIT,
