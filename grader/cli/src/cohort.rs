@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::update::UpdateArgs;
-use super::{CliError, Common, Exit, output, selection};
+use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::{Class, Collector, Completion, Platform, Upload};
 use moulinette_course::Course;
@@ -138,9 +138,9 @@ fn grade(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
 }
 
 /// Fails unless the new class of `target`, which gets no download, has repositories to collect.
-fn require_repositories(target: Target<'_>) -> Result<(), CliError> {
+fn require_repositories(target: Target<'_>, common: &Common) -> Result<(), CliError> {
     if let Some(roster) = target.roster
-        && moulinette_cohort::term::has_repositories(roster)?
+        && (moulinette_cohort::term::has_repositories(roster)? || has_pattern(common)?)
     {
         return Ok(());
     }
@@ -179,6 +179,16 @@ pub(super) fn unfinished<'a>(class: &'a Class, common: &Common) -> Vec<&'a Uploa
         }
     }
     unfinished
+}
+
+/// Returns whether the assignment that `common` selects gives the addresses of its repositories.
+fn has_pattern(common: &Common) -> Result<bool, CliError> {
+    let rules = read_rules(&session::course(common)?)?;
+    let assignment = common
+        .assignment
+        .as_ref()
+        .and_then(|name| rules.assignment(name));
+    Ok(assignment.is_some_and(|it| it.repository.is_some()))
 }
 
 /// Fails if SIGINT or SIGTERM has arrived, after telling the user how to continue.

@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 use std::path::Path;
+use std::process::Command;
 
 use nix::unistd::{AccessFlags, access};
 use sandbox::{LayerState, Network, Sandbox, SandboxMode};
@@ -21,6 +22,8 @@ use moulinette_model::locale::{tr, translate_phrase, translate_stored};
 
 /// The oldest Rust release that can build the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
+/// The oldest release of git that can collect repositories.
+const OLDEST_GIT: &str = "2.29";
 
 /// Runs the command `doctor`: checks the toolchain, the cache and the sandbox of this host, and
 /// prints a report. Returns [`Exit::Failed`] if the host could not grade any submission.
@@ -41,6 +44,7 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     diagnosis.check_toolchain(&machine);
     diagnosis.check_build_tools(&machine, &course);
     diagnosis.check_lint_tools(&machine, &course);
+    diagnosis.check_git(&course);
     diagnosis.check_cache(&machine, &course, &kit);
     diagnosis.describe_installation(&machine, &course, &kit);
     diagnosis.check_glibc(&course);
@@ -119,6 +123,27 @@ impl Diagnosis {
         match machine.toolchain.linker() {
             Some(path) => self.line(&label, path.display()),
             None => self.line(&label, tr!("doctor-no-linker")),
+        }
+    }
+
+    /// Names the version of git, which only classes need.
+    fn check_git(&mut self, course: &Course) {
+        if course.handout().is_some() {
+            return;
+        }
+
+        let output = Command::new("git").arg("--version").output();
+        let version = output.map(|it| String::from_utf8_lossy(&it.stdout).trim().to_owned());
+        let needed = tr!("doctor-git-needed", needed = format!("git {OLDEST_GIT}"));
+        match version {
+            Ok(version) if release(&version) >= release(OLDEST_GIT) => {
+                self.line("git", format!("{version} ({needed})"))
+            }
+            Ok(version) => self.line(
+                "git",
+                tr!("doctor-old-git", version = version, text = needed),
+            ),
+            Err(_) => self.line("git", tr!("doctor-no-git", text = needed)),
         }
     }
 

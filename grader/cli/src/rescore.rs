@@ -308,7 +308,7 @@ fn set_up(
         change.bring_into(pending, course, args.grading, common)?;
     }
 
-    if let Some(path) = update::find_edited_roster(pending, &args.exports)? {
+    if let Some(path) = update::find_edited_roster(pending, &args.exports, catalog)? {
         output::print(&format!("Using the edited roster `{}`.", path.display()))?;
         pending.class.read_roster_again(&path, &catalog.rules)?;
     }

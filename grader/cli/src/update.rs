@@ -194,11 +194,14 @@ pub(super) fn follow_worksheet(
 pub(super) fn find_edited_roster(
     update: &Update,
     exports: &ExportArgs,
+    catalog: &Catalog,
 ) -> Result<Option<PathBuf>, CliError> {
     if update.leaves_out_edit() {
         return Ok(None);
     }
-    Ok(update.class.find_edited_roster(exports.worksheet())?)
+    Ok(update
+        .class
+        .find_edited_roster(exports.worksheet(), &catalog.rules)?)
 }
 
 /// Returns the error that lists all `stops` of a run, and the `edit` that `--confirm` would apply too.

@@ -28,6 +28,7 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 pub(crate) mod acceptance;
 mod applied_course;
 pub(crate) mod collected;
+pub(crate) mod deadline;
 mod derivation;
 mod edited_roster;
 mod enrolment;
@@ -440,13 +441,16 @@ pub(super) fn parse_state(
     // The rest of the crate indexes the uploads without checking.
     let count = state.uploads.len();
     let mut attempts = state.everyone().flat_map(|student| &student.attempts);
-    if attempts.any(|attempt| attempt.upload >= count) || !state.facts.fit_uploads(count) {
+    let mut selected = state.collected.values().flat_map(|it| &it.selected);
+    let lacks_upload =
+        attempts.any(|it| it.upload >= count) || selected.any(|it| it.upload >= count);
+    if lacks_upload || !state.facts.fit_uploads(count) {
         return Err(StorageError::AttemptWithoutUpload {
             path: path.to_owned(),
             remedy,
         });
     }
-    drop(attempts);
+    drop((attempts, selected));
     Ok(state)
 }
 

@@ -15,6 +15,7 @@ mod fresh;
 mod marking;
 mod model;
 mod partial;
+mod repositories;
 mod scenarios;
 pub(crate) mod slips;
 mod stops;

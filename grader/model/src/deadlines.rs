@@ -129,6 +129,8 @@ mod tests {
             release: None,
             due: "2027-01-31T18:00Z".parse().ok(),
             moodle: None,
+            reference: crate::rules::Reference::DefaultBranch,
+            repository: None,
             late: Some(LatePolicy {
                 grace_minutes: 5,
                 max_days: 0,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::attempts::AttemptRule;
 use super::concepts::Concepts;
@@ -124,6 +124,23 @@ pub struct Assignment {
     pub late: Option<LatePolicy>,
     /// The weight of the assignment in the total of a term.
     pub weight: Weight,
+    /// The branch or the tag of a repository that counts.
+    pub reference: Reference,
+    /// The address of each student's repository, with the roster's columns in braces.
+    pub repository: Option<String>,
+}
+
+/// A branch or a tag of a git repository.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Reference {
+    /// The branch that the server names as its default.
+    #[default]
+    DefaultBranch,
+    /// The branch with this name.
+    Branch(String),
+    /// The tag with this name.
+    Tag(String),
 }
 
 /// A letter scale in descending order, whose last letter starts at 0. Empty if the course gives no
@@ -212,6 +229,11 @@ impl CourseRules {
             None => self.scale.mark(percent),
         };
         mark >= self.scale.threshold(self.pass_mark)
+    }
+
+    /// Returns the assignment that `--assignment` has selected.
+    pub fn selected(&self) -> Option<&Assignment> {
+        self.assignment(self.selected_assignment.as_ref()?)
     }
 
     /// Returns the assignment that has this name.

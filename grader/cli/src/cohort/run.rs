@@ -63,7 +63,7 @@ pub(super) fn grade_class(
     // Validate the options before any work.
     let exports = args.exports.open(dir)?;
     if args.input.is_none() && Class::open_if_present(dir)?.is_none() {
-        require_repositories(target)?;
+        require_repositories(target, common)?;
     }
 
     let mut stops = Vec::new();
@@ -118,7 +118,7 @@ impl Run<'_> {
         // An edit of the class's roster counts like `--roster`.
         let roster = match self.target.roster {
             Some(path) => Some(path.to_owned()),
-            None => update::find_edited_roster(update, &args.exports)?,
+            None => update::find_edited_roster(update, &args.exports, &catalog)?,
         };
 
         // Read the inputs first, so that an invalid one costs no time.

@@ -12,7 +12,7 @@ use moulinette_cohort::term::{self, Term};
 use moulinette_cohort::{Class, Collector, FolderLink};
 use moulinette_course::catalog::read_rules;
 use moulinette_host::signals;
-use moulinette_model::rules::CourseRules;
+use moulinette_model::rules::{Assignment, CourseRules};
 
 /// The settings that a term gives to its new classes.
 struct Defaults {
@@ -44,10 +44,14 @@ pub(super) fn grade(
     // The time of a collection counts, so no mistake in the course may prevent the collection.
     if let Some(list) = list.as_deref().filter(|_| args.input.is_none()) {
         term::create_folder(dir)?;
-        collector.collect_term(dir, list)?;
+        collector.collect_term(dir, list, None)?;
     }
 
     let defaults = remember_defaults(args, dir, source, list, common)?;
+    if args.input.is_none() {
+        collect_by_patterns(dir, &defaults, collector)?;
+    }
+
     let result = match &common.assignment {
         Some(name) => grade_one(
             args,
@@ -62,6 +66,29 @@ pub(super) fn grade(
         crate::term::write_gradebook(dir, common)?;
     }
     result
+}
+
+/// Collects the repositories that the assignments of the term in `dir` have of their own. Grading takes
+/// time, so this comes first.
+fn collect_by_patterns(
+    dir: &Path,
+    defaults: &Defaults,
+    collector: &mut Collector<'_>,
+) -> Result<(), CliError> {
+    let now = Timestamp::now();
+    for assignment in &defaults.rules.assignments {
+        let has_begun = assignment
+            .release
+            .or(assignment.due)
+            .is_some_and(|start| start <= now);
+        if has_begun
+            && let Some((list, pattern)) =
+                defaults.list.as_ref().zip(assignment.repository.as_ref())
+        {
+            collector.collect_term(dir, list, Some(pattern))?;
+        }
+    }
+    Ok(())
 }
 
 /// Fails if `dir` is a single class, or if an option needs `--assignment` and lacks it.
@@ -239,13 +266,10 @@ fn grade_all(
         }
     }
 
-    let collects = defaults
-        .list
-        .as_deref()
-        .map(term::has_repositories)
-        .transpose()?
-        == Some(true);
-    for assignment in defaults.rules.assignments.iter().filter(|_| collects) {
+    let list = defaults.list.as_deref();
+    let has_addresses = list.map(term::has_repositories).transpose()? == Some(true);
+    let collects = |it: &&Assignment| has_addresses || (list.is_some() && it.repository.is_some());
+    for assignment in defaults.rules.assignments.iter().filter(collects) {
         let class_dir = folder::find_class(dir, &assignment.name);
         let is_due = assignment.due.is_some_and(|due| due <= Timestamp::now());
 

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::{ClassState, Student};
+use crate::{Attempt, ClassState, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
+use moulinette_model::rules::Reference;
 
 /// How far the repositories of one student were collected. The record has no time of a collection, so
 /// a collection that finds nothing new changes no state.
@@ -17,13 +18,37 @@ pub(crate) struct Collected {
     pub(crate) scope: Scope,
     /// The period in which the last successful collection took place.
     pub(crate) period: Period,
-    /// The hashes of the commits that were looked at: the last on time, and the newest.
-    pub(crate) examined: Vec<String>,
+    /// The number of collections that the commits were selected from.
+    #[serde(default)]
+    pub(crate) examined_count: usize,
+    /// The commits that may count for the student, or that another branch or tag has.
+    #[serde(default)]
+    pub(crate) selected: Vec<Selected>,
+    /// The addresses that the student had earlier, oldest first, each with the hash of the last work
+    /// that was collected from it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) former: Vec<(String, String)>,
     /// The reasons why a repository was not collected.
     pub(crate) failures: Vec<Message>,
     /// The reasons why a commit cannot be read.
     pub(crate) unreadable: Vec<Message>,
 }
+
+/// One commit, as it stands for one student. Teammates share its upload, but may have other due dates.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Selected {
+    /// The index of the upload in the class.
+    pub(crate) upload: usize,
+    /// Of the commits on time from one repository, only those with the highest rank can count.
+    pub(crate) rank: Rank,
+    /// The time of the push, as far as the collections and the commit's date tell.
+    pub(crate) time: Timestamp,
+    /// The time of the collection that found the push.
+    pub(crate) found_at: Timestamp,
+}
+
+/// The place of the collection that found a commit, and the commit's place among those that it found.
+pub(crate) type Rank = (usize, usize);
 
 /// The settings that decide which commits of a student become attempts.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,6 +56,15 @@ pub(crate) struct Scope {
     pub(crate) addresses: BTreeSet<String>,
     pub(crate) exercises: Vec<ExerciseId>,
     pub(crate) due: Option<Timestamp>,
+    /// The branch or the tag that counts.
+    #[serde(default)]
+    pub(crate) reference: Reference,
+    /// The minutes of grace, and the time after which work earns nothing.
+    #[serde(default)]
+    pub(crate) late_period: (u64, Option<Timestamp>),
+    /// Whether the course trusts the dates of commits.
+    #[serde(default)]
+    pub(crate) trusts_dates: bool,
 }
 
 /// A time, relative to a student's due date.
@@ -62,6 +96,32 @@ impl ClassState {
     pub(crate) fn has_commits(&self, student: &Student) -> bool {
         let mut attempts = student.attempts.iter();
         attempts.any(|attempt| self.upload_of(attempt).commit().is_some())
+    }
+
+    /// Returns how the commit of `attempt` stands for `student`, if it was selected for the student.
+    pub(crate) fn find_selected(&self, student: &Student, attempt: &Attempt) -> Option<&Selected> {
+        let selected = &self.collected.get(&student.id)?.selected;
+        selected.iter().find(|it| it.upload == attempt.upload)
+    }
+
+    /// Gives the collected attempts of `student` their times. Sets aside the attempts from other
+    /// branches, and the commits that were not selected for the student.
+    pub(super) fn apply_selection(&self, student: &mut Student) {
+        for index in 0..student.attempts.len() {
+            let selected = self.find_selected(student, &student.attempts[index]);
+            let attempt = &mut student.attempts[index];
+            let upload = self.upload_of(attempt);
+
+            attempt.is_aside = upload.found.branch.is_some();
+            match selected {
+                Some(selected) => attempt.submitted_at = Some(selected.time),
+                None if upload.commit().is_some() => {
+                    attempt.is_aside = true;
+                    attempt.is_withdrawn = true;
+                }
+                None => {}
+            }
+        }
     }
 
     /// Returns the period in which the repositories of `student` were last collected, if the class

@@ -28,6 +28,9 @@ impl ClassState {
     pub(crate) fn derive(&mut self) {
         let mut students = self.match_uploads();
         self.give_times(&mut students);
+        for student in &mut students {
+            self.apply_selection(student);
+        }
         self.replace_students(students);
         self.select_attempts();
     }

@@ -7,7 +7,8 @@ use crate::{Class, CohortError, FolderLink, RosterFiles};
 use moulinette_model::rules::CourseRules;
 
 impl Class {
-    /// Returns the path of the class's roster, if that file has changed since it was read.
+    /// Returns the path of the class's roster, if that file or the assignment's `repository` in
+    /// `rules` has changed since it was read.
     /// `worksheet` is the Moodle worksheet of this run, which is read in any case.
     ///
     /// # Errors
@@ -16,6 +17,7 @@ impl Class {
     pub fn find_edited_roster(
         &self,
         worksheet: Option<&Path>,
+        rules: &CourseRules,
     ) -> Result<Option<PathBuf>, CohortError> {
         let Some(path) = FolderLink::Roster.find(&self.dir)? else {
             return Ok(None);
@@ -24,7 +26,11 @@ impl Class {
         let has_file = roster.is_some_and(|roster| roster.file_digest.is_some());
         let is_worksheet = worksheet.is_some_and(|it| it.canonicalize().is_ok_and(|it| it == path));
 
-        let is_edited = has_file && !is_worksheet && !self.has_roster_of(&path)?;
+        let pattern = rules.selected().and_then(|it| it.repository.as_ref());
+        let has_other_pattern = roster.and_then(|it| it.pattern.as_ref()) != pattern;
+
+        let is_edited =
+            has_file && !is_worksheet && (has_other_pattern || !self.has_roster_of(&path)?);
         Ok(is_edited.then_some(path))
     }
 

@@ -10,11 +10,12 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::collected::Selected;
 use super::facts::{Basis, DownloadFact, Fact, StatedTime};
 use super::{history, state_numbers};
 use crate::uploads::input::parse_name;
 use crate::uploads::work;
-use crate::{Class, ClassState, Platform, Remark, RemarkKind, Status, StudentId};
+use crate::{Attempt, Class, ClassState, Platform, Remark, RemarkKind, Status, StudentId};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::NO_ENTRY_FILE;
@@ -48,6 +49,23 @@ struct OldUpload {
     /// The times that the same files had before those in `roster_times`.
     first_times: BTreeMap<StudentId, Timestamp>,
     draft_times: BTreeSet<StudentId>,
+    found: OldFound,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct OldFound {
+    commit: Option<OldCommit>,
+    /// For each exercise that has newer work on another branch, that branch and its commit.
+    newer_branches: BTreeMap<String, String>,
+}
+
+#[derive(Deserialize)]
+struct OldCommit {
+    /// The place of the commit among all that the default branch has had.
+    position: usize,
+    time: Timestamp,
+    found_at: Timestamp,
 }
 
 /// Returns whether `json`, a stored state, has the old format.
@@ -78,6 +96,8 @@ pub(super) fn migrate(dir: &Path, json: &[u8]) -> serde_json::Result<ClassState>
     };
     add_downloads(&mut class.state, &old);
     add_times(&mut class.state, &old);
+    select_commits(&mut class.state, &old);
+    note_branches(&mut class.state, &old);
     note_passed_over(&mut class, &old);
     complete_old_uploads(&mut class);
 
@@ -112,6 +132,44 @@ fn convert_plain_texts(value: &mut Value) -> serde_json::Result<()> {
             Ok(())
         }
         _ => Ok(()),
+    }
+}
+
+/// Selects all commits that a student has as attempts, with their stored times.
+fn select_commits(state: &mut ClassState, old: &OldState) {
+    for student in state.students.iter().chain(&state.removed) {
+        let Some(collected) = state.collected.get_mut(&student.id) else {
+            continue;
+        };
+        for &Attempt { upload, .. } in &student.attempts {
+            let commit = old
+                .uploads
+                .get(upload)
+                .and_then(|it| it.found.commit.as_ref());
+            collected.selected.extend(commit.map(|commit| Selected {
+                upload,
+                rank: (commit.position, 0),
+                time: commit.time,
+                found_at: commit.found_at,
+            }));
+        }
+    }
+}
+
+/// Keeps the doubts about work on other branches. Those branches are graded once they are read again.
+fn note_branches(state: &mut ClassState, old: &OldState) {
+    for (upload, old) in state.uploads.iter_mut().zip(&old.uploads) {
+        for (id, branch) in &old.found.newer_branches {
+            let (id, branch) = (id.as_str(), branch.as_str());
+            let text = match old.found.commit {
+                Some(_) => msg!("remark-unmerged-branch", id = id, branch = branch),
+                None => msg!("remark-branch", id = id, branch = branch),
+            };
+            upload
+                .found
+                .notes
+                .push(Remark::new(RemarkKind::Unread, text));
+        }
     }
 }
 

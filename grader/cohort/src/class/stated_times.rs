@@ -245,6 +245,10 @@ impl Comparison<'_> {
     /// Returns whether `newer` takes the place of `older` as the student's work.
     fn replaces(&self, newer: &Attempt, older: &Attempt) -> bool {
         let [new, old] = [newer, older].map(|attempt| self.state.upload_of(attempt));
+        if new.found.branch.is_some() {
+            return false;
+        }
+
         let has_same_name = new.name == old.name;
         match new.download_number.cmp(&old.download_number) {
             Ordering::Greater => has_same_name || (older.is_withdrawn && !newer.is_withdrawn),

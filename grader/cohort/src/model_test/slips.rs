@@ -10,7 +10,7 @@ use super::Dice;
 mod decisions;
 mod edits;
 mod histories;
-mod questions;
+pub(super) mod questions;
 mod rosters;
 pub(crate) mod runs;
 mod worksheets;

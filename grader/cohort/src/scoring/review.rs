@@ -15,6 +15,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 mod absence;
 mod attempt;
+mod branches;
 mod classmates;
 mod commits;
 mod lateness;
@@ -79,6 +80,8 @@ pub(crate) fn collect(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Find
     if let Some(number) = row.attempt {
         findings.extend(time::review(scorer, row, number));
     }
+    findings.extend(commits::review_times(scorer, row)?);
+    findings.extend(branches::review(scorer, entry)?);
     if let Some(card) = &entry.card {
         // Report refused files, public signatures that differ from the starter's, and hidden checks
         // that the report leaves out until the due date.

@@ -1,29 +1,40 @@
 //! Selects the collected commits that become attempts.
 //!
-//! A push is no decision to hand in late. So each student gets two commits at most: the last commit
-//! on time, and the newest commit if it has changed the graded exercises. Commits that earlier runs
-//! have selected stay attempts.
+//! What counts is a tip that the server had: the tip at the due time, and each later tip that has
+//! changed the graded files. Other branches and tags give attempts in the same way, which count only
+//! if the instructor chooses them. The selection follows from the collections alone, so it does not
+//! matter when a class is graded.
 
 use std::collections::BTreeMap;
-use std::{io, mem};
-
-use jiff::Timestamp;
+use std::mem;
 
 use super::Update;
 use crate::class::collected::{Collected, Period, Scope};
-use crate::uploads::git::{Commit, History, Store, Visit};
-use crate::{Class, CohortError};
+use crate::class::deadline::Deadline;
+use crate::scoring::review::costs_points;
+use crate::uploads::git::{Log, Store};
+use crate::{Class, ClassState, CohortError, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
-use moulinette_model::rules::CourseRules;
-use moulinette_score::late;
+use moulinette_model::rules::Reference;
 
+mod candidates;
 mod reading;
+mod selection;
+mod timeline;
 
-use reading::{ReadError, Reader};
+use reading::Reader;
+use selection::Selection;
+use timeline::Timeline;
 
-/// The most branches of a repository that are compared with the default branch.
-const MAX_BRANCHES: usize = 20;
+/// The inputs from which the commits of all students are selected.
+struct Sources<'a> {
+    catalog: &'a Catalog,
+    store: Store,
+    log: Log,
+    /// The number of the download that new uploads belong to.
+    download: u32,
+}
 
 impl Update {
     /// Adds the commits that count for each student, by the due dates of `catalog` and the present
@@ -38,57 +49,18 @@ impl Update {
 
         let class = &mut self.class;
         let store = Store::of_class(&class.dir)?;
-        let log = store.read_log()?;
-        let mut repositories = class.state.list_repositories();
+        let sources = Sources {
+            catalog,
+            log: store.read_log()?,
+            store,
+            download: class.state.next_download(),
+        };
 
-        let mut scopes = BTreeMap::new();
-        for student in class.state.everyone() {
-            if let Some(addresses) = repositories.remove(&student.id) {
-                let scope = Scope {
-                    addresses,
-                    exercises: catalog.packages.keys().cloned().collect(),
-                    due: student.last_due_date(catalog),
-                };
-                scopes.insert(student.id.clone(), scope);
-            }
-        }
-
-        let download = class.state.next_download();
+        let scopes = list_scopes(&class.state, catalog);
         let mut earlier = mem::take(&mut class.state.collected);
         for (id, scope) in scopes {
-            let previous = earlier.remove(&id).filter(|it| it.scope == scope);
-
-            // A class that was copied out of its term has no store.
-            let is_stored = scope
-                .addresses
-                .iter()
-                .any(|it| log.repositories.contains_key(it));
-            if let Some(previous) = previous.as_ref().filter(|_| !is_stored) {
-                class.state.collected.insert(id, previous.clone());
-                continue;
-            }
-
-            let mut selection = Selection {
-                class,
-                catalog,
-                store: &store,
-                deadline: Deadline::new(&catalog.rules, scope.due),
-                download,
-                collected: Collected {
-                    period: Period::Closed,
-                    ..Collected::default()
-                },
-            };
-            for address in &scope.addresses {
-                let visit = log.repositories.get(address).cloned().unwrap_or_default();
-                selection.note_visit(address, visit);
-            }
-            selection.select(&scope, previous)?;
-
-            let collected = Collected {
-                scope,
-                ..selection.collected
-            };
+            let previous = earlier.remove(&id).unwrap_or_default();
+            let collected = sources.select(class, scope, previous)?;
             class.state.collected.insert(id, collected);
         }
 
@@ -97,101 +69,113 @@ impl Update {
     }
 }
 
-/// The times at which the periods of one student end.
-struct Deadline<'a> {
-    rules: &'a CourseRules,
-    due: Option<Timestamp>,
-    /// The time after which work earns nothing.
-    end: Option<Timestamp>,
-}
+/// Returns the scope of each student who has a repository.
+fn list_scopes(state: &ClassState, catalog: &Catalog) -> BTreeMap<StudentId, Scope> {
+    let rules = &catalog.rules;
+    let reference = rules
+        .selected()
+        .map(|it| it.reference.clone())
+        .unwrap_or_default();
 
-impl<'a> Deadline<'a> {
-    fn new(rules: &'a CourseRules, due: Option<Timestamp>) -> Self {
-        let end = due.and_then(|due| late::find_end_of_period(rules, due));
-        Self { rules, due, end }
-    }
-
-    fn is_met_by(&self, time: Timestamp) -> bool {
-        self.due
-            .is_none_or(|due| late::count_days(self.rules, due, time) == 0)
-    }
-
-    fn period_of(&self, time: Timestamp) -> Period {
-        if self.due.is_some() && self.is_met_by(time) {
-            Period::OnTime
-        } else if self.end.is_some_and(|end| time > end) {
-            Period::Closed
-        } else {
-            Period::Open
+    let mut repositories = state.list_repositories();
+    let mut scopes = BTreeMap::new();
+    for student in state.everyone() {
+        if let Some(addresses) = repositories.remove(&student.id) {
+            let due = student.last_due_date(catalog);
+            let end = Deadline::new(rules, due).end;
+            let scope = Scope {
+                addresses,
+                exercises: catalog.packages.keys().cloned().collect(),
+                due,
+                reference: reference.clone(),
+                late_period: (rules.late.grace_minutes.into(), end),
+                trusts_dates: rules.trusts_commit_dates || !costs_points(catalog),
+            };
+            scopes.insert(student.id.clone(), scope);
         }
     }
+    scopes
 }
 
-/// The commits of one repository that may become attempts.
-struct Candidates<'a> {
-    address: &'a str,
-    last_on_time: Option<Commit>,
-    /// The later commits that can earn points, oldest first.
-    late: Vec<Commit>,
-    /// The commits that came too late for that.
-    overdue: Vec<Commit>,
-    /// The hash and the name of each other branch, as it was at the due time.
-    branches: Vec<(String, String)>,
-    /// Whether the repository has several branches, and its server names none as the default.
-    lacks_default_branch: bool,
-}
+impl Sources<'_> {
+    /// Returns what the collections give a student with this `scope`, and adds the uploads to `class`.
+    /// `previous` is the result of the last run.
+    fn select(
+        &self,
+        class: &mut Class,
+        scope: Scope,
+        previous: Collected,
+    ) -> Result<Collected, CohortError> {
+        // A class that was copied out of its term has no store.
+        let is_stored = |address| self.log.repositories.contains_key(address);
+        let has_same_work = previous.scope.addresses == scope.addresses
+            && previous.scope.exercises == scope.exercises
+            && previous.scope.reference == scope.reference
+            && previous.scope.due == scope.due;
+        if has_same_work && !scope.addresses.iter().any(is_stored) {
+            return Ok(previous);
+        }
 
-impl<'a> Candidates<'a> {
-    fn new(address: &'a str, history: &History, deadline: &Deadline<'_>) -> Self {
-        let mut commits = history.list_commits();
+        let deadline = Deadline::new(&self.catalog.rules, scope.due);
+        let mut collected = Collected {
+            period: Period::Closed,
+            former: list_former(&class.state, &previous, &scope),
+            ..Collected::default()
+        };
 
-        let mut collections = history.collections.iter();
-        let at_due =
-            collections.rfind(|it| it.lacked_at.is_none_or(|time| deadline.is_met_by(time)));
-        let mut branches = Vec::new();
-        for (name, hash) in at_due.iter().flat_map(|it| &it.tips.branches) {
-            if branches.len() < MAX_BRANCHES && commits.iter().all(|it| it.hash != *hash) {
-                branches.push((hash.clone(), name.clone()));
+        let mut timelines = Vec::new();
+        for address in &scope.addresses {
+            let timeline = Timeline::read(&self.store, &self.log, address, &collected.former)?;
+            if scope.reference == Reference::DefaultBranch && timeline.lacks_default_branch() {
+                let text = msg!("remark-no-default-branch", name = address.as_str());
+                collected.failures.push(text);
+            }
+            self.note_visit(address, &deadline, &mut collected);
+            timelines.push(timeline);
+        }
+
+        // A push after the late period matters only for a student who has no work to show.
+        let total: usize = timelines.iter().map(Timeline::count).sum();
+        let mut needed_count = timelines.iter().map(|it| it.count_open(&deadline)).sum();
+        if find_last_work(&class.state, &previous, |_| true).is_none() {
+            needed_count = total;
+        }
+
+        // A commit may have been unreadable because of a time limit.
+        let is_current = previous.scope == scope
+            && (needed_count..=total).contains(&previous.examined_count)
+            && previous.unreadable.is_empty()
+            && !class.state.is_of_other_version();
+        if is_current {
+            collected.examined_count = previous.examined_count;
+            collected.selected = previous.selected;
+        } else {
+            collected.examined_count = total;
+            for (address, timeline) in scope.addresses.iter().zip(&timelines) {
+                let selection = Selection {
+                    class,
+                    reader: &Reader::new(address, self.catalog),
+                    deadline: &deadline,
+                    download: self.download,
+                    collected: &mut collected,
+                };
+                selection.add(timeline, &scope)?;
             }
         }
-
-        let on_time = commits.iter().rposition(|it| deadline.is_met_by(it.time));
-        let later = commits.split_off(on_time.map_or(0, |index| index + 1));
-        let (overdue, late) = later
-            .into_iter()
-            .partition(|it| deadline.period_of(it.time) == Period::Closed);
-
-        let lacks_default_branch = history.collections.last().is_some_and(|last| {
-            last.tips.of_default_branch().is_none() && !last.tips.branches.is_empty()
-        });
-        Self {
-            address,
-            last_on_time: commits.pop(),
-            late,
-            overdue,
-            branches,
-            lacks_default_branch,
-        }
+        Ok(Collected { scope, ..collected })
     }
-}
 
-/// The selection of one student's commits.
-struct Selection<'a> {
-    class: &'a mut Class,
-    catalog: &'a Catalog,
-    store: &'a Store,
-    deadline: Deadline<'a>,
-    /// The number of the download that new uploads belong to.
-    download: u32,
-    collected: Collected,
-}
-
-impl Selection<'_> {
-    /// Records how the last collection of the repository at `address` has ended.
-    fn note_visit(&mut self, address: &str, visit: Visit) {
+    /// Records in `collected` how the last collection of the repository at `address` has ended.
+    fn note_visit(&self, address: &str, deadline: &Deadline<'_>, collected: &mut Collected) {
+        let visit = self
+            .log
+            .repositories
+            .get(address)
+            .cloned()
+            .unwrap_or_default();
         let time = visit.collected_at;
-        let period = time.map_or(Period::OnTime, |time| self.deadline.period_of(time));
-        self.collected.period = self.collected.period.min(period);
+        let period = time.map_or(Period::OnTime, |time| deadline.period_of(time));
+        collected.period = collected.period.min(period);
 
         // Once nothing can earn points, a repository may be deleted.
         let text = match visit.failure {
@@ -200,127 +184,32 @@ impl Selection<'_> {
             None if time.is_none() => msg!("remark-not-collected", name = address),
             None => return,
         };
-        self.collected.failures.push(text);
+        collected.failures.push(text);
     }
+}
 
-    /// Adds the commits of the repositories in `scope`, unless the `previous` selection has looked at
-    /// the same commits.
-    fn select(&mut self, scope: &Scope, previous: Option<Collected>) -> Result<(), CohortError> {
-        let mut repositories = Vec::new();
-        for address in &scope.addresses {
-            let history = self.store.read_history(address)?;
-            let candidates = Candidates::new(address, &history, &self.deadline);
-            if candidates.lacks_default_branch {
-                let text = msg!("remark-no-default-branch", name = address.as_str());
-                self.collected.failures.push(text);
-            }
-
-            let overdue = candidates
-                .overdue
-                .last()
-                .filter(|_| !self.has_attempt(address));
-            let commits = [
-                candidates.last_on_time.as_ref(),
-                candidates.late.last(),
-                overdue,
-            ];
-            let examined = &mut self.collected.examined;
-            examined.extend(commits.into_iter().flatten().map(|it| it.hash.clone()));
-            examined.extend(candidates.branches.iter().map(|(hash, _)| hash.clone()));
-            repositories.push(candidates);
+/// Returns the addresses that a student has had and that `scope` lacks, each with its last work.
+fn list_former(state: &ClassState, previous: &Collected, scope: &Scope) -> Vec<(String, String)> {
+    let mut former = previous.former.clone();
+    for address in previous.scope.addresses.difference(&scope.addresses) {
+        if let Some(hash) = find_last_work(state, previous, |name| name == address) {
+            former.push((address.clone(), hash.to_owned()));
         }
-
-        // A commit may have been unreadable because of a time limit.
-        let is_done =
-            |it: Collected| it.examined == self.collected.examined && it.unreadable.is_empty();
-        if previous.is_some_and(is_done) {
-            return Ok(());
-        }
-
-        for candidates in &repositories {
-            let results = [self.add_on_time(candidates), self.add_late(candidates)];
-            for error in results.into_iter().filter_map(Result::err) {
-                self.note_unreadable(error)?;
-            }
-        }
-        Ok(())
     }
+    former.retain(|(address, _)| !scope.addresses.contains(address));
+    former
+}
 
-    fn note_unreadable(&mut self, error: ReadError) -> io::Result<()> {
-        match error {
-            ReadError::Commit(reason) => self.collected.unreadable.push(reason),
-            ReadError::Host(error) => return Err(error),
-        }
-        Ok(())
-    }
-
-    fn has_attempt(&self, address: &str) -> bool {
-        self.class.state.list_commits(address).next().is_some()
-    }
-
-    fn reader<'s>(&'s self, address: &'s str) -> Reader<'s> {
-        Reader::new(address, self.store.locate_copy(address), self.catalog)
-    }
-
-    /// Adds the last commit on time, unless it has no work, or the files of the previous such commit.
-    fn add_on_time(&mut self, candidates: &Candidates<'_>) -> Result<(), ReadError> {
-        let Some(commit) = &candidates.last_on_time else {
-            return Ok(());
-        };
-        let reading = self
-            .reader(candidates.address)
-            .read(commit, &candidates.branches)?;
-        if !reading.may_have_work(self.catalog) {
-            return Ok(());
-        }
-
-        let stored = self.class.state.list_commits(candidates.address);
-        let on_time = stored.filter(|(_, it)| self.deadline.is_met_by(it.time));
-        let previous = on_time.map(|(_, it)| it.position).max();
-        Ok(self.class.add_commit(reading, previous, self.download)?)
-    }
-
-    /// Adds the newest commit that can earn points. A student without any attempt gets an overdue
-    /// commit in its place, so that the class shows the work.
-    fn add_late(&mut self, candidates: &Candidates<'_>) -> Result<(), ReadError> {
-        self.add_newest(candidates.address, &candidates.late)?;
-        if self.has_attempt(candidates.address) {
-            return Ok(());
-        }
-        self.add_newest(candidates.address, &candidates.overdue)
-    }
-
-    /// Adds the work that the last of `commits` has on the graded exercises, unless an earlier attempt
-    /// has that work. The attempt is the commit that brought the work, so that later commits on other
-    /// exercises do not make it later.
-    fn add_newest(&mut self, address: &str, commits: &[Commit]) -> Result<(), ReadError> {
-        let Some(newest) = commits.last() else {
-            return Ok(());
-        };
-        let reader = self.reader(address);
-        let mut reading = reader.read(newest, &[])?;
-
-        let mut stored = self.class.state.list_commits(address);
-        let is_known =
-            stored.any(|(upload, _)| upload.found.exercise_files == reading.exercise_files);
-        drop(stored);
-        if is_known || !reading.may_have_work(self.catalog) {
-            return Ok(());
-        }
-
-        // A binary search reads few commits. Whichever commit it ends on has the same work.
-        let mut earlier = &commits[..commits.len() - 1];
-        while !earlier.is_empty() {
-            let middle = earlier.len() / 2;
-            match reader.read(&earlier[middle], &[]) {
-                Ok(other) if other.exercise_files == reading.exercise_files => {
-                    reading = other;
-                    earlier = &earlier[..middle];
-                }
-                Ok(_) | Err(ReadError::Commit(_)) => earlier = &earlier[middle + 1..],
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(self.class.add_commit(reading, None, self.download)?)
-    }
+/// Returns the hash of the last commit in `collected` that may count, and whose address passes `test`.
+fn find_last_work<'a>(
+    state: &'a ClassState,
+    collected: &Collected,
+    test: impl Fn(&str) -> bool,
+) -> Option<&'a str> {
+    let own = collected.selected.iter().filter(|selected| {
+        let upload = &state.uploads[selected.upload];
+        upload.found.branch.is_none() && test(&upload.name)
+    });
+    let last = own.max_by_key(|selected| selected.rank)?;
+    Some(&state.uploads[last.upload].commit()?.hash)
 }

@@ -51,7 +51,7 @@ impl Update {
         let mut uploads = BTreeSet::new();
         for student in review.list_late(&students) {
             // Moodle's flag is for the latest submission, which the class may lack.
-            if let Some(attempt) = student.attempts.last()
+            if let Some(attempt) = student.last_attempt()
                 && student.later_submission.is_none()
                 && attempt.submitted_at.is_none()
                 && !attempt.is_late_in_lms

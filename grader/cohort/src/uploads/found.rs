@@ -1,18 +1,14 @@
 //! An upload as its download describes it, before it is read or matched with a student.
 
-use std::collections::BTreeMap;
-
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
 
 use super::git::Commit;
 use crate::Remark;
-use moulinette_model::ids::ExerciseId;
 
-/// For each exercise that has newer work on another branch, that branch and its commit, as in
-/// `origin/week-1 (3f9c2ab)`.
-pub(crate) type NewerBranches = BTreeMap<ExerciseId, String>;
+/// The text between the names in [`Found::branch`]. Git allows no space in a name.
+pub(crate) const NAME_SEPARATOR: &str = ", ";
 
 /// The description of an upload that its download gives. The files are not read yet.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,15 +44,13 @@ pub struct Found {
     /// upload was first read. Empty if the digest is not known.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) fingerprint: String,
-    /// The exercises that have newer work on another branch, if the upload is a git repository.
-    #[serde(skip_serializing_if = "NewerBranches::is_empty")]
-    pub(crate) newer_branches: NewerBranches,
+    /// The names of the branches and tags that have this work, separated by [`NAME_SEPARATOR`], unless
+    /// the work is on the branch that counts or is checked out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) branch: Option<String>,
     /// The commit, if the upload was collected from the repository whose address is `name`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) commit: Option<Commit>,
-    /// For a commit, a digest of the files of the graded exercises alone.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub(crate) exercise_files: String,
     /// The upload's identity in Moodle, if `sync` fetched the upload.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stamp: Option<Stamp>,

@@ -18,12 +18,13 @@ use moulinette_submission::archive::ArchiveError;
 use moulinette_submission::load::{self, LoadError, LoadLimits, LoadOutcome, Submission};
 
 mod attempts;
-pub(crate) mod branches;
+mod branches;
 mod classroom50;
 mod discovery;
 mod entry_names;
 mod fingerprint;
 mod gradescope;
+mod other_branches;
 #[cfg(test)]
 mod reading_tests;
 #[cfg(test)]
@@ -31,6 +32,7 @@ mod tests;
 mod tree;
 
 pub(crate) use entry_names::parse as parse_name;
+use other_branches::Branch;
 use tree::Tree;
 
 /// The reason why a download cannot be read as a whole.
@@ -194,12 +196,16 @@ impl Input {
         known: &[ExerciseId],
     ) -> io::Result<Vec<Loaded>> {
         let mut loaded = Vec::new();
+        let mut on_branches = Vec::new();
 
         // A snapshot is the set of files that a Canvas upload had at one time. Each snapshot may
         // hold several copies of the work, each of which becomes an attempt.
         for mut snapshot in attempts::snapshots(found, |name| self.mentions(found, name)) {
             match self.read_versions(&mut snapshot, exercises, known) {
-                Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
+                Ok((versions, branches)) => {
+                    loaded.extend(attempts::from_versions(&snapshot, versions));
+                    on_branches = branches;
+                }
                 // A full disk stops the run, so that it does not hide the marks of uploads graded
                 // earlier.
                 Err(UploadError::Io(error)) if is_disk_full(&error) => return Err(error),
@@ -210,7 +216,12 @@ impl Input {
         }
         let ids: Vec<ExerciseId> = exercises.keys().cloned().collect();
         attempts::number(&mut loaded, &ids);
-        Ok(loaded)
+
+        // The work that is checked out stays the last attempt.
+        let (last, _) = loaded.last().expect("there is an attempt");
+        let mut all = other_branches::to_attempts(on_branches, last);
+        all.extend(loaded);
+        Ok(all)
     }
 
     /// Returns whether a Rust file of the upload `found` has `name` in its text.
@@ -226,13 +237,13 @@ impl Input {
 
     /// Extracts the files of the upload `found`, and reads each copy of the work that they hold,
     /// such as `hw.zip` and `hw-fixed.zip`. Also stores a digest of all the upload's code in
-    /// `found.fingerprint`, and the newer work of a git repository in `found.newer_branches`.
+    /// `found.fingerprint`. Returns the other branches of a git repository too.
     fn read_versions(
         &self,
         found: &mut Found,
         exercises: &BTreeMap<ExerciseId, Exercise>,
         known: &[ExerciseId],
-    ) -> Result<load::Versions, UploadError> {
+    ) -> Result<(load::Versions, Vec<Branch>), UploadError> {
         if found.parts.is_empty() {
             return Err(UploadError::NoFiles);
         }
@@ -247,11 +258,14 @@ impl Input {
             load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
 
         let latest = versions.versions.last().expect("there is a version");
-        if let Err(error) = review_repository(&path, exercises, &latest.submission, found) {
+        let branches = note_submodule(&path, exercises, &latest.submission, found)
+            .and_then(|()| other_branches::read(&path, exercises, known, &latest.submission));
+        let branches = branches.unwrap_or_else(|error| {
             let text = msg!("remark-unread-branches", reason = error.to_string());
             found.notes.push(Remark::new(RemarkKind::Ignored, text));
-        }
-        Ok(versions)
+            Vec::new()
+        });
+        Ok((versions, branches))
     }
 
     /// Returns the order in which the files of an upload were handed in: for each file name, a
@@ -274,15 +288,13 @@ impl Input {
     }
 }
 
-/// Records in `found` the work that a git repository in `upload` has, and that `submission` lacks.
-fn review_repository(
+/// Notes in `found` a submodule of a git repository in `upload`, if `submission` lacks work.
+fn note_submodule(
     upload: &Path,
     exercises: &BTreeMap<ExerciseId, Exercise>,
     submission: &Submission,
     found: &mut Found,
 ) -> io::Result<()> {
-    found.newer_branches = branches::find_newer(upload, exercises, &submission.folders)?;
-
     // Each call of git takes milliseconds, and most uploads lack nothing.
     let has_files = |id: &ExerciseId| match submission.exercises.get(id) {
         Some(LoadOutcome::Received(sources)) => !sources.files.is_empty(),

@@ -21,6 +21,7 @@ mod deadlines;
 mod headings;
 mod near_misses;
 mod parsing;
+mod pattern;
 #[cfg(test)]
 mod saved_tests;
 mod succession;
@@ -59,6 +60,8 @@ pub enum RosterError {
          personal due date, or `rendu le` for the time of submission"
     )]
     AmbiguousColumn { heading: String },
+    #[error("it lacks the column `{heading}`, which the assignment's `repository` names")]
+    ColumnOfPattern { heading: String },
     #[error("line {number}: {problem}")]
     Line { number: u64, problem: LineError },
 }
@@ -88,6 +91,9 @@ pub struct Roster {
     /// The digest of the file that `--roster` named, if the roster comes from that file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) file_digest: Option<String>,
+    /// The assignment's `repository`, if the addresses come from that pattern.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) pattern: Option<String>,
     /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
     /// column.
     #[serde(default)]
@@ -200,14 +206,18 @@ impl Roster {
     /// Parses the contents of a file as a roster. Times without a UTC offset are in `zone`.
     /// Fails if a line is invalid, or if the file lists nobody.
     pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
-        RosterFile::parse(bytes, zone).map(|file| file.roster)
+        RosterFile::parse(bytes, zone, None).map(|file| file.roster)
     }
 }
 
 impl RosterFile {
-    /// Works like [`Roster::parse`].
-    pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
-        let sheet = Sheet::parse(bytes, count_headings)?;
+    /// Works like [`Roster::parse`]. `pattern` gives the addresses of the repositories.
+    pub(crate) fn parse(
+        bytes: &[u8],
+        zone: &TimeZone,
+        pattern: Option<&str>,
+    ) -> Result<Self, RosterError> {
+        let sheet = parse_sheet(bytes, pattern)?;
         let columns = Columns::of(&sheet)?;
         near_misses::refuse(&sheet, &columns)?;
         values::check(&sheet, &columns)?;
@@ -239,6 +249,7 @@ impl RosterFile {
             course_due: None,
             days_without_hour: list_days_without_hour(&sheet, &columns, zone),
             file_digest: None,
+            pattern: None,
             has_moodle_groups: !columns.has_own(Column::Team)
                 && columns.position(Column::Team).is_some(),
             is_from_download: false,
@@ -247,6 +258,15 @@ impl RosterFile {
         };
         Ok(Self { roster, columns })
     }
+}
+
+/// Parses the cells of a roster, with the addresses of repositories that `pattern` gives.
+pub(crate) fn parse_sheet(bytes: &[u8], pattern: Option<&str>) -> Result<Sheet, RosterError> {
+    let mut sheet = Sheet::parse(bytes, count_headings)?;
+    if let Some(pattern) = pattern {
+        pattern::fill_in(&mut sheet, pattern)?;
+    }
+    Ok(sheet)
 }
 
 /// Returns the IANA name of `zone`, or `UTC` if the zone has no name.

@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use super::git::Address;
 use super::roster::{
     Roster, RosterError, RosterFile, count_headings, list_addresses, list_day_first_dates,
-    name_zone,
+    name_zone, parse_sheet,
 };
 use crate::disk::sheet::Sheet;
 use crate::disk::{storage, time};
@@ -92,7 +92,10 @@ impl RosterFiles<'_> {
 
         let worksheet = self.worksheet.map(|path| read_file(path, &zone));
         let mut roster = match (self.roster, worksheet.transpose()?) {
-            (Some(path), worksheet) => self.read_own(path, worksheet, class, &zone)?,
+            (Some(path), worksheet) => {
+                let pattern = rules.selected().and_then(|it| it.repository.as_deref());
+                self.read_own(path, worksheet, class, &zone, pattern)?
+            }
             (None, Some(worksheet)) => worksheet::renew(worksheet, class.latest_roster()),
             (None, None) if self.time_zone.is_some() => {
                 return Err(RosterFileError::ZoneWithoutFile.into());
@@ -116,19 +119,32 @@ impl RosterFiles<'_> {
     }
 
     /// Reads the instructor's roster at `path`, and completes it from `class` and from `worksheet`.
+    /// `pattern` gives the addresses of the repositories.
     fn read_own(
         self,
         path: &Path,
         worksheet: Option<Roster>,
         class: &ClassState,
         zone: &TimeZone,
+        pattern: Option<&str>,
     ) -> Result<Roster, RosterFileError> {
         let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
-        let mut file = RosterFile::parse(&bytes, zone).map_err(|source| {
+        let earlier_pattern = class.roster.as_ref().and_then(|it| it.pattern.as_deref());
+        let parsed = match RosterFile::parse(&bytes, zone, pattern) {
+            // A list of a few times leaves the addresses as they are.
+            Err(RosterError::ColumnOfPattern { .. })
+                if earlier_pattern == pattern && !self.is_followed =>
+            {
+                RosterFile::parse(&bytes, zone, None)
+            }
+            parsed => parsed,
+        };
+        let mut file = parsed.map_err(|source| {
             let path = path.to_owned();
             RosterFileError::Invalid { path, source }
         })?;
         file.roster.file_digest = Some(storage::digest(&bytes));
+        file.roster.pattern = pattern.map(str::to_owned);
 
         // A roster with Moodle's statuses is itself a worksheet, so it needs nothing else.
         if file.roster.has_worksheet() {
@@ -208,8 +224,16 @@ pub(crate) fn digest_file(path: &Path) -> Result<String, RosterFileError> {
 
 /// Returns the addresses of repositories in the roster at `path`, by their public forms.
 pub(crate) fn read_addresses(path: &Path) -> Result<BTreeMap<String, Address>, RosterFileError> {
+    read_addresses_by(path, None)
+}
+
+/// Like [`read_addresses`], with the addresses that `pattern` gives in place of the roster's own.
+pub(crate) fn read_addresses_by(
+    path: &Path,
+    pattern: Option<&str>,
+) -> Result<BTreeMap<String, Address>, RosterFileError> {
     let bytes = input::read(path, input::SHEET_MIB).map_err(RosterFileError::Unreadable)?;
-    let parse = || list_addresses(&Sheet::parse(&bytes, count_headings)?);
+    let parse = || list_addresses(&parse_sheet(&bytes, pattern)?);
     let addresses = parse().map_err(|source| RosterFileError::Invalid {
         path: path.to_owned(),
         source,

@@ -179,6 +179,11 @@ impl Student {
         &self.attempts[number - 1]
     }
 
+    /// Returns the last attempt that is not set aside. An absentee has none.
+    pub(crate) fn last_attempt(&self) -> Option<&Attempt> {
+        self.attempts.iter().rfind(|attempt| !attempt.is_aside)
+    }
+
     /// Sets `upload` and `submitted_at` from the attempt with this `number`, or else from the last
     /// attempt. `uploads` are those of the class.
     pub(crate) fn select_attempt(&mut self, number: Option<usize>, uploads: &[Upload]) {
@@ -186,7 +191,7 @@ impl Student {
             Some(number) if (1..=self.attempts.len()).contains(&number) => {
                 Some(self.attempt(number))
             }
-            _ => self.attempts.last(),
+            _ => self.last_attempt(),
         };
 
         if let Some(&attempt) = counted {
@@ -247,7 +252,11 @@ pub struct Attempt {
     /// Whether the LMS calls the upload late.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_late_in_lms: bool,
-    /// Whether the last download with work of the student lacked this upload.
+    /// Whether the attempt counts only if the instructor chooses it, like the work on another branch.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_aside: bool,
+    /// Whether the last download with work of the student lacked this upload, or the collections do
+    /// not select this commit.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_withdrawn: bool,
 }
@@ -318,9 +327,10 @@ impl Upload {
     }
 
     /// Returns the name of the upload for display. Adds what tells this attempt from the others of
-    /// that name: its commit, or the name of a file in the download.
+    /// that name: its commit, its branch, or the name of a file in the download.
     pub(crate) fn label(&self) -> String {
         let mut details = Vec::from_iter(self.commit().map(|it| format!("commit {:.12}", it.hash)));
+        details.extend(self.found.branch.clone());
         details.extend(Some(self.found.version.clone()).filter(|it| !it.is_empty()));
 
         if details.is_empty() {

@@ -26,6 +26,7 @@ use moulinette_model::rules::{
 };
 use moulinette_model::scale::Scale;
 
+mod repositories;
 mod schedule;
 
 use schedule::Resolver;
@@ -146,6 +147,12 @@ struct AssignmentTable {
     /// The weight of the assignment in the total of a term. Defaults to 1.
     #[serde(default)]
     weight: Weight,
+    /// The branch of a collected repository that counts. Defaults to its default branch.
+    branch: Option<String>,
+    /// The tag of a collected repository that counts, in place of a branch.
+    tag: Option<String>,
+    /// The address of each repository, with columns of the roster in braces, as in `{id}`.
+    repository: Option<String>,
 }
 
 /// Parses the rules of the course, without its concepts, from `text`, the contents of the

@@ -43,7 +43,7 @@ remark-answer-absent = 0 if nothing was handed in, with `{ $command }`
 remark-unknown-mark = unknown
 remark-accept-all = To change nothing for all of them, run `{ $command }`
 remark-zero-for-all = To give all of them 0, run `{ $command }`
-remark-missed-collection = no collection at the due time has seen these commits, and students can set the date of a commit; look up the time of each push on the server
+remark-missed-collection = no collection has seen these commits on their day, and students can set the date of a commit; look up the time of each push on the server
 remark-absence-unknown = no upload, and no 0 yet. An absentee gets 0 from a download or a collection that is made after the late period, if nothing suggests missing work
 remark-edit-waits = an edit waits, and these marks are without it; `{ $command }` applies it
 remark-run-stopped = the last run has stopped, so these marks may be out of date; repeat that run to see why, or run `{ $command }`
@@ -160,6 +160,11 @@ remark-git-long-message = git said more than the limit of { $count } characters,
 remark-git-link = `{ $path }` is a link or a submodule, which is not followed; ask the student to commit the files
 remark-unreadable-commit = cannot read the commit { $name }: { $reason }
 remark-unmerged-branch = { $id } has newer work on the branch { $branch }, which is not the default branch; if that work should count, have the student push it there, and collect again
+remark-better-branch = the work on `{ $branch }` would earn more, but that is not the branch that counts
+remark-partly-better-branch = the work on `{ $branch }` may add points, but that is not the branch that counts; have the student merge it, or set the mark with an adjustment
+remark-common-branch = most students have better work on `{ $name }`; if it should count for all, give the assignment in course.toml that name as its `branch` or `tag`
+remark-answer-times = { $mark } if several commits came only when they were first seen, with { $text }
+remark-choice-of-time = a `[[choice]]` that has `{ $target }`, `attempt = { $number }` and `submitted_at = { $time }`
 remark-collected-early = last collected before the due time, so the work may still change; collect again after that time
 remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }
 

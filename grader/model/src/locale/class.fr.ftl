@@ -43,7 +43,7 @@ remark-answer-absent = 0 si rien n'a été rendu, avec `{ $command }`
 remark-unknown-mark = inconnue
 remark-accept-all = Pour ne rien changer pour tous, lancez `{ $command }`
 remark-zero-for-all = Pour leur donner 0 à tous, lancez `{ $command }`
-remark-missed-collection = aucune collecte à l'échéance n'a vu ces commits, et les étudiants peuvent choisir la date d'un commit ; cherchez l'heure de chaque push sur le serveur
+remark-missed-collection = aucune collecte n'a vu ces commits le jour même, et les étudiants peuvent choisir la date d'un commit ; cherchez l'heure de chaque push sur le serveur
 remark-absence-unknown = aucun dépôt, et pas encore de 0. Un absent reçoit 0 après un téléchargement ou une collecte qui suit la période de retard, si rien n'indique un travail manquant
 remark-edit-waits = une modification attend, et ces notes n'en tiennent pas compte ; `{ $command }` l'applique
 remark-run-stopped = la dernière exécution s'est arrêtée, donc ces notes sont peut-être périmées ; relancez-la pour savoir pourquoi, ou lancez `{ $command }`
@@ -160,6 +160,11 @@ remark-git-long-message = le message de git dépasse la limite de { $count } car
 remark-git-link = `{ $path }` est un lien ou un sous-module, qui n'est pas suivi ; demandez à l'étudiant de versionner les fichiers eux-mêmes
 remark-unreadable-commit = impossible de lire le commit { $name } : { $reason }
 remark-unmerged-branch = { $id } a du travail plus récent sur la branche { $branch }, qui n'est pas la branche par défaut ; si ce travail doit compter, demandez à l'étudiant de l'y pousser, puis relancez le ramassage
+remark-better-branch = le travail de `{ $branch }` rapporterait davantage, mais ce n'est pas la branche qui compte
+remark-partly-better-branch = le travail de `{ $branch }` pourrait ajouter des points, mais ce n'est pas la branche qui compte ; demandez à l'étudiant de la fusionner, ou fixez la note par un ajustement
+remark-common-branch = la plupart des étudiants ont un meilleur travail sur `{ $name }` ; s'il doit compter pour tous, donnez ce nom comme `branch` ou `tag` au devoir dans course.toml
+remark-answer-times = { $mark } si plusieurs commits ne sont arrivés que lorsqu'ils ont été vus, avec { $text }
+remark-choice-of-time = un `[[choice]]` qui contient `{ $target }`, `attempt = { $number }` et `submitted_at = { $time }`
 remark-collected-early = le dernier ramassage précède l'échéance, et le travail peut donc encore changer ; relancez le ramassage après l'échéance
 remark-unverified = le commit { $name } compte comme fait le { $time }, mais a été vu pour la première fois le { $date }
 

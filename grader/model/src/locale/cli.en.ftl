@@ -85,6 +85,9 @@ doctor-no-hooks = warning: with this Rust, printing and sleeping use up the time
 doctor-unreadable-std = cannot read its standard library: { $reason }
 doctor-no-cargo-needed = not needed for grading
 doctor-missing = missing: { $reason }
+doctor-git-needed = classes from git need { $needed } or later
+doctor-old-git = { $version }, which is too old: { $text }
+doctor-no-git = missing: { $text }
 doctor-no-linker = missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)
 doctor-course =
     { $count ->

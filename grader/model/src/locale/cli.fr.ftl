@@ -85,6 +85,9 @@ doctor-no-hooks = avertissement : avec ce Rust, les affichages et les pauses con
 doctor-unreadable-std = impossible de lire sa bibliothèque standard : { $reason }
 doctor-no-cargo-needed = inutile pour la notation
 doctor-missing = absent : { $reason }
+doctor-git-needed = les classes sur git demandent { $needed } ou plus récent
+doctor-old-git = { $version }, qui est trop ancien : { $text }
+doctor-no-git = absent : { $text }
 doctor-no-linker = absent : installez un compilateur C (sous Debian : apt-get install gcc libc6-dev)
 doctor-course =
     { $count ->

@@ -38,7 +38,7 @@ fn write_table(answer: &str) -> String {
 
 /// Gives each answer whose mark is known to the question about Ada in a class that `make` returns.
 /// The printed marks must be `expected`, and must be the marks that Ada then gets.
-fn check_answers(make: impl Fn() -> Directory, kind: &str, expected: &[&str]) {
+pub fn check_answers(make: impl Fn() -> Directory, kind: &str, expected: &[&str]) {
     let (text, remarks) = read_question(&make());
     assert_eq!(remarks, format!("{kind}:ada"));
 

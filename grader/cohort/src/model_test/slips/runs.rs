@@ -10,7 +10,7 @@ use super::super::fixture::{self, Fixture};
 use crate::export::Review;
 use crate::model_test::partial;
 use crate::{Class, CohortError, Completion, Input, Record, RemarkFilter, Roster, RosterFiles};
-use crate::{Materials, Settings, Update};
+use crate::{Collector, Materials, Settings, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{ExerciseRun, Grading};
@@ -69,6 +69,8 @@ pub struct Run {
     pub download: BTreeMap<String, String>,
     /// The time at which the download was made, if not just now.
     pub made_at: Option<Timestamp>,
+    /// The time at which the run collects the roster's repositories, if it does.
+    pub collects_at: Option<Timestamp>,
     pub roster: Option<String>,
     pub worksheet: Option<String>,
     pub assignment: Option<&'static str>,
@@ -174,6 +176,16 @@ impl Directory {
         }
         let roster = self.read_roster(run, &update.class, &catalog)?;
         update.class.state.take_in(download, roster);
+
+        if let Some(time) = run.collects_at {
+            let clock = move || time;
+            let mut collector = Collector::new(&|_| ());
+            collector.clock = &clock;
+            collector.collect_class(&update.class, None)?;
+        }
+        if run.collects_at.is_some() || update.class.state.has_collected() {
+            update.select_commits(&catalog)?;
+        }
 
         update.prepare(&course, &catalog)?;
         Ok(catalog)

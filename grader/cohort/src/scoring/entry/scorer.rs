@@ -162,6 +162,29 @@ impl<'a> Scorer<'a> {
         self.add_hand_marks(automatic, &rules)
     }
 
+    /// Scores attempt `number` without hand marks and adjustments. Returns `None` if it has no usable
+    /// results.
+    pub(crate) fn score_plainly(
+        &self,
+        student: &Student,
+        number: usize,
+    ) -> Result<Option<Scorecard>, CohortError> {
+        let upload = self.class.state.upload_of(student.attempt(number));
+        let record = self.class.read_results(upload)?;
+        let Some(Record::Graded(grading)) = record.filter(|it| it.failure().is_none()) else {
+            return Ok(None);
+        };
+
+        let time = self.find_counted_time(student, number);
+        Ok(Some(self.score(
+            &self.rules_of(student),
+            time,
+            *grading,
+            None,
+            &[],
+        )))
+    }
+
     /// Selects the attempt of `student` that counts, and scores that attempt without hand marks.
     /// `rules` are the course's rules with the student's own due dates.
     ///
@@ -376,7 +399,7 @@ fn without_attempts(student: &Student) -> Entry<'_> {
         return Entry::unmarked(student, Status::Failed, reason.clone());
     }
 
-    let reason = if student.attempts.is_empty() {
+    let reason = if student.last_attempt().is_none() {
         msg!("remark-absent")
     } else {
         msg!("remark-not-accepted")

@@ -14,7 +14,7 @@ use moulinette_score::late;
 /// other student, and if only the instructor can decide. `row` must have no open question.
 pub(super) fn find_time_of_zero(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<Timestamp> {
     let student = row.student;
-    let is_absent = row.status == Status::Absent && student.attempts.is_empty();
+    let is_absent = row.status == Status::Absent && student.last_attempt().is_none();
     if !is_absent {
         return None;
     }
@@ -60,8 +60,9 @@ pub(super) fn list_absent_groups(state: &ClassState) -> BTreeSet<&StudentId> {
         }
     }
 
-    groups
-        .retain(|_, members| members.len() > 1 && members.iter().all(|it| it.attempts.is_empty()));
+    groups.retain(|_, members| {
+        members.len() > 1 && members.iter().all(|it| it.last_attempt().is_none())
+    });
     groups.into_values().flatten().map(|it| &it.id).collect()
 }
 

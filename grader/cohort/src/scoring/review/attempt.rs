@@ -27,14 +27,16 @@ impl<'a> Numbered<'a> {
         }
     }
 
-    /// Returns the student's other attempts, except attempts with the same work as this attempt.
+    /// Returns the student's other attempts, except those that are set aside or have the same work.
     fn alternatives(&self, state: &'a ClassState, student: &'a Student) -> Vec<Self> {
         let mut alternatives = Vec::new();
         for number in 1..=student.attempts.len() {
             let other = Self::new(state, student, number);
             // The files are compared only in the exercises that both uploads were read for. The
             // keys also differ if the work on an exercise that was added later has changed.
-            if other.upload.key != self.upload.key || !other.upload.has_same_files(self.upload) {
+            let differs =
+                other.upload.key != self.upload.key || !other.upload.has_same_files(self.upload);
+            if differs && !other.attempt.is_aside {
                 alternatives.push(other);
             }
         }

@@ -64,7 +64,7 @@ impl<'a> Classmates<'a> {
 /// contents of the latest download. A rule that looks at either must be called here.
 pub(crate) fn digest_influence(scorer: &Scorer<'_>, student: &Student) -> String {
     let mut of_absentee = None;
-    if student.attempts.is_empty() {
+    if student.last_attempt().is_none() {
         let end = absence::find_end_of_late_period(scorer, student);
         let has_looked = end.map(|end| absence::has_download_after(scorer, end));
         let may_have_work = absence::suggests_missing_work(scorer, student);

@@ -1,19 +1,18 @@
 //! Finds reasons to doubt the work that was collected from a repository.
 
-use jiff::SignedDuration;
+use std::cmp::Reverse;
+
+use jiff::Timestamp;
 
 use super::costs_points;
 use super::questions::{Alternative, Finding};
-use crate::class::collected::Period;
+use crate::class::collected::{Period, Selected};
+use crate::class::deadline::Deadline;
 use crate::scoring::entry::Scorer;
-use crate::uploads::git::Commit;
-use crate::{ClassState, Remark, RemarkKind, Row, Status};
+use crate::{ClassState, CohortError, Remark, RemarkKind, Row, Status, Student};
+use moulinette_model::adjustment::Choice;
 use moulinette_model::dates;
 use moulinette_model::locale::msg;
-use moulinette_score::late;
-
-/// The time after the due time and the grace period in which a collection still vouches for a commit.
-const TOLERANCE: SignedDuration = SignedDuration::from_mins(15);
 
 /// Returns the remarks on the collections of the repositories of the student of `row`.
 pub(super) fn review_collection(state: &ClassState, row: &Row<'_>) -> Vec<Remark> {
@@ -39,31 +38,83 @@ pub(super) fn review_collection(state: &ClassState, row: &Row<'_>) -> Vec<Remark
     remarks
 }
 
-/// Returns a doubt if `commit`, the attempt `number` in `row`, is on time only by its own word.
-pub(super) fn review_time(
+/// Returns a doubt for each commit of the student of `row` that may count, and whose day only its own
+/// date tells.
+pub(super) fn review_times(
     scorer: &Scorer<'_>,
     row: &Row<'_>,
-    number: usize,
-    commit: &Commit,
-) -> Option<Finding> {
+) -> Result<Vec<Finding>, CohortError> {
+    let state = &scorer.class.state;
     let rules = &scorer.catalog.rules;
-    if rules.trusts_commit_dates || !costs_points(scorer.catalog) {
-        return None;
+    let student = row.student;
+    if rules.trusts_commit_dates || !costs_points(scorer.catalog) || !state.has_commits(student) {
+        return Ok(Vec::new());
     }
 
-    let due = row.student.last_due_date(scorer.catalog)?;
-    let is_on_time = |time| late::count_days(rules, due, time) == 0;
-    let was_seen_on_time = is_on_time(commit.found_at.checked_sub(TOLERANCE).ok()?);
-    if was_seen_on_time || !is_on_time(commit.time) {
-        return None;
-    }
+    let contenders = match scorer.choice(student) {
+        Choice::Attempt(number) => vec![number],
+        Choice::Rule(_) => scorer.list_contenders(student)?,
+    };
+    let deadline = Deadline::new(rules, student.last_due_date(scorer.catalog));
+    let open = list_open_times(state, student, &deadline, &contenders);
+    let all_late = Vec::from_iter(open.iter().map(|it| (it.number, it.latest)));
 
-    let text = msg!(
-        "remark-unverified",
-        name = format!("{:.12}", commit.hash),
-        time = dates::show(commit.time, &rules.time_zone),
-        date = dates::show(commit.found_at, &rules.time_zone)
-    );
-    let alternatives = vec![Alternative::Time(number, commit.found_at)];
-    Some(Finding::new(RemarkKind::Unverified, text, alternatives))
+    let mut findings = Vec::new();
+    for time in open.iter().filter(|it| contenders.contains(&it.number)) {
+        // If a commit came late, the one before it takes its place, and may have come late too.
+        let mut alternatives = vec![Alternative::Time(time.number, time.latest)];
+        for count in 2..=all_late.len() {
+            alternatives.push(Alternative::Times(all_late[..count].to_vec()));
+        }
+
+        let text = msg!(
+            "remark-unverified",
+            name = format!("{:.12}", time.hash),
+            time = dates::show(time.selected.time, &rules.time_zone),
+            date = dates::show(time.selected.found_at, &rules.time_zone)
+        );
+        findings.push(Finding::new(RemarkKind::Unverified, text, alternatives));
+    }
+    Ok(findings)
+}
+
+/// An attempt whose commit may have been pushed on a later day than its date says.
+struct OpenTime<'a> {
+    number: usize,
+    hash: &'a str,
+    selected: &'a Selected,
+    /// The latest time at which it may have been pushed.
+    latest: Timestamp,
+}
+
+/// Returns the attempts of `student` whose day is open, the newest first. Work on another branch is left
+/// out, unless it is among the `contenders`.
+fn list_open_times<'a>(
+    state: &'a ClassState,
+    student: &Student,
+    deadline: &Deadline<'_>,
+    contenders: &[usize],
+) -> Vec<OpenTime<'a>> {
+    let mut open = Vec::new();
+    for (number, attempt) in (1..).zip(&student.attempts) {
+        let selected = state.find_selected(student, attempt);
+        let Some((selected, commit)) = selected.zip(state.upload_of(attempt).commit()) else {
+            continue;
+        };
+
+        let latest = deadline.find_latest_push(selected.found_at);
+        let may_be_later = deadline.count_days(latest) > deadline.count_days(selected.time);
+        let may_count = !attempt.is_aside || contenders.contains(&number);
+        if may_be_later && may_count && !attempt.has_chosen_time {
+            let hash = &commit.hash;
+            open.push(OpenTime {
+                number,
+                hash,
+                selected,
+                latest,
+            });
+        }
+    }
+    open.sort_by_key(|it| Reverse(it.selected.rank));
+    open
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{questions, review_class};
+use super::{branches, questions, review_class};
 use crate::remark::{Separator, join};
 use crate::{Class, Remark, RemarkKind, Row, Student};
 use moulinette_course::catalog::Catalog;
@@ -37,7 +37,7 @@ pub(crate) fn list<'a>(
             list.insert(item, Listing::default());
         }
     }
-    for note in notes {
+    for note in notes.iter().chain(&branches::advise(&class.state, rows)) {
         list.insert(note.clone(), Listing::default());
     }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
-use super::{absence, unread};
+use super::{absence, branches, unread};
 use crate::decisions::adjustments;
 use crate::remark::{Separator, join};
 use crate::scoring::entry::{Entry, Scorer};
@@ -22,10 +22,12 @@ pub(crate) struct Finding {
 }
 
 /// What may be true in place of what the class has assumed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Alternative {
     /// The attempt with this number was handed in at this time.
     Time(usize, Timestamp),
+    /// Several attempts were handed in at these times.
+    Times(Vec<(usize, Timestamp)>),
     /// The attempt with this number should count.
     Attempt(usize),
     /// The student has work that the class has not read.
@@ -146,14 +148,16 @@ fn list_answers(
         return Ok(vec![answer]);
     }
 
-    let mut answers = Vec::new();
-    for &alternative in &finding.alternatives {
-        answers.push(evaluate(
-            scorer,
-            entry,
-            finding.remark.concern,
-            alternative,
-        )?);
+    let mut answers: Vec<Answer> = Vec::new();
+    for alternative in &finding.alternatives {
+        let answer = evaluate(scorer, entry, finding.remark.concern, alternative)?;
+
+        // More late commits are worth a mention only if they give another mark.
+        let is_repeated = matches!(alternative, Alternative::Times(_))
+            && answers.iter().any(|other| other.mark == answer.mark);
+        if !is_repeated {
+            answers.push(answer);
+        }
     }
     Ok(answers)
 }
@@ -163,18 +167,28 @@ fn evaluate(
     scorer: &Scorer<'_>,
     entry: &Entry<'_>,
     concern: RemarkKind,
-    alternative: Alternative,
+    alternative: &Alternative,
 ) -> Result<Answer, CohortError> {
     let row = &entry.row;
     let target = name_target(scorer, row.student);
 
-    Ok(match alternative {
+    Ok(match *alternative {
+        Alternative::Times(ref times) => {
+            let mark = mark_with_times(scorer, row.student, times)?;
+            let choices = Vec::from_iter(times.iter().map(|(number, time)| {
+                msg!(
+                    "remark-choice-of-time",
+                    target = target.as_str(),
+                    number = number.to_string(),
+                    time = format!("{time:.0}")
+                )
+            }));
+            let choices = join(&choices, Separator::Comma);
+            let text = msg!("remark-answer-times", mark = show(mark), text = choices);
+            Answer { mark, text }
+        }
         Alternative::Time(number, time) => {
-            let mut student = row.student.clone();
-            student.attempts[number - 1].submitted_at = Some(time);
-            student.attempts[number - 1].has_chosen_time = true;
-
-            let mark = read_mark(&scorer.mark(&student)?.row);
+            let mark = mark_with_times(scorer, row.student, &[(number, time)])?;
             let text = msg!(
                 "remark-answer-time",
                 mark = show(mark),
@@ -210,6 +224,20 @@ fn evaluate(
             text: msg!("remark-answer-mistake"),
         },
     })
+}
+
+/// Returns the mark that `student` would have if the attempts with these numbers had these `times`.
+fn mark_with_times(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    times: &[(usize, Timestamp)],
+) -> Result<Option<Points>, CohortError> {
+    let mut student = student.clone();
+    for &(number, time) in times {
+        student.attempts[number - 1].submitted_at = Some(time);
+        student.attempts[number - 1].has_chosen_time = true;
+    }
+    Ok(read_mark(&scorer.mark(&student)?.row))
 }
 
 /// Returns the line of `adjustments.toml` that names `student`, or the team whose work they share.
@@ -268,7 +296,7 @@ fn keep_adjustments(
 fn ask_about_absence(scorer: &Scorer<'_>, row: &mut Row<'_>) {
     row.zero_after = absence::find_time_of_zero(scorer, row);
 
-    let is_absent = row.status == Status::Absent && row.student.attempts.is_empty();
+    let is_absent = row.status == Status::Absent && row.student.last_attempt().is_none();
     if is_absent && row.zero_after.is_none() {
         let command = advise_accepting(scorer.class, RemarkKind::Absent, &[row.student]);
         let text = msg!("remark-answer-absent", command = command);
@@ -294,10 +322,12 @@ fn describe_answers(
         }
     }
 
-    // The time of an upload is the same for a whole team.
+    // The time and the branches of an upload are the same for a whole team.
     let mut students = vec![row.student];
     let team = scorer.classmates.team_of(row.student);
-    if concern.is_doubt_on_time() && !team.is_empty() {
+    let mut remarks = row.attention.iter().filter(|it| it.concern == concern);
+    let is_shared = concern.is_doubt_on_time() || remarks.all(branches::is_about_branch);
+    if is_shared && !team.is_empty() {
         students = team.to_vec();
     }
 
@@ -334,7 +364,8 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
     let kinds = BTreeSet::from_iter(doubts.iter().map(|doubt| doubt.concern));
 
     let row = &mut entry.row;
-    if row.status == Status::Absent {
+    let has_work_on_branch = doubts.iter().any(branches::is_about_branch);
+    if row.status == Status::Absent && !has_work_on_branch {
         row.reason = reason;
 
         // A student whose repository could not be read may have work.
@@ -345,7 +376,7 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
         }
         return;
     }
-    if !row.status.has_mark() {
+    if !row.status.has_mark() && row.status != Status::Absent {
         // A student who awaits hand marks gets a report, unless the work itself is in doubt.
         if kinds.iter().any(|&kind| kind != RemarkKind::Decision) {
             entry.card = None;
@@ -359,7 +390,7 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
     }
 
     let mut attention = row.attention.clone();
-    attention.retain(|remark| remark.concern != RemarkKind::Empty);
+    attention.retain(|remark| !matches!(remark.concern, RemarkKind::Empty | RemarkKind::Absent));
     for answers in row.answers.values() {
         attention.push(Remark::new(RemarkKind::Held, answers.clone()));
     }

@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, Timestamp};
 
 use super::questions::{Alternative, Finding};
-use super::{attempt, commits, has_due_date};
+use super::{attempt, has_due_date};
 use crate::disk::time::MAX_ZONE_DIFFERENCE;
 use crate::scoring::entry::Scorer;
 use crate::uploads::roster::Line;
@@ -27,11 +27,8 @@ pub(super) fn review(scorer: &Scorer<'_>, row: &Row<'_>, counted: usize) -> Vec<
     let student = row.student;
     let number = scorer.find_first_with_work(student, counted);
     let attempt = student.attempt(number);
-    if attempt.has_chosen_time {
+    if attempt.has_chosen_time || scorer.class.state.upload_of(attempt).commit().is_some() {
         return Vec::new();
-    }
-    if let Some(commit) = scorer.class.state.upload_of(attempt).commit() {
-        return Vec::from_iter(commits::review_time(scorer, row, number, commit));
     }
 
     if let Some(time) = find_later_files(scorer, student, attempt) {
@@ -228,6 +225,7 @@ fn list_decisive_attempts(scorer: &Scorer<'_>, student: &Student, number: usize)
         Choice::Rule(AttemptRule::Best) => Vec::from_iter(1..=student.attempts.len()),
         _ => vec![number],
     };
+    numbers.retain(|&other| other == number || !student.attempt(other).is_aside);
     numbers.retain(|&number| !student.attempt(number).has_chosen_time);
     numbers
 }

@@ -86,7 +86,8 @@ pub(super) fn review_dropped_work(
         return Ok(findings);
     }
 
-    let others = (1..=student.attempts.len()).filter(|&other| other != number);
+    let others = (1..=student.attempts.len())
+        .filter(|&other| other != number && !student.attempt(other).is_aside);
     let mut alternatives = Vec::from_iter(others.map(Alternative::Attempt));
     alternatives.push(Alternative::UnreadWork);
 
@@ -158,7 +159,6 @@ fn review_upload(
             exercise,
             own_files.get(&exercise.id),
         ));
-        remarks.extend(review_branch(upload, &exercise.id));
 
         let outcome = submission.exercises.get(&exercise.id);
         remarks.extend(outcome.and_then(|outcome| review_limits(exercise, outcome, is_gap)));
@@ -253,17 +253,6 @@ fn review_limits(exercise: &ExerciseScore, outcome: &LoadOutcome, is_gap: bool) 
     Some(describe_ungraded(problem, true))
 }
 
-/// Returns a remark if `upload` is from a repository with newer work on the exercise `id` on another branch.
-fn review_branch(upload: &Upload, id: &ExerciseId) -> Option<Remark> {
-    let branch = upload.found.newer_branches.get(id)?;
-    let (id, branch) = (id.as_str(), branch.as_str());
-    let text = match upload.commit() {
-        Some(_) => msg!("remark-unmerged-branch", id = id, branch = branch),
-        None => msg!("remark-branch", id = id, branch = branch),
-    };
-    Some(Remark::new(RemarkKind::Unread, text))
-}
-
 /// Returns each exercise in which `attempt` lacks work that an earlier attempt of `student` has,
 /// with a message that names the work.
 ///
@@ -276,7 +265,8 @@ pub(crate) fn list_dropped_work(
 ) -> Result<BTreeMap<ExerciseId, Message>, CohortError> {
     let state = &class.state;
     let mut earlier = Vec::from_iter(&student.attempts);
-    earlier.retain(|other| attempts::order(other, attempt, &state.uploads).is_lt());
+    earlier
+        .retain(|other| !other.is_aside && attempts::order(other, attempt, &state.uploads).is_lt());
 
     let mut dropped = BTreeMap::new();
     if earlier.is_empty() {

@@ -1,16 +1,19 @@
-//! Reads a commit as an upload, and stores it in a class.
+//! Reads a commit as an upload.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
-use std::path::PathBuf;
+use std::path::Path;
+use std::rc::Rc;
 use std::{env, io};
 
+use jiff::Timestamp;
+
 use crate::scoring::review::list_own_exercises;
-use crate::uploads::git::{self, Commit};
-use crate::uploads::input::branches;
-use crate::uploads::work;
-use crate::{Author, Class, ClassState, Found, Input, Upload};
+use crate::uploads::git::{self, Commit, GitError};
+use crate::uploads::work::{self, Work};
+use crate::{Author, Found, Input};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
@@ -20,22 +23,26 @@ use moulinette_model::message::Message;
 use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE};
 use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
 
-/// Reads the commits of one repository.
+/// Reads the commits of one repository, each at most once.
 pub(super) struct Reader<'a> {
     address: &'a str,
-    /// The path of the repository's bare copy.
-    copy: PathBuf,
+    catalog: &'a Catalog,
     exercises: BTreeMap<ExerciseId, Exercise>,
-    /// All exercises of the course.
-    known: &'a [ExerciseId],
+    /// The commits that were read, by their hashes.
+    readings: RefCell<BTreeMap<String, Rc<Reading>>>,
 }
 
 /// The files of one commit.
 pub(super) struct Reading {
+    pub(super) hash: String,
     /// Each copy of the work that the commit has. There is usually one.
-    versions: Vec<(Found, Submission)>,
-    /// See [`Found::exercise_files`].
+    pub(super) versions: Vec<(Found, Submission)>,
+    /// The digests of the graded sources of each copy.
+    pub(super) sources: Vec<Work>,
+    /// A digest of all files in the folders of the graded exercises.
     pub(super) exercise_files: String,
+    /// The result of [`Self::may_have_work`].
+    pub(super) has_work: bool,
 }
 
 /// The reason why a commit was not read.
@@ -48,54 +55,82 @@ pub(super) enum ReadError {
     Host(#[from] io::Error),
 }
 
+impl ReadError {
+    /// Returns the error that the commit `hash` cannot be read for this `reason`.
+    fn of_commit(hash: &str, reason: Message) -> Self {
+        let name = format!("{hash:.12}");
+        Self::Commit(msg!(
+            "remark-unreadable-commit",
+            name = name,
+            reason = reason
+        ))
+    }
+
+    /// Returns the error that a call of git on the commit `hash` has failed.
+    pub(super) fn of_git(hash: &str, error: GitError) -> Self {
+        match error.describe(str::to_owned) {
+            Ok(reason) => Self::of_commit(hash, reason),
+            Err(error) => Self::Host(error),
+        }
+    }
+}
+
 impl<'a> Reader<'a> {
-    pub(super) fn new(address: &'a str, copy: PathBuf, catalog: &'a Catalog) -> Self {
+    pub(super) fn new(address: &'a str, catalog: &'a Catalog) -> Self {
         Self {
             address,
-            copy,
+            catalog,
             exercises: catalog.exercises(),
-            known: &catalog.rules.exercises,
+            readings: RefCell::default(),
         }
     }
 
-    /// Reads `commit`, and looks for newer work on the `other_branches`, which are pairs of a hash and
-    /// a name.
-    pub(super) fn read(
-        &self,
-        commit: &Commit,
-        other_branches: &[(String, String)],
-    ) -> Result<Reading, ReadError> {
-        let blame = |reason: Message| {
-            let name = format!("{:.12}", commit.hash);
-            ReadError::Commit(msg!(
-                "remark-unreadable-commit",
-                name = name,
-                reason = reason
-            ))
-        };
+    /// Returns the files of the commit `hash` in the bare repository `copy`.
+    pub(super) fn read(&self, copy: &Path, hash: &str) -> Result<Rc<Reading>, ReadError> {
+        if let Some(reading) = self.readings.borrow().get(hash) {
+            return Ok(Rc::clone(reading));
+        }
+
+        let reading = Rc::new(self.load(copy, hash)?);
+        let mut readings = self.readings.borrow_mut();
+        readings.insert(hash.to_owned(), Rc::clone(&reading));
+        Ok(reading)
+    }
+
+    fn load(&self, copy: &Path, hash: &str) -> Result<Reading, ReadError> {
+        let blame = |reason| ReadError::of_commit(hash, reason);
 
         let scratch = Workdir::create(&env::temp_dir()).map_err(io::Error::from)?;
         let folder = scratch.path().join("repository");
         DirBuilder::new().mode(0o700).create(&folder)?;
-        let link_remark = match git::export(&self.copy, &commit.hash, &folder) {
+        let link_remark = match git::export(copy, hash, &folder) {
             Ok(remark) => remark,
             Err(error) => return Err(blame(error.describe()?)),
         };
 
+        // The times depend on the branch and the student, so the selection sets them.
+        let commit = Commit {
+            hash: hash.to_owned(),
+            found_at: Timestamp::UNIX_EPOCH,
+        };
         let found = Found {
             name: self.address.to_owned(),
             authors: vec![Author::default()],
-            submitted_at: Some(commit.time),
-            commit: Some(commit.clone()),
+            commit: Some(commit),
             ..Found::default()
         };
         let input = Input::of_one_upload(&folder, found, BTreeMap::new());
 
+        let ids = Vec::from_iter(self.exercises.keys().cloned());
+        let known = &self.catalog.rules.exercises;
+
         let mut versions = Vec::new();
+        let mut sources = Vec::new();
         let mut exercise_files = String::new();
-        for (mut found, submission) in input.load(&input.uploads[0], &self.exercises, self.known)? {
+        for (mut found, submission) in input.load(&input.uploads[0], &self.exercises, known)? {
             let submission = submission.map_err(|error| blame(error.describe()))?;
             exercise_files += &work::digest_exercise_files(&submission);
+            sources.push(work::digest_sources(&submission, &ids));
 
             // A link matters only where work is lacking.
             let has_all_work = self.exercises.iter().all(|(id, exercise)| {
@@ -105,29 +140,25 @@ impl<'a> Reader<'a> {
             found
                 .notes
                 .extend(link_remark.clone().filter(|_| !has_all_work));
-
-            let (hash, folders) = (&commit.hash, &submission.folders);
-            found.newer_branches = branches::find_newer_than(
-                hash,
-                &self.copy,
-                other_branches,
-                &self.exercises,
-                folders,
-            )
-            .map_err(|error| blame(error.to_string().into()))?;
             versions.push((found, submission));
         }
-        Ok(Reading {
+
+        let mut reading = Reading {
+            hash: hash.to_owned(),
             versions,
+            sources,
             exercise_files,
-        })
+            has_work: false,
+        };
+        reading.has_work = reading.may_have_work(self.catalog);
+        Ok(reading)
     }
 }
 
 impl Reading {
     /// Returns whether the commit has more than the starters, or may have work that was not read. A
     /// student has a repository from the first day, so any other commit is no attempt.
-    pub(super) fn may_have_work(&self, catalog: &Catalog) -> bool {
+    fn may_have_work(&self, catalog: &Catalog) -> bool {
         let is_in_doubt = |outcome: &LoadOutcome| match outcome {
             LoadOutcome::Received(sources) => {
                 let mut rules = sources.findings.iter().map(|it| it.rule.as_str());
@@ -139,57 +170,10 @@ impl Reading {
         };
 
         self.versions.iter().any(|(found, submission)| {
-            let has_remark = !found.notes.is_empty() || !found.newer_branches.is_empty();
-            has_remark
+            !found.notes.is_empty()
                 || !list_own_exercises(submission, catalog).is_empty()
                 || submission.notes.iter().any(is_about_ungraded_work)
                 || submission.exercises.values().any(is_in_doubt)
         })
-    }
-}
-
-impl ClassState {
-    /// Returns the uploads that were collected from the repository at `address`, with their commits.
-    pub(super) fn list_commits(&self, address: &str) -> impl Iterator<Item = (&Upload, &Commit)> {
-        let uploads = self.uploads.iter().filter(move |it| it.name == address);
-        uploads.filter_map(|upload| Some((upload, upload.commit()?)))
-    }
-}
-
-impl Class {
-    /// Stores `reading` as uploads of the download with the number `download`.
-    ///
-    /// No upload is added for a commit that the class has, or that has the same files as the class's
-    /// commit at the position `previous`.
-    pub(super) fn add_commit(
-        &mut self,
-        reading: Reading,
-        previous: Option<usize>,
-        download: u32,
-    ) -> io::Result<()> {
-        for (mut found, submission) in reading.versions {
-            found.exercise_files.clone_from(&reading.exercise_files);
-            let new = self.store_upload(found, &submission)?;
-
-            let is_known = |old: &&mut Upload| {
-                let position = old.commit().map(|it| it.position);
-                let is_same_commit =
-                    old.commit() == new.commit() && old.found.version == new.found.version;
-                let is_previous = position.is_some() && position == previous;
-                let is_unchanged = old.has_same_files(&new) && old.work.len() == new.work.len();
-                old.name == new.name && (is_same_commit || (is_previous && is_unchanged))
-            };
-            let uploads = &mut self.state.uploads;
-            match uploads.iter_mut().find(is_known) {
-                // The class may have gained an exercise.
-                Some(old) if old.commit() == new.commit() => old.read_again(new),
-                Some(old) => old.found.newer_branches = new.found.newer_branches,
-                None => uploads.push(Upload {
-                    download_number: download,
-                    ..new
-                }),
-            }
-        }
-        Ok(())
     }
 }

@@ -25,6 +25,7 @@ pub(super) fn find_late_class(state: &ClassState, catalog: &Catalog) -> Option<S
         student
             .attempts
             .iter()
+            .filter(|attempt| !attempt.is_withdrawn || !attempt.is_aside)
             .all(|attempt| match attempt.submitted_at {
                 Some(time) => late::count_days(rules, own_due, time) > 0,
                 None => attempt.is_late_in_lms,
@@ -56,7 +57,7 @@ pub(super) fn find_early_class(state: &ClassState, catalog: &Catalog) -> Option<
         let is_commit = state.upload_of(attempt).commit().is_some();
         !is_commit && attempt.submitted_at.is_some_and(|it| it < time)
     };
-    let has_early_work = |student: &Student| student.attempts.last().is_some_and(is_early);
+    let has_early_work = |student: &Student| student.last_attempt().is_some_and(is_early);
     holds_for_most(state, has_early_work).then_some(Stop::Early { start })
 }
 
@@ -65,7 +66,7 @@ fn holds_for_most(state: &ClassState, test: impl Fn(&Student) -> bool) -> bool {
     // A team has one upload.
     let mut results = BTreeMap::new();
     for student in state.students.iter().filter(|it| !it.is_unmatched_author) {
-        if let Some(attempt) = student.attempts.last() {
+        if let Some(attempt) = student.last_attempt() {
             *results.entry(attempt.upload).or_insert(true) &= test(student);
         }
     }

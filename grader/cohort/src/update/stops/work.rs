@@ -106,7 +106,7 @@ pub(super) fn list_last_uploads(state: &ClassState) -> Vec<(&Student, &Upload)> 
     let mut seen = BTreeSet::new();
     let mut uploads = Vec::new();
     for student in &state.students {
-        if let Some(attempt) = student.attempts.last()
+        if let Some(attempt) = student.last_attempt()
             && seen.insert(attempt.upload)
         {
             uploads.push((student, state.upload_of(attempt)));

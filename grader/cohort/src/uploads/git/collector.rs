@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use super::store::Visit;
+use jiff::Timestamp;
+
+use super::store::{Clock, Visit};
 use super::{Address, Store};
 use crate::class::lock_file;
-use crate::uploads::roster_files::read_addresses;
+use crate::uploads::roster_files::{read_addresses, read_addresses_by};
 use crate::{Class, CohortError};
 
 /// The most repositories that are fetched at once. OpenSSH starts to refuse logins at 10.
@@ -21,6 +23,7 @@ pub struct Collector<'a> {
     collected: BTreeSet<(PathBuf, String)>,
     /// Gets the number of repositories before they are collected.
     announce: &'a dyn Fn(usize),
+    pub(crate) clock: Clock<'a>,
 }
 
 impl<'a> Collector<'a> {
@@ -30,6 +33,7 @@ impl<'a> Collector<'a> {
         Self {
             collected,
             announce,
+            clock: &Timestamp::now,
         }
     }
 
@@ -39,14 +43,21 @@ impl<'a> Collector<'a> {
         stores.into_iter().flatten().any(|store| store.dir.is_dir())
     }
 
-    /// Collects the repositories of the list of students at `list` for the term in `dir`.
+    /// Collects the repositories of the list of students at `list` for the term in `dir`. An
+    /// assignment's `pattern` gives the addresses in place of the list's own.
     ///
     /// # Errors
     ///
     /// Fails if the list is invalid, if git is missing, or if the store cannot be written. A fetch
     /// that fails is only recorded.
-    pub fn collect_term(&mut self, dir: &Path, list: &Path) -> Result<(), CohortError> {
-        self.collect(&Store::inside(dir)?, read_addresses(list)?, Some(list))
+    pub fn collect_term(
+        &mut self,
+        dir: &Path,
+        list: &Path,
+        pattern: Option<&str>,
+    ) -> Result<(), CohortError> {
+        let addresses = read_addresses_by(list, pattern)?;
+        self.collect(&Store::inside(dir)?, addresses, Some(list))
     }
 
     /// Collects the repositories in the roster of `class`. The class stores no passwords, so they
@@ -100,9 +111,10 @@ impl<'a> Collector<'a> {
 
         let _lock = lock_file(&store.dir, LOCK, || ())?;
         let mut log = store.read_log()?;
+        let clock = self.clock;
         let results = visit_all(addresses.into_values().collect(), |address| {
             let earlier = log.repositories.get(&address.public).cloned();
-            store.collect(address, folder, &earlier.unwrap_or_default())
+            store.collect(address, folder, &earlier.unwrap_or_default(), clock)
         });
 
         // The times of the other repositories are worth keeping even after an error.

@@ -26,8 +26,11 @@ const ANSWER_LIMIT: Duration = Duration::from_secs(30);
 const FETCH_LIMIT: Duration = Duration::from_secs(300);
 /// The time that a call of git on a copy may take.
 pub(super) const LOCAL_LIMIT: Duration = Duration::from_secs(60);
-/// The most commits of one branch that a collection records, the newest first.
-const MAX_COMMITS: &str = "--max-count=20000";
+/// The number of characters in a hash of a SHA-256 repository.
+const SHA_256_LENGTH: usize = 64;
+
+/// Returns the present time.
+pub(crate) type Clock<'a> = &'a (dyn Fn() -> Timestamp + Sync);
 
 /// The repositories that a term or a single class has collected.
 pub(crate) struct Store {
@@ -97,12 +100,13 @@ impl Store {
         address: &Address,
         folder: &Path,
         earlier: &Visit,
+        clock: Clock<'_>,
     ) -> Result<Visit, CohortError> {
         // A collection that starts in the second of the due time lacks only what came after it.
-        let start = round_to_second(Timestamp::now(), RoundMode::Ceil);
+        let start = round_to_second(clock(), RoundMode::Ceil);
         let mut history = self.read_history(&address.public)?;
 
-        match self.fetch(address, folder, earlier.collected_at, &mut history) {
+        match self.fetch(address, folder, earlier.collected_at, &mut history, clock) {
             Ok(()) => Ok(Visit {
                 collected_at: Some(start),
                 failure: None,
@@ -122,77 +126,95 @@ impl Store {
         folder: &Path,
         lacked_at: Option<Timestamp>,
         history: &mut History,
+        clock: Clock<'_>,
     ) -> Result<(), GitError> {
         let copy = self.locate_copy(&address.public);
-        let remote = || Git::remote(&copy, folder, address);
-        let local = |arguments: &[&str]| Git::local(&copy).read(arguments, LOCAL_LIMIT);
-        if history.collections.is_empty() {
-            storage::create_folder(&copy)?;
-            local(&["init", "--quiet", "--bare", "--template="])?;
-        }
+        storage::create_folder(&copy)?;
 
         let url = address.public.as_str();
-        let listing = remote().read(
-            &["ls-remote", "--", url, "HEAD", "refs/heads/*"],
-            ANSWER_LIMIT,
-        )?;
-        let listed = Tips::parse(&listing, "HEAD", "refs/heads/");
-        if history
-            .collections
-            .last()
-            .is_some_and(|it| it.tips == listed)
-        {
+        let arguments = [
+            "ls-remote",
+            "--",
+            url,
+            "HEAD",
+            "refs/heads/*",
+            "refs/tags/*",
+        ];
+        let listing = Git::remote(&copy, folder, address).read(&arguments, ANSWER_LIMIT)?;
+        let mut tips = Tips::parse(&listing, "HEAD", "refs/");
+        if history.collections.last().is_some_and(|it| it.tips == tips) {
             return Ok(());
         }
 
-        // Each collection has references of its own, so a forced push overwrites none. A stopped run
-        // may have left a lock among them, so the name is new each time.
-        let place = format!("refs/collections/{}", Timestamp::now().as_microsecond());
-        let head = format!("{place}/HEAD");
-        let branches = format!("{place}/heads/");
-        let head_refspec = format!("HEAD:{head}");
-        let branch_refspec = format!("refs/heads/*:{branches}*");
-
-        let mut arguments = vec!["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
-        arguments.extend([
-            "--no-write-fetch-head",
-            "--update-shallow",
-            "--",
-            url,
-            &branch_refspec,
-        ]);
-        arguments.extend(listed.head.as_ref().map(|_| head_refspec.as_str()));
-        if listed != Tips::default() {
-            let fetched = remote().run(&arguments, FETCH_LIMIT);
-            remove_unfinished_packs(&copy)?;
-            fetched?;
+        if let Some(hash) = tips.find_any() {
+            initialize(&copy, hash, history)?;
+            tips = fetch_tips(&copy, folder, address, tips.head.is_some())?;
         }
-        let found_at = round_to_second(Timestamp::now(), RoundMode::Floor);
-
-        // A push may have come between the listing and the fetch.
-        let listing = local(&[
-            "for-each-ref",
-            "--format=%(objectname)%09%(refname)",
-            &place,
-        ])?;
-        let tips = Tips::parse(&listing, &head, &branches);
-
-        // A long side branch must not crowd out the default branch.
-        let list = ["rev-list", "--timestamp", "--parents", MAX_COMMITS];
-        let mut commits = local(&[&list[..], &[&format!("--glob={place}")]].concat())?;
-        if let Some(hash) = tips.of_default_branch() {
-            commits += &local(&[&list[..], &["--first-parent", hash]].concat())?;
-        }
-
-        let collection = Collection {
+        history.collections.push(Collection {
             lacked_at,
-            found_at,
+            found_at: round_to_second(clock(), RoundMode::Floor),
             tips,
-        };
-        history.add(collection, &commits);
+        });
+
         let json = serde_json::to_vec(history).map_err(io::Error::from)?;
         Ok(storage::write(&copy.join(HISTORY), &json)?)
     }
+}
+
+/// Makes `copy`, which has this `history`, a bare repository for hashes like `hash`. That also brings
+/// back the empty folders that a backup has lost.
+fn initialize(copy: &Path, hash: &str, history: &History) -> Result<(), GitError> {
+    // Until a repository has a commit, nothing shows its format.
+    let is_empty = history
+        .collections
+        .iter()
+        .all(|it| it.tips.find_any().is_none());
+    if is_empty {
+        storage::remove(&copy.join("HEAD"))?;
+        storage::remove(&copy.join("config"))?;
+    }
+
+    let format = match hash.len() {
+        SHA_256_LENGTH => "--object-format=sha256",
+        _ => "--object-format=sha1",
+    };
+    let arguments = ["init", "--quiet", "--bare", "--template=", format];
+    Git::local(copy).run(&arguments, LOCAL_LIMIT).map(drop)
+}
+
+/// Fetches all branches and tags at `address` into `copy`, and returns their tips. A relative address
+/// starts in `folder`.
+fn fetch_tips(
+    copy: &Path,
+    folder: &Path,
+    address: &Address,
+    has_head: bool,
+) -> Result<Tips, GitError> {
+    // Each collection has references of its own, so a forced push overwrites none. A stopped run may
+    // have left a lock among them, so the name is new each time.
+    let place = format!("refs/collections/{}/", Timestamp::now().as_microsecond());
+    let head = format!("{place}HEAD");
+    let mut refspecs = vec![
+        format!("refs/heads/*:{place}heads/*"),
+        format!("refs/tags/*:{place}tags/*"),
+    ];
+    refspecs.extend(has_head.then(|| format!("HEAD:{head}")));
+
+    let mut arguments = vec!["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
+    arguments.extend([
+        "--no-write-fetch-head",
+        "--update-shallow",
+        "--",
+        &address.public,
+    ]);
+    arguments.extend(refspecs.iter().map(String::as_str));
+    let fetched = Git::remote(copy, folder, address).run(&arguments, FETCH_LIMIT);
+    remove_unfinished_packs(copy)?;
+    fetched?;
+
+    // A push may have come between the listing and the fetch.
+    let listing = Git::local(copy).read(&["show-ref", "--dereference"], LOCAL_LIMIT)?;
+    Ok(Tips::parse(&listing, &head, &place))
 }
 
 /// Removes what a fetch that was ended has left in the bare repository `copy`.

@@ -1,35 +1,32 @@
-//! Finds work in a git repository that is newer than the files which are checked out.
+//! Writes out the other branches and tags of a git repository in an upload.
 //!
 //! A student may have written the repository's settings, and settings can name programs. So git
 //! runs on a repository of our own, which borrows only the objects and the references.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::DirBuilder;
 use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{env, io};
 
 use fs_err as fs;
 use walkdir::WalkDir;
 
-use crate::uploads::found::NewerBranches;
-use crate::uploads::git::Git;
+use crate::uploads::found::NAME_SEPARATOR;
+use crate::uploads::git::{self, Git, REPORT_BRANCH};
 use moulinette_host::workdir::Workdir;
 use moulinette_model::clutter;
-use moulinette_model::exercise::Exercise;
-use moulinette_model::ids::ExerciseId;
 use moulinette_submission::archive::{self, Budget, Selection};
 
 /// The number of folders that may lie above a repository in an upload.
 const MAX_DEPTH: usize = 2;
-/// The most branches of one repository that are compared, the newest first.
-const MAX_BRANCHES: &str = "--count=20";
-/// The time that all calls of git on one repository may take.
+/// The time that one call of git may take.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 /// The mode with which git lists a submodule.
 const SUBMODULE_MODE: &str = "160000";
 /// The entries of a git folder that hold its history.
-const HISTORY: [&str; 4] = ["objects", "refs", "packed-refs", "shallow"];
+const HISTORY: [&str; 5] = ["objects", "refs", "packed-refs", "reftable", "shallow"];
 
 /// A repository in an upload.
 struct Repository {
@@ -42,28 +39,49 @@ struct Repository {
 /// Runs git on the history of one repository.
 struct History {
     scratch: Workdir,
-    deadline: Instant,
-    /// Whether the files of a commit are checked out.
-    has_checkout: bool,
+    /// The hash of the commit whose files are checked out, if there is one.
+    checkout: Option<String>,
 }
 
-/// Returns the `exercises` that have newer work on another branch of the repository in `upload`.
-/// `folders` has the path in the upload of each exercise that was found.
+/// Calls `visit` for each commit that a branch or a tag of the repository in `upload` has, and that is
+/// not checked out. `visit` gets their names, and a folder in which the commit stands for the upload.
 ///
-/// A detached `HEAD` has no such work, since the instructor has chosen its commit.
+/// A detached `HEAD` has no such commits, since the instructor has chosen that commit.
 ///
 /// # Errors
 ///
-/// Fails if git is missing, or cannot read the repository within the time limit.
-pub(super) fn find_newer(
+/// Fails if git is missing, if a commit cannot be read within the limits, or if `visit` fails.
+pub(super) fn visit_others(
     upload: &Path,
-    exercises: &BTreeMap<ExerciseId, Exercise>,
-    folders: &BTreeMap<ExerciseId, String>,
-) -> io::Result<NewerBranches> {
-    match find_repository(upload) {
-        Some(repository) => compare_branches(&repository, exercises, folders),
-        None => find_newer_in_archives(upload, exercises, folders),
+    visit: &mut dyn FnMut(String, &Path) -> io::Result<()>,
+) -> io::Result<()> {
+    if let Some(repository) = find_repository(upload) {
+        return repository.visit_others(upload, visit);
     }
+
+    let mut budget = Budget::default();
+    for entry in WalkDir::new(upload)
+        .min_depth(1)
+        .max_depth(1)
+        .sort_by_file_name()
+    {
+        let entry = entry?;
+        if !entry.file_type().is_file() || !archive::is_archive(entry.path()) {
+            continue;
+        }
+
+        let scratch = Workdir::create(&env::temp_dir())?;
+        let destination = scratch.path().join(entry.file_name());
+        DirBuilder::new().mode(0o700).create(&destination)?;
+        let extracted =
+            archive::extract_selection(entry.path(), &destination, Selection::History, &mut budget);
+
+        if let Some(repository) = find_repository(scratch.path()) {
+            extracted.map_err(io::Error::other)?;
+            repository.visit_others(upload, visit)?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns the path of a submodule that is not checked out in the repository in `upload`. A student
@@ -71,14 +89,13 @@ pub(super) fn find_newer(
 ///
 /// # Errors
 ///
-/// Fails like [`find_newer`].
+/// Fails if git is missing, or cannot read the repository within the time limit.
 pub(super) fn find_empty_submodule(upload: &Path) -> io::Result<Option<String>> {
     let Some(repository) = find_repository(upload) else {
         return Ok(None);
     };
-    let head = fs::read(repository.git_dir.join("HEAD"))?;
-    let history = History::borrow(&repository, &head)?;
-    if !history.has_checkout {
+    let history = History::borrow(&repository)?;
+    if history.checkout.is_none() {
         return Ok(None);
     }
 
@@ -93,109 +110,6 @@ pub(super) fn find_empty_submodule(upload: &Path) -> io::Result<Option<String>> 
         }
     }
     Ok(None)
-}
-
-/// Like [`find_newer`], for the repositories in the archives at the top of `upload`.
-fn find_newer_in_archives(
-    upload: &Path,
-    exercises: &BTreeMap<ExerciseId, Exercise>,
-    folders: &BTreeMap<ExerciseId, String>,
-) -> io::Result<NewerBranches> {
-    let mut newer = NewerBranches::new();
-    let mut budget = Budget::default();
-    for entry in WalkDir::new(upload)
-        .min_depth(1)
-        .max_depth(1)
-        .sort_by_file_name()
-    {
-        let entry = entry?;
-        if !entry.file_type().is_file() || !archive::is_archive(entry.path()) {
-            continue;
-        }
-
-        // The paths in `folders` treat an archive as a folder of the same name.
-        let scratch = Workdir::create(&env::temp_dir())?;
-        let destination = scratch.path().join(entry.file_name());
-        std::fs::DirBuilder::new()
-            .mode(0o700)
-            .create(&destination)?;
-        let extracted =
-            archive::extract_selection(entry.path(), &destination, Selection::History, &mut budget);
-
-        if let Some(repository) = find_repository(scratch.path()) {
-            extracted.map_err(io::Error::other)?;
-            newer.extend(compare_branches(&repository, exercises, folders)?);
-        }
-    }
-    Ok(newer)
-}
-
-fn compare_branches(
-    repository: &Repository,
-    exercises: &BTreeMap<ExerciseId, Exercise>,
-    folders: &BTreeMap<ExerciseId, String>,
-) -> io::Result<NewerBranches> {
-    let head = fs::read(repository.git_dir.join("HEAD"))?;
-    if !head.starts_with(b"ref:") {
-        return Ok(NewerBranches::new());
-    }
-
-    let history = History::borrow(repository, &head)?;
-    let branches = history.list_unmerged_branches()?;
-    find_newer_on(&branches, &history, repository, exercises, folders)
-}
-
-/// Like [`find_newer`], for the `commit` of the bare repository `copy`. `branches` has the last commit
-/// and the name of each branch to compare.
-pub(crate) fn find_newer_than(
-    commit: &str,
-    copy: &Path,
-    branches: &[(String, String)],
-    exercises: &BTreeMap<ExerciseId, Exercise>,
-    folders: &BTreeMap<ExerciseId, String>,
-) -> io::Result<NewerBranches> {
-    if branches.is_empty() {
-        return Ok(NewerBranches::new());
-    }
-
-    let repository = Repository {
-        folder: PathBuf::new(),
-        git_dir: copy.to_owned(),
-        is_bare: true,
-    };
-    let mut history = History::borrow(&repository, commit.as_bytes())?;
-    history.has_checkout = true;
-    find_newer_on(branches, &history, &repository, exercises, folders)
-}
-
-fn find_newer_on(
-    branches: &[(String, String)],
-    history: &History,
-    repository: &Repository,
-    exercises: &BTreeMap<ExerciseId, Exercise>,
-    folders: &BTreeMap<ExerciseId, String>,
-) -> io::Result<NewerBranches> {
-    let mut newer = NewerBranches::new();
-    for (commit, name) in branches {
-        for (id, exercise) in exercises {
-            let pattern = match folders.get(id) {
-                Some(folder) => repository.match_sources_in(Path::new(folder)),
-                None if exercises.len() == 1 => Some("*.rs".to_owned()),
-                None => {
-                    let folder = exercise.folder.as_deref().unwrap_or(id.as_str());
-                    Some(format!(":(icase)*{}*.rs", escape(folder)))
-                }
-            };
-
-            if let Some(pattern) = pattern
-                && !newer.contains_key(id)
-                && history.has_newer_files(commit, &pattern)?
-            {
-                newer.insert(id.clone(), format!("{name} ({commit:.7})"));
-            }
-        }
-    }
-    Ok(newer)
 }
 
 /// Returns the first repository in `upload`.
@@ -235,34 +149,64 @@ fn find_repository(upload: &Path) -> Option<Repository> {
 }
 
 impl Repository {
-    /// Returns git's pattern for the Rust files below `folder`, a path in the upload. Returns `None`
-    /// if the folder is outside the repository.
-    fn match_sources_in(&self, folder: &Path) -> Option<String> {
-        let inside = folder.strip_prefix(&self.folder).ok()?;
-        let pattern = Path::new(&escape(inside.to_str()?)).join("*.rs");
-        Some(format!(":(top){}", pattern.display()))
-    }
-}
-
-/// Escapes the characters that have a meaning in git's patterns.
-fn escape(name: &str) -> String {
-    let mut escaped = String::new();
-    for character in name.chars() {
-        if r"*?[\".contains(character) {
-            escaped.push('\\');
+    /// Works like [`visit_others`] for this repository, which is in `upload`.
+    fn visit_others(
+        &self,
+        upload: &Path,
+        visit: &mut dyn FnMut(String, &Path) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let history = History::borrow(self)?;
+        if history.is_detached()? {
+            return Ok(());
         }
-        escaped.push(character);
+
+        // The name of a folder can say which exercise it has.
+        let name = self.folder.file_name().or(upload.file_name());
+        for (hash, names) in history.list_others()? {
+            let scratch = Workdir::create(&env::temp_dir())?;
+            let folder = scratch.path().join(name.unwrap_or("repository".as_ref()));
+            DirBuilder::new().mode(0o700).create(&folder)?;
+
+            git::export(history.scratch.path(), &hash, &folder).map_err(io::Error::other)?;
+            visit(Vec::from_iter(names).join(NAME_SEPARATOR), &folder)?;
+        }
+        Ok(())
     }
-    escaped
+
+    /// Returns the only settings that git needs to read the repository in `git_dir`: its formats. Git
+    /// runs in the empty folder `scratch`.
+    fn describe_formats(git_dir: &Path, scratch: &Path) -> String {
+        let mut settings = "[core]\nrepositoryformatversion = 1\n[extensions]\n".to_owned();
+        if git_dir.join("reftable").is_dir() {
+            settings += "refstorage = reftable\n";
+        }
+
+        // Git fails if the key is absent.
+        let file = git_dir.join("config").display().to_string();
+        let arguments = [
+            "config",
+            "--no-includes",
+            "--file",
+            &file,
+            "extensions.objectformat",
+        ];
+        let format = Git::local(scratch).read(&arguments, TIME_LIMIT);
+        if format.is_ok_and(|format| format.trim() == "sha256") {
+            settings += "objectformat = sha256\n";
+        }
+        settings
+    }
 }
 
 impl History {
-    /// Creates a repository without settings that has the history of `repository`. `head` has the
-    /// contents of its file `HEAD`.
-    fn borrow(repository: &Repository, head: &[u8]) -> io::Result<Self> {
+    /// Creates a repository with settings of our own that has the history of `repository`.
+    fn borrow(repository: &Repository) -> io::Result<Self> {
         let scratch = Workdir::create(&env::temp_dir())?;
         let git_dir = fs::canonicalize(&repository.git_dir)?;
-        fs::write(scratch.path().join("HEAD"), head)?;
+        let settings = Repository::describe_formats(&git_dir, scratch.path());
+        fs::write(scratch.path().join("config"), settings)?;
+        fs::write(scratch.path().join("HEAD"), fs::read(git_dir.join("HEAD"))?)?;
+
         for name in HISTORY {
             if git_dir.join(name).exists() {
                 symlink(git_dir.join(name), scratch.path().join(name))?;
@@ -273,80 +217,59 @@ impl History {
 
         let mut history = Self {
             scratch,
-            deadline: Instant::now() + TIME_LIMIT,
-            has_checkout: false,
+            checkout: None,
         };
         // `git clone --no-checkout` writes no index.
         if !repository.is_bare && git_dir.join("index").exists() {
             let commit = history.git(&["rev-list", "--ignore-missing", "-1", "HEAD", "--"])?;
-            history.has_checkout = !commit.is_empty();
+            history.checkout = commit.lines().next().map(str::to_owned);
         }
         Ok(history)
     }
 
-    /// Returns the last commit and the name of each branch that the checkout does not contain.
-    fn list_unmerged_branches(&self) -> io::Result<Vec<(String, String)>> {
-        let mut arguments = vec![
-            "for-each-ref",
-            // The name of a symbolic reference such as `origin/HEAD` says less than its target.
-            "--format=%(if)%(symref)%(then)%(else)%(objectname) %(refname:short)%(end)",
-            "--sort=-committerdate",
-            MAX_BRANCHES,
-        ];
-        if self.has_checkout {
-            arguments.push("--no-merged=HEAD");
+    fn is_detached(&self) -> io::Result<bool> {
+        if self.checkout.is_none() {
+            return Ok(false);
         }
-        arguments.extend(["refs/heads", "refs/remotes"]);
+        let name = self.git(&["rev-parse", "--symbolic-full-name", "HEAD"])?;
+        Ok(name.trim() == "HEAD")
+    }
 
-        let mut branches = Vec::new();
-        for line in self.git(&arguments)?.lines() {
-            if let Some((commit, name)) = line.split_once(' ') {
-                branches.push((commit.to_owned(), name.to_owned()));
+    /// Returns the names of the branches and tags by their commits, without the commit that is checked
+    /// out.
+    fn list_others(&self) -> io::Result<BTreeMap<String, BTreeSet<String>>> {
+        // An annotated tag has its commit in the fields with a star.
+        let format = "--format=%(symref) %(refname:short) %(objecttype) %(objectname) %(*objecttype) %(*objectname)";
+        let listing = self.git(&[
+            "for-each-ref",
+            format,
+            "refs/heads",
+            "refs/remotes",
+            "refs/tags",
+        ])?;
+
+        let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for line in listing.lines() {
+            let words = Vec::from_iter(line.split(' '));
+            let (["", name, "commit", hash, ..] | ["", name, _, _, "commit", hash]) = words[..]
+            else {
+                continue;
+            };
+
+            let has_reports = name.rsplit('/').next() == Some(REPORT_BRANCH);
+            if !has_reports && self.checkout.as_deref() != Some(hash) {
+                names
+                    .entry(hash.to_owned())
+                    .or_default()
+                    .insert(name.to_owned());
             }
         }
-        Ok(branches)
-    }
-
-    /// Returns whether the branch of `commit` has changed the files that match `pattern` later than
-    /// the checkout has, and has other contents in them.
-    fn has_newer_files(&self, commit: &str, pattern: &str) -> io::Result<bool> {
-        if !self.has_checkout {
-            return Ok(self.find_last_change(commit, pattern)?.is_some());
-        }
-
-        let on_branch = self.find_last_change(&format!("HEAD..{commit}"), pattern)?;
-        if on_branch.is_none() {
-            return Ok(false);
-        }
-        let in_checkout = self.find_last_change(&format!("{commit}..HEAD"), pattern)?;
-        if on_branch <= in_checkout {
-            return Ok(false);
-        }
-
-        let arguments = [
-            "diff-tree",
-            "-r",
-            "--name-only",
-            "HEAD",
-            commit,
-            "--",
-            pattern,
-        ];
-        Ok(!self.git(&arguments)?.is_empty())
-    }
-
-    /// Returns the time, in seconds since 1970, of the last commit in `range` that changes a file
-    /// which matches `pattern`.
-    fn find_last_change(&self, range: &str, pattern: &str) -> io::Result<Option<u64>> {
-        let line = self.git(&["rev-list", "--timestamp", "-1", range, "--", pattern])?;
-        let time = line.split(' ').next();
-        Ok(time.and_then(|time| time.parse().ok()))
+        Ok(names)
     }
 
     /// Runs git with `arguments`, and returns its output.
     fn git(&self, arguments: &[&str]) -> io::Result<String> {
-        let limit = self.deadline.saturating_duration_since(Instant::now());
-        let output = Git::local(self.scratch.path()).read(arguments, limit);
+        let output = Git::local(self.scratch.path()).read(arguments, TIME_LIMIT);
         output.map_err(io::Error::other)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::{AssignmentTable, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
+use super::{AssignmentTable, LateTable, MAX_DAYS, MAX_GRACE_MINUTES, repositories};
 use crate::config::dates::{Bound, DateValue};
 use crate::config::percentages::PercentageReader;
 use crate::config::source::{Source, suggest};
@@ -162,6 +162,9 @@ impl Resolver<'_, '_> {
         percentages: PercentageReader,
     ) -> Assignment {
         let path = format!("assignment.{index}");
+        let reference = repositories::resolve_reference(&table, &path, self.source);
+        repositories::validate_pattern(&table, &path, self.source);
+
         validate_assignment(&table, &path, self.source);
 
         // A release date without a time means the start of its day.
@@ -196,6 +199,8 @@ impl Resolver<'_, '_> {
         }
 
         Assignment {
+            reference,
+            repository: table.repository,
             late,
             weight: table.weight,
             name: table.name,

@@ -8,7 +8,8 @@ use moulinette_model::adjustment::Choice;
 use moulinette_model::locale::msg;
 
 impl Scorer<'_> {
-    /// Returns the numbers, from 1, of the attempts that need no acceptance, or have it.
+    /// Returns the numbers, from 1, of the attempts that are not set aside, and need no
+    /// acceptance or have it.
     pub(crate) fn list_accepted(&self, student: &Student) -> Result<Vec<usize>, CohortError> {
         let state = &self.class.state;
 
@@ -19,6 +20,7 @@ impl Scorer<'_> {
         };
 
         let mut numbers = Vec::from_iter(1..=student.attempts.len());
+        numbers.retain(|&number| !student.attempt(number).is_aside);
         if !accepts_all {
             numbers.retain(|&number| !state.needs_acceptance(student, student.attempt(number)));
         }
@@ -28,7 +30,10 @@ impl Scorer<'_> {
     /// Returns whether the last upload of `student` needs the instructor's acceptance, and lacks it.
     pub(crate) fn has_unaccepted_upload(&self, student: &Student) -> Result<bool, CohortError> {
         let last = student.attempts.len();
-        if last == 0 || self.choice(student) == Choice::Attempt(last) {
+        if last == 0
+            || student.attempt(last).is_aside
+            || self.choice(student) == Choice::Attempt(last)
+        {
             return Ok(false);
         }
         Ok(!self.list_accepted(student)?.contains(&last))

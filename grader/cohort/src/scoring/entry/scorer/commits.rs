@@ -3,37 +3,41 @@
 use std::cmp::Reverse;
 
 use super::Scorer;
-use crate::{CohortError, Student};
+use crate::{Attempt, CohortError, Student};
 use moulinette_score::late;
 
 impl Scorer<'_> {
     /// Returns the numbers, from 1, of the attempts among which the course's rule selects. Of equal
     /// marks, that of the last attempt in the list counts.
     pub(crate) fn list_contenders(&self, student: &Student) -> Result<Vec<usize>, CohortError> {
-        let upload = |number| self.class.state.upload_of(student.attempt(number));
-        let due = student.last_due_date(self.catalog);
-        let is_on_time =
-            |time| due.is_none_or(|due| late::count_days(&self.catalog.rules, due, time) == 0);
-        let position_on_time = |number| {
-            let commit = upload(number).commit()?;
-            let time = student.attempt(number).submitted_at?;
-            is_on_time(time).then_some(commit.position)
-        };
-
-        let accepted = self.list_accepted(student)?;
-        let is_superseded = |number| {
-            let own = position_on_time(number);
-            let mut others = accepted.iter().copied();
-            own.is_some()
-                && others
-                    .any(|it| upload(it).name == upload(number).name && position_on_time(it) > own)
-        };
-
-        let mut numbers = accepted.clone();
-        numbers.retain(|&number| !is_superseded(number));
+        let mut numbers = self.list_accepted(student)?;
+        numbers.retain(|&number| !self.is_superseded(student, student.attempt(number)));
 
         // A late commit that earns no more must not set aside the hand marks of an earlier one.
-        numbers.sort_by_key(|&number| Reverse(upload(number).commit().map(|it| it.position)));
+        let state = &self.class.state;
+        let rank = |number| Some(state.find_selected(student, student.attempt(number))?.rank);
+        numbers.sort_by_key(|&number| Reverse(rank(number)));
         Ok(numbers)
+    }
+
+    /// Returns whether `attempt` is a commit that another has replaced before the due time.
+    pub(super) fn is_superseded(&self, student: &Student, attempt: &Attempt) -> bool {
+        let state = &self.class.state;
+        let rank_on_time = |attempt: &Attempt| {
+            let rank = state.find_selected(student, attempt)?.rank;
+            let time = attempt.submitted_at?;
+            let due = student.last_due_date(self.catalog);
+            let days_late = due.map_or(0, |due| late::count_days(&self.catalog.rules, due, time));
+            (days_late == 0 && !attempt.is_aside).then_some(rank)
+        };
+
+        let Some(own_rank) = rank_on_time(attempt) else {
+            return false;
+        };
+        student.attempts.iter().any(|other| {
+            let is_of_same_repository =
+                state.upload_of(other).name == state.upload_of(attempt).name;
+            is_of_same_repository && rank_on_time(other) > Some(own_rank)
+        })
     }
 }

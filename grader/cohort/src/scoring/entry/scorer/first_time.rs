@@ -31,7 +31,9 @@ impl Scorer<'_> {
         for (other_number, other) in (1..).zip(&student.attempts) {
             if let Some(time) = other.submitted_at.filter(|&time| time < first.0)
                 && !other.is_draft
+                && !other.is_aside
                 && has_same_work(other)
+                && !self.is_superseded(student, other)
             {
                 first = (time, other_number);
             }

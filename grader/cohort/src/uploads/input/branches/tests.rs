@@ -7,9 +7,9 @@ use std::cell::Cell;
 use tempfile::TempDir;
 
 use super::*;
-use crate::model_test::slips::runs::course;
+use crate::model_test::slips::runs::{STARTER, course};
+use crate::{Found, Input};
 use moulinette_course::catalog::Catalog;
-use moulinette_score::testing::exercise_id;
 
 /// An upload with a repository, whose branch `main` has the starters of `alpha` and `gamma`.
 struct Upload {
@@ -19,12 +19,16 @@ struct Upload {
 
 impl Upload {
     fn new() -> Self {
+        Self::with_options("--quiet")
+    }
+
+    fn with_options(options: &str) -> Self {
         let upload = Self {
             folder: tempfile::tempdir().unwrap(),
             commits: Cell::new(0),
         };
-        upload.git("init -b main");
-        upload.commit("alpha/src/lib.rs", "starter");
+        upload.git(&format!("init -b main {options}"));
+        upload.commit("alpha/src/lib.rs", STARTER);
         upload.commit("gamma/src/lib.rs", "starter");
         upload
     }
@@ -53,7 +57,7 @@ impl Upload {
         fs::write(path, text).unwrap();
         self.commits.set(self.commits.get() + 1);
         self.git("add -A");
-        self.git("commit -m Example");
+        self.git("commit --allow-empty -m Example");
     }
 
     fn commit_on_branch(&self, file: &str) {
@@ -62,23 +66,29 @@ impl Upload {
         self.git("checkout main");
     }
 
-    /// Returns the exercises with newer work, if the upload is the folder `inner`.
-    fn list_newer(&self, inner: &str) -> Vec<String> {
-        let upload = self.folder.path().join(inner);
+    /// Returns the names of the branches with other work, if the upload is the folder `inner`.
+    fn list_others(&self, inner: &str) -> Vec<String> {
         let catalog = Catalog::read(&course(""), &[]).unwrap();
-        let mut folders = BTreeMap::from([(exercise_id("alpha"), "alpha".to_owned())]);
-        folders.retain(|_, folder| upload.join(folder).exists());
+        let folder = self.folder.path().join(inner);
+        let input = Input::of_one_upload(&folder, Found::default(), BTreeMap::new());
 
-        let newer = find_newer(&upload, &catalog.exercises(), &folders).unwrap();
-        newer.keys().map(ExerciseId::to_string).collect()
+        let known = &catalog.rules.exercises;
+        let loaded = input
+            .load(&input.uploads[0], &catalog.exercises(), known)
+            .unwrap();
+        assert_eq!(loaded.last().unwrap().0.notes, []);
+        loaded
+            .into_iter()
+            .filter_map(|(found, _)| found.branch)
+            .collect()
     }
 }
 
 #[test]
-fn only_newer_code_of_a_graded_exercise_counts() {
+fn only_other_code_of_a_graded_exercise_counts() {
     for (file, expected) in [
-        ("alpha/src/lib.rs", &["alpha"][..]),
-        ("beta/src/lib.rs", &["beta"]),
+        ("alpha/src/lib.rs", &["week-1"][..]),
+        ("beta/src/lib.rs", &["week-1"]),
         ("gamma/src/lib.rs", &[]),
         ("alpha/README.md", &[]),
     ] {
@@ -86,16 +96,15 @@ fn only_newer_code_of_a_graded_exercise_counts() {
         upload.commit_on_branch(file);
         upload.commit("README.md", "Example");
 
-        assert_eq!(upload.list_newer(""), expected, "{file}");
+        assert_eq!(upload.list_others(""), expected, "{file}");
     }
 }
 
 #[test]
-fn a_branch_that_is_merged_squashed_abandoned_or_passed_over_does_not_count() {
-    let steps: [fn(&Upload); 4] = [
+fn a_branch_that_is_merged_squashed_or_passed_over_does_not_count() {
+    let steps: [fn(&Upload); 3] = [
         |upload| upload.git("merge week-1"),
         |upload| upload.commit("alpha/src/lib.rs", "work"),
-        |upload| upload.commit("alpha/src/lib.rs", "better work"),
         |upload| upload.git("checkout --detach main"),
     ];
     for (index, step) in steps.into_iter().enumerate() {
@@ -103,8 +112,45 @@ fn a_branch_that_is_merged_squashed_abandoned_or_passed_over_does_not_count() {
         upload.commit_on_branch("alpha/src/lib.rs");
         step(&upload);
 
-        assert_eq!(upload.list_newer(""), [""; 0], "step {index}");
+        assert_eq!(upload.list_others(""), [""; 0], "step {index}");
     }
+}
+
+#[test]
+fn neither_a_later_commit_nor_many_branches_hide_work() {
+    let upload = Upload::new();
+    upload.commit_on_branch("alpha/src/lib.rs");
+    upload.git("tag --annotate --message=Example v1 week-1");
+    for number in 0..25 {
+        upload.commit("alpha/src/lib.rs", "later work");
+        upload.git(&format!("branch old-{number}"));
+    }
+
+    assert_eq!(upload.list_others(""), ["v1, week-1"]);
+}
+
+#[test]
+fn a_repository_with_sha_256_is_compared() {
+    let upload = Upload::with_options("--object-format=sha256");
+    upload.commit_on_branch("alpha/src/lib.rs");
+
+    assert_eq!(upload.list_others(""), ["week-1"]);
+}
+
+#[test]
+fn a_reftable_is_compared() {
+    // Git knows this format from version 2.45 on.
+    let help = Command::new("git").args(["init", "-h"]).output().unwrap();
+    if !String::from_utf8_lossy(&help.stdout).contains("ref-format") {
+        return;
+    }
+
+    let upload = Upload::with_options("--ref-format=reftable");
+    upload.commit_on_branch("alpha/src/lib.rs");
+    assert_eq!(upload.list_others(""), ["week-1"]);
+
+    upload.git("checkout --detach main");
+    assert_eq!(upload.list_others(""), [""; 0]);
 }
 
 #[test]
@@ -118,7 +164,11 @@ fn a_clone_has_the_branches_of_its_origin() {
     upload.git("clone . unborn");
 
     for inner in ["clone", "empty", "wrapped", "unborn"] {
-        assert_eq!(upload.list_newer(inner), ["alpha"], "{inner}");
+        let names = upload.list_others(inner);
+        assert!(
+            matches!(&names[..], [name] if name.ends_with("week-1")),
+            "{inner}: {names:?}"
+        );
     }
 }
 
@@ -128,7 +178,7 @@ fn the_settings_of_the_repository_are_not_read() {
     upload.commit_on_branch("alpha/src/lib.rs");
     fs::write(upload.folder.path().join(".git/config"), "[no setting").unwrap();
 
-    assert_eq!(upload.list_newer(""), ["alpha"]);
+    assert_eq!(upload.list_others(""), ["week-1"]);
 }
 
 #[test]
@@ -143,7 +193,7 @@ fn a_repository_in_an_archive_is_compared() {
         .status();
     assert!(status.unwrap().success());
 
-    assert_eq!(upload.list_newer("packed"), ["alpha"]);
+    assert_eq!(upload.list_others("packed"), ["origin/week-1"]);
 }
 
 #[test]

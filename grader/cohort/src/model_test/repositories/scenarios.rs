@@ -1,0 +1,174 @@
+//! Tests the settings, the answers and the formats of a class from git.
+
+use std::fs;
+
+use super::habits::Student;
+use super::{DAY, collect, collection, write_roster};
+use crate::model_test::slips::questions::check_answers;
+use crate::model_test::slips::runs::{self, Directory, Run};
+
+const DUE: &str = "due = 2024-01-14T18:00:00\n";
+
+fn ada(class: &Directory) -> (Student, String) {
+    let student = Student::new(class.fixture.path("ada"));
+    let roster = write_roster([("ada", &student)]);
+    (student, roster)
+}
+
+/// Lets `student` push work that earns `percent`, these `minutes` after the due time.
+fn push(student: &mut Student, percent: u32, minutes: i64) {
+    student.set_clock(minutes);
+    student.work(percent, "");
+    student.push();
+}
+
+fn mark(class: &Directory) -> String {
+    format!(
+        "{} {}",
+        class.column("status")["ada"],
+        class.column("mark")["ada"]
+    )
+}
+
+#[test]
+fn a_better_branch_is_one_of_the_answers() {
+    let make = || {
+        let mut class = Directory::new();
+        let (mut ada, roster) = ada(&class);
+        push(&mut ada, 50, -100);
+        ada.work_on_branch(100);
+        collect(&mut class, collection(&roster, 0));
+        class
+    };
+    check_answers(make, "unread", &["50", "100"]);
+}
+
+#[test]
+fn each_commit_in_a_gap_may_have_been_the_tip() {
+    let make = || {
+        let mut class = Directory::new();
+        let (mut ada, roster) = ada(&class);
+        push(&mut ada, 50, -2 * DAY);
+        collect(&mut class, collection(&roster, -DAY));
+        push(&mut ada, 100, -200);
+        push(&mut ada, 50, -100);
+        collect(&mut class, collection(&roster, DAY));
+        class
+    };
+    check_answers(make, "unverified", &["50", "100", "90"]);
+}
+
+#[test]
+fn a_student_whose_only_work_is_on_a_refused_branch_is_absent() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    ada.work_on_branch(100);
+    collect(&mut class, collection(&roster, 0));
+    collect(&mut class, collection(&roster, 6 * DAY));
+    assert_eq!(mark(&class), "held ");
+
+    class.accept("unread");
+    assert_eq!(mark(&class), "absent ");
+    assert!(class.rescore(|_, _| (), |rows| rows[0].zero_after.is_some()));
+}
+
+#[test]
+fn the_branch_that_most_use_is_advised_and_then_counts() {
+    let mut class = Directory::new();
+    let ids = ["ada", "bob", "cy"];
+    let mut students = ids.map(|id| Student::new(class.fixture.path(id)));
+    students[0].work_on_branch(100);
+    students[1].work_on_branch(50);
+
+    let run = collection(&write_roster(ids.into_iter().zip(&students)), 0);
+    collect(&mut class, run.clone());
+    let advice = "most students have better work on";
+    assert!(class.fixture.read("class/index.html").contains(advice));
+
+    class.course = runs::edited_course(DUE, &format!("{DUE}branch = 'work'\n"));
+    collect(&mut class, run);
+    assert_eq!(
+        Vec::from_iter(class.column("mark").into_values()),
+        ["100.00", "50.00", ""]
+    );
+    assert!(!class.fixture.read("class/index.html").contains(advice));
+}
+
+#[test]
+fn a_tag_counts_from_the_time_at_which_it_was_pushed() {
+    let mut class = Directory::new();
+    class.course = runs::edited_course(DUE, &format!("{DUE}tag = 'final'\n"));
+    let (mut ada, roster) = ada(&class);
+    ada.work(100, "");
+    collect(&mut class, collection(&roster, 0));
+
+    ada.git("laptop", "tag --annotate --message=Example final");
+    ada.git("laptop", "push origin final");
+    collect(&mut class, collection(&roster, DAY));
+    assert_eq!(mark(&class), "graded 90.00");
+}
+
+#[test]
+fn a_pattern_gives_the_addresses() {
+    let mut class = Directory::new();
+    let (mut ada, _) = ada(&class);
+    push(&mut ada, 100, -100);
+    let pattern = class.fixture.path("{GitHub}/server");
+    let setting = format!("{DUE}repository = '{}'\n", pattern.display());
+    class.course = runs::edited_course(DUE, &setting);
+
+    let error = class.cohort(&collection("id\nada\n", 0)).unwrap_err();
+    assert!(error.contains("lacks the column `GitHub`"), "{error}");
+
+    collect(&mut class, collection("id,github\nada,ada\nbob,\n", 0));
+    assert_eq!(mark(&class), "graded 100.00");
+    assert_eq!(class.column("attention")["bob"], "roster absent");
+    assert!(!class.fixture.read("class/index.html").contains("github"));
+}
+
+#[test]
+fn a_new_address_continues_a_history_only_if_it_has_the_last_work() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 50, -100);
+    collect(&mut class, collection(&roster, 0));
+
+    let mut other = Student::new(class.fixture.path("other"));
+    push(&mut other, 100, 100);
+    let replaced = collection(&write_roster([("ada", &other)]), DAY);
+    let preview = class.cohort(&replaced).unwrap_err();
+    assert!(preview.contains("50.00 -> 90.00"), "{preview}");
+
+    fs::rename(ada.server(), class.fixture.path("ada/moved")).unwrap();
+    let moved = collection(&roster.replace("server", "moved"), DAY);
+    collect(&mut class, moved);
+    assert_eq!(mark(&class), "graded 50.00");
+
+    let confirms = true;
+    class
+        .cohort(&Run {
+            confirms,
+            ..replaced
+        })
+        .unwrap();
+    assert_eq!(mark(&class), "graded 90.00");
+}
+
+#[test]
+fn a_repository_with_sha_256_is_collected_into_a_copy_without_empty_folders() {
+    let mut class = Directory::new();
+    let mut ada = Student::with_options(class.fixture.path("ada"), "--object-format=sha256");
+    let roster = write_roster([("ada", &ada)]);
+    collect(&mut class, collection(&roster, -DAY));
+
+    // A backup in git keeps no empty folder.
+    let store = walkdir::WalkDir::new(class.fixture.path("class/repositories"));
+    for entry in store.contents_first(true).into_iter().flatten() {
+        let _ = fs::remove_dir(entry.path());
+    }
+
+    push(&mut ada, 100, -100);
+    collect(&mut class, collection(&roster, 0));
+    assert_eq!(mark(&class), "graded 100.00");
+    assert_eq!(class.column("commit")["ada"].len(), 64);
+}
