@@ -139,6 +139,10 @@ impl Directory {
             ));
         }
 
+        // Another address gives other commits, whose marks the preview shows.
+        if run.collects_at.is_some() && !update.list_uploads_to_compare().is_empty() {
+            grade(&update.class)?;
+        }
         let edit = update.find_waiting_edit(&catalog)?;
         if let Some(edit) = &edit {
             update.leave_out(edit.clone());
