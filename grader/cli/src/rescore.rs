@@ -21,6 +21,7 @@ use moulinette_moodle::Address;
 use moulinette_report::sanitize;
 
 mod course_change;
+mod returns;
 
 use course_change::CourseChange;
 
@@ -39,6 +40,10 @@ pub(super) struct RescoreArgs {
     /// Take back `--accept`; can be repeated
     #[arg(long, value_name = "KIND[:ID]")]
     unaccept: Vec<RemarkFilter>,
+    /// Push each final report to the branch `moulinette-reports` of the student's repository; without
+    /// `--apply`, list the repositories
+    #[arg(long)]
+    return_reports: bool,
     #[command(flatten)]
     update: UpdateArgs,
     #[command(flatten)]
@@ -169,6 +174,10 @@ fn rescore_folder(
 fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
     // An update creates a missing directory, so open the class first to refuse a mistyped path.
     let class = Class::open(dir)?;
+    let pushes_reports = args.return_reports && class.state.has_collected();
+    if args.return_reports && !pushes_reports {
+        returns::note_no_repositories(dir, dir == args.dir)?;
+    }
 
     let decides_on_remarks = !args.accept.is_empty() || !args.unaccept.is_empty();
     let options = &args.update.narrow_to(&class, &args.dir);
@@ -230,9 +239,15 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // The answer to a question applies no other edit on the side. Nor does a run that removes a student
     // or returns reports, if an edit has been waiting.
-    let has_other_purpose = options.changes_students() || args.exports.returns_reports();
+    let returns_reports = args.return_reports || args.exports.returns_reports();
+    let has_other_purpose = options.changes_students() || returns_reports;
+    let has_announced_edit = pending.has_announced_edit();
+    if pushes_reports && has_announced_edit && scoring.keeps_earlier_checks() {
+        return Err(returns::refuse_waiting_checks(dir));
+    }
+
     let mut waiting_edit = None;
-    if decides_on_remarks || (has_other_purpose && pending.has_announced_edit()) {
+    if decides_on_remarks || (has_other_purpose && has_announced_edit) {
         waiting_edit = pending.find_waiting_edit(&scoring.catalog)?;
     }
     if let Some(edit) = &waiting_edit {
@@ -270,6 +285,10 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         let command = advise_applying(&pending.class);
         pending.post_notice(Some(edit), &command)?;
         output::print(&sanitize(&format!("\n{edit}\n`{command}` applies it.")))?;
+    }
+
+    if pushes_reports {
+        returns::push(&mut pending, catalog)?;
     }
 
     // `sync` takes its own lock before that of the class, so the class is unlocked first.

@@ -176,6 +176,11 @@ impl Scoring {
         })
     }
 
+    /// Returns whether the course has other checks than those that score the class.
+    pub(super) fn keeps_earlier_checks(&self) -> bool {
+        self.materials.is_some() && !self.is_course_lost
+    }
+
     /// Makes the class of `update` remember its folders and its materials.
     pub(super) fn remember(&self, update: &mut Update, common: &Common) -> Result<(), CliError> {
         let Some(materials) = &self.materials else {

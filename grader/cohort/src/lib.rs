@@ -67,7 +67,7 @@ pub use remark::{Remark, RemarkKind};
 pub use scoring::entry::Row;
 pub use scoring::review::{Listing, RemarkList};
 pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
-pub use update::{News, RemarkFilter, Stop, Update, WaitingEdit};
+pub use update::{News, RemarkFilter, Returns, Stop, Update, WaitingEdit};
 pub use uploads::found::{Author, Found, Platform, Stamp};
 pub use uploads::git::Collector;
 pub use uploads::input::Input;

@@ -19,6 +19,7 @@ pub(crate) mod draft;
 pub(crate) mod grades;
 mod heading;
 pub(crate) mod page;
+pub(crate) mod pushed_reports;
 pub(crate) mod spreadsheet;
 pub(crate) mod summary;
 pub(crate) mod sync_reports;

@@ -50,6 +50,8 @@ pub enum RemarkKind {
     Early,
     /// A commit claims to be on time, but no collection has seen it on time.
     Unverified,
+    /// Work was pushed after the student's report was returned.
+    Returned,
     /// Two students may be one person, or one team may be two.
     Identity,
     /// Hand marks are missing.
@@ -98,7 +100,8 @@ impl RemarkKind {
     pub(crate) fn is_doubt(self) -> bool {
         let concerns_work = matches!(self, Self::Failed | Self::Unsubmitted | Self::Unread);
         let concerns_person = matches!(self, Self::Conflict | Self::Unmatched | Self::Identity);
-        concerns_work || concerns_person || self.is_doubt_on_time() || self == Self::Decision
+        let needs_decision = matches!(self, Self::Decision | Self::Returned);
+        concerns_work || concerns_person || self.is_doubt_on_time() || needs_decision
     }
 
     /// Returns whether this kind of doubt matters only where lateness costs points.

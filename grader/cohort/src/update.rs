@@ -26,6 +26,7 @@ mod error;
 mod finish;
 mod prepare;
 mod restore;
+mod returns;
 mod rubrics;
 mod stale;
 mod stops;
@@ -38,6 +39,7 @@ mod verdict_rules;
 pub use answers::RemarkFilter;
 pub use edits::WaitingEdit;
 pub(super) use error::UpdateError;
+pub use returns::Returns;
 pub use stops::Stop;
 pub use synced::News;
 

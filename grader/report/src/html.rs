@@ -93,25 +93,11 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
 
 /// Lists the students, assignment, upload and time that the report is about.
 fn subject(heading: &Heading) -> Markup {
-    let students_label = tr!("html-students", count = heading.students.len());
-    let submitted_at = match &heading.submitted_at {
-        Some(time) => time.clone(),
-        None => tr!("html-time-unknown"),
-    };
-    let facts = [
-        (students_label, heading.students.join(", ")),
-        (tr!("html-assignment"), heading.assignment.clone()),
-        (tr!("html-upload"), heading.upload.clone()),
-        (tr!("html-submitted"), submitted_at),
-    ];
-
     html! {
         dl.reason {
-            @for (term, value) in facts {
-                @if !value.is_empty() {
-                    dt { (term) }
-                    dd { (escape::line(&value)) }
-                }
+            @for (term, value) in heading.list_facts() {
+                dt { (term) }
+                dd { (escape::line(&value)) }
             }
         }
     }

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use moulinette_model::command_line;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale;
+use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_score::scorecard::{Audience, Scorecard};
 
@@ -109,7 +109,7 @@ pub struct Options {
     pub card_file: Option<String>,
     /// Whether the reader has the course, which the commands `replay` and `show` need.
     pub has_course: bool,
-    /// The student and the assignment of an HTML report, if the report is written for a class.
+    /// The student and the assignment, if a report in HTML or Markdown is written for a class.
     pub heading: Option<Heading>,
     /// The student's files that an HTML report shows. For each exercise, the text of each file by
     /// its path.
@@ -127,6 +127,26 @@ pub struct Heading {
     pub upload: String,
     /// The submission time, if known.
     pub submitted_at: Option<String>,
+}
+
+impl Heading {
+    /// Returns each known fact with its label, in the current language.
+    fn list_facts(&self) -> Vec<(String, String)> {
+        let students_label = tr!("html-students", count = self.students.len());
+        let submitted_at = match &self.submitted_at {
+            Some(time) => time.clone(),
+            None => tr!("html-time-unknown"),
+        };
+
+        let mut facts = vec![
+            (students_label, self.students.join(", ")),
+            (tr!("html-assignment"), self.assignment.clone()),
+            (tr!("html-upload"), self.upload.clone()),
+            (tr!("html-submitted"), submitted_at),
+        ];
+        facts.retain(|(_, value)| !value.is_empty());
+        facts
+    }
 }
 
 impl Default for Options {
@@ -175,7 +195,7 @@ fn render_format(stored: &Scorecard, format: Format, options: &Options) -> Strin
     match format {
         Format::Terminal => terminal::render(card, options),
         Format::Json => json::render(card),
-        Format::Markdown => escape::disarm(&markdown::render(card)),
+        Format::Markdown => escape::disarm(&markdown::render(card, options.heading.as_ref())),
         Format::Html => escape::disarm(&html::render(card, options)),
         Format::Junit => escape::disarm(&junit::render(card, stored, &options.directory)),
         Format::Github => github::render(card, &options.directory),

@@ -5,15 +5,23 @@ use moulinette_score::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
-use super::{completion, gates, hand_marks, lints, overall, reason, view};
+use super::{Heading, completion, gates, hand_marks, lints, overall, reason, view};
 
 /// The number of bytes that the details of all exercises may take together. GitHub rejects a job
 /// summary above 1 MiB.
 const MAX_DETAIL_BYTES: usize = 600 << 10;
 
 /// Renders the scorecard as a Markdown document.
-pub(crate) fn render(card: &Scorecard) -> String {
+pub(crate) fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
+    if let Some(heading) = heading {
+        for (label, value) in heading.list_facts() {
+            let fact = tr!("labelled", label = label, text = value);
+            text += &format!("- {}\n", markdown(&fact));
+        }
+        text.push('\n');
+    }
+
     for notice in gates::texts(card)
         .into_iter()
         .chain(overall::general_notices(card))

@@ -27,6 +27,7 @@ const EXAMPLES: &[&str] = &[
     "mark class",
     "rescore class",
     "rescore class --apply",
+    "rescore term --return-reports --apply",
     "history class",
     "history class --restore 2",
     "similarity class",

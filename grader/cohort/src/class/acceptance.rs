@@ -26,7 +26,11 @@ impl ClassState {
         collect_facts(&remark.text, &mut parts);
 
         // A remark that names its commit is not about any other work.
-        let author = student.filter(|_| remark.concern != RemarkKind::Unverified);
+        let names_commit = matches!(
+            remark.concern,
+            RemarkKind::Unverified | RemarkKind::Returned
+        );
+        let author = student.filter(|_| !names_commit);
 
         // The keys of an upload's files would change when an exercise is added to the class.
         for attempt in author.iter().flat_map(|student| &student.attempts) {

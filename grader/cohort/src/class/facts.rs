@@ -1,4 +1,5 @@
-//! The facts of a class: what downloads, rosters and worksheets have said, in order of arrival.
+//! The facts of a class: what downloads, rosters and worksheets have said, and which reports were
+//! returned, in order of arrival.
 //!
 //! Facts are only ever added. [`ClassState::derive`](crate::ClassState::derive) computes each
 //! student's attempts and times from them. The collections of git repositories are facts too, but
@@ -27,6 +28,22 @@ pub(crate) enum Fact {
     Late(usize),
     /// A roster gave a student a new ID.
     NewId { old: StudentId, new: StudentId },
+    /// A repository got a report.
+    Return(ReturnFact),
+}
+
+/// One push of a report to a repository.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ReturnFact {
+    /// The public address of the repository.
+    pub(crate) repository: String,
+    /// The students who could read the report, by their IDs of that time.
+    pub(crate) students: Vec<StudentId>,
+    pub(crate) time: Timestamp,
+    /// The hash of the commit that the report is about. An absentee's report has none.
+    pub(crate) reported: Option<String>,
+    /// The hashes of commits that the repository had before the report.
+    pub(crate) earlier_commits: BTreeSet<String>,
 }
 
 /// The contents of one download.
@@ -92,6 +109,23 @@ impl Facts {
         })
     }
 
+    /// Returns the pushes of reports, oldest first.
+    pub(crate) fn returns(&self) -> impl Iterator<Item = &ReturnFact> {
+        self.0.iter().filter_map(|fact| match fact {
+            Fact::Return(fact) => Some(fact),
+            _ => None,
+        })
+    }
+
+    /// Adds the pushes of reports that only the facts `other` have.
+    pub(crate) fn add_returns_of(&mut self, other: &Self) {
+        for fact in other.returns() {
+            if self.returns().all(|own| own != fact) {
+                self.add(Fact::Return(fact.clone()));
+            }
+        }
+    }
+
     /// Returns the download that the class got last.
     pub(crate) fn latest_download(&self) -> Option<&DownloadFact> {
         self.downloads().next_back()
@@ -129,7 +163,7 @@ impl Facts {
                     let earlier = times.remove(old).unwrap_or_default();
                     times.entry(new).or_default().extend(earlier);
                 }
-                Fact::Download(_) | Fact::Late(_) => {}
+                Fact::Download(_) | Fact::Late(_) | Fact::Return(_) => {}
             }
         }
         times
@@ -154,7 +188,7 @@ impl Facts {
             Fact::Download(download) => download.uploads.iter().all(|&index| index < count),
             Fact::Time(stated) => stated.upload < count,
             Fact::Late(index) => *index < count,
-            Fact::NewId { .. } => true,
+            Fact::NewId { .. } | Fact::Return(_) => true,
         })
     }
 }

@@ -92,6 +92,12 @@ impl MarkerFiles {
         self.texts_by_file.is_empty()
     }
 
+    /// Leaves only the files about teams, and those of deductions.
+    pub(crate) fn remove_files_about_students(&mut self) {
+        self.texts_by_file
+            .retain(|file, _| !file.starts_with(STUDENTS));
+    }
+
     /// Returns the entries about `student` and their team.
     pub(crate) fn history(&self, student: &Student) -> History {
         self.parse(&files_about(student))

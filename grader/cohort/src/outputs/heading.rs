@@ -34,6 +34,19 @@ impl Class {
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
+        let (redacted, options) = self.prepare_report(card, students, rules);
+        locale::with(self.state.language, || {
+            report::render(&redacted, Format::Html, &options)
+        })
+    }
+
+    /// Returns what `students` may see of `card`, and the options with which their report shows it.
+    pub(super) fn prepare_report(
+        &self,
+        card: Scorecard,
+        students: &[&Student],
+        rules: &CourseRules,
+    ) -> (Scorecard, Options) {
         let heading = heading(&card, students, rules);
         let mut redacted = card.for_audience(Audience::Student);
         if students.iter().any(|it| it.moodle_penalty.is_some()) {
@@ -45,9 +58,7 @@ impl Class {
             sources: self.listed_files(&redacted, students.first().copied()),
             ..Options::default()
         };
-        locale::with(self.state.language, || {
-            report::render(&redacted, Format::Html, &options)
-        })
+        (redacted, options)
     }
 
     /// Returns the files of the student's upload that the report on `card` shows: the graded files,

@@ -21,6 +21,7 @@ mod lateness;
 mod listing;
 mod missing_attempts;
 mod questions;
+mod returned;
 mod time;
 mod unread;
 
@@ -92,6 +93,7 @@ pub(crate) fn collect(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Find
             let choice = scorer.choice(student);
             items.extend(missing_attempts::review(state, student, number, choice));
             findings.extend(attempt::review_choice(scorer, student, number));
+            findings.extend(returned::review(scorer, student, number)?);
             items.extend(unread::review(scorer, row, card, number)?);
             findings.extend(unread::review_dropped_work(scorer, row, card, number)?);
         }

@@ -35,8 +35,13 @@ impl Update {
         // a copy of `adjustments.toml` can bring back.
         let mut judgements = current.judgements.clone();
         judgements.extend(earlier.judgements.clone());
+
+        // Students have seen the reports that were returned since.
+        let mut facts = earlier.facts.clone();
+        facts.add_returns_of(&current.facts);
         let state = ClassState {
             judgements,
+            facts,
             // These are facts in Moodle, which no restoring undoes.
             teachers_grades: current.teachers_grades.clone(),
             first_final_report: current.first_final_report,

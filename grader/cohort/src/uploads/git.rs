@@ -12,13 +12,17 @@ mod collector;
 mod command;
 mod files;
 mod history;
+mod report_branch;
 mod store;
+mod visibility;
 
 pub(crate) use address::Address;
 pub use collector::Collector;
+pub(crate) use collector::visit_all;
 pub(crate) use command::Git;
 pub(crate) use files::export;
 pub(crate) use history::{Commit, History};
+pub(crate) use report_branch::{Courier, Parcel, Receipt};
 pub(crate) use store::{Store, Visit};
 
 /// The branch of a student's repository that gets the reports. It never counts as work.

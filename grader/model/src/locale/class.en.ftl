@@ -36,6 +36,7 @@ remark-answer-unmarked = that of an absentee if you change nothing
 remark-answer-time = { $mark } if the work came on { $date }, with a `[[choice]]` in adjustments.toml that has `{ $target }`, `attempt = { $number }` and `submitted_at = { $time }`, or the true time
 remark-answer-attempt = { $mark } for attempt { $number }, with a `[[choice]]` in adjustments.toml that has `{ $target }` and `attempt = { $number }`
 remark-answer-no-work = 0 if the draft does not count, with an `[[adjustment]]` in adjustments.toml that has `{ $target }`, `mark = 0` and a `reason`
+remark-answer-refused = 0 if the work does not count, with an `[[adjustment]]` in adjustments.toml that has `{ $target }`, `mark = 0` and a `reason`
 remark-answer-unread = unknown if there is other work, which you must first grade
 remark-answer-mistake = unknown if this is a mistake, which you must first mend
 remark-answer-adjusted = { $mark } if you keep the adjustment
@@ -310,3 +311,32 @@ term-no-materials = the class lacks `materials.json`; `rescore` with `--apply` w
 term-unreadable = the class cannot be read: { $reason }
 term-orphan = the course no longer has this assignment; if it was renamed, run `{ $command }` with the new name, and if it is not to count, move its class out of the term
 term-repeated = `{ $name }` is a second class of this assignment; move one of the two out of the term
+
+## Returned reports
+
+remark-after-report = the commit { $name } was pushed after the report of { $date }, which shows hidden counterexamples
+note-team-report = this is the team's report; a member's own mark can differ
+return-subject = Report on { $name }
+return-heading = Reports, as { $name }.md and { $name }.html on the branch { $branch }:
+return-preview = Nothing was pushed. Whoever can read a repository will read its report. Add `--apply` to push the reports.
+return-pushed = pushed, { $text }
+return-would-push = to push, { $text }
+return-unchanged = unchanged, { $text }
+return-waits = left out: { $reason }
+return-failed = failed: { $reason }
+return-mark = mark { $mark }
+return-other-mark = { $id } has another mark, so send `{ $path }` yourself
+return-not-due = the due date is { $date }, plus any grace period
+return-not-final = the mark of { $id } is not final ({ $text })
+return-collected-early = last collected before the due time; run `{ $command }` first
+return-no-report = an absent or excused student has no report
+return-empty-repository = the repository has no branch, so ours would become its default branch
+return-hook = the repository has the hook `{ $name }`, which would run as you; remove it, or give the address of a server
+return-public = anybody can read `{ $name }`, so the mark would be public; ask the student to make the repository private
+return-maybe-public = cannot tell whether the repository is public ({ $reason })
+return-failures = { $count ->
+        [one] 1 repository has not got its report
+       *[other] { $count } repositories have not got their reports
+    }, as listed above; mend the cause, and run the same command again
+return-no-repositories = `{ $path }` collects no repositories, so its reports cannot be pushed
+return-edit-waits = no report was pushed, since an edit waits; undo the edit or apply it with `{ $command }`, and return the reports then

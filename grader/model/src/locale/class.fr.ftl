@@ -36,6 +36,7 @@ remark-answer-unmarked = celle d'une absence si vous ne changez rien
 remark-answer-time = { $mark } si le travail date du { $date }, avec dans adjustments.toml un `[[choice]]` qui contient `{ $target }`, `attempt = { $number }` et `submitted_at = { $time }`, ou l'heure exacte
 remark-answer-attempt = { $mark } pour la tentative { $number }, avec dans adjustments.toml un `[[choice]]` qui contient `{ $target }` et `attempt = { $number }`
 remark-answer-no-work = 0 si le brouillon ne compte pas, avec dans adjustments.toml un `[[adjustment]]` qui contient `{ $target }`, `mark = 0` et une `reason`
+remark-answer-refused = 0 si le travail ne compte pas, avec dans adjustments.toml un `[[adjustment]]` qui contient `{ $target }`, `mark = 0` et une `reason`
 remark-answer-unread = inconnue s'il existe un autre travail, qu'il faut d'abord noter
 remark-answer-mistake = inconnue s'il s'agit d'une erreur, qu'il faut d'abord réparer
 remark-answer-adjusted = { $mark } si vous gardez l'ajustement
@@ -308,3 +309,32 @@ term-no-materials = il manque `materials.json` à la classe ; `rescore` avec `--
 term-unreadable = impossible de lire la classe : { $reason }
 term-orphan = le cours n'a plus ce devoir ; s'il a été renommé, lancez `{ $command }` avec le nouveau nom, et s'il ne doit pas compter, sortez sa classe du semestre
 term-repeated = `{ $name }` est une seconde classe de ce devoir ; sortez l'une des deux du dossier
+
+## Returned reports
+
+remark-after-report = le commit { $name } a été poussé après le rapport du { $date }, qui montre des contre-exemples cachés
+note-team-report = ce rapport est celui de l'équipe ; la note de chaque membre peut être différente
+return-subject = Rapport sur { $name }
+return-heading = Rapports, sous les noms { $name }.md et { $name }.html dans la branche { $branch } :
+return-preview = Rien n'a été poussé. Quiconque peut lire un dépôt lira son rapport. Ajoutez `--apply` pour pousser les rapports.
+return-pushed = poussé, { $text }
+return-would-push = à pousser, { $text }
+return-unchanged = inchangé, { $text }
+return-waits = écarté : { $reason }
+return-failed = échec : { $reason }
+return-mark = note { $mark }
+return-other-mark = { $id } a une autre note, envoyez donc vous-même `{ $path }`
+return-not-due = l'échéance est le { $date }, plus l'éventuel délai de grâce
+return-not-final = la note de { $id } n'est pas définitive ({ $text })
+return-collected-early = le dernier ramassage précède l'échéance ; lancez d'abord `{ $command }`
+return-no-report = un étudiant absent ou dispensé n'a pas de rapport
+return-empty-repository = le dépôt n'a aucune branche, et la nôtre deviendrait donc sa branche par défaut
+return-hook = le dépôt a le hook `{ $name }`, qui s'exécuterait sous votre compte ; retirez-le, ou donnez l'adresse d'un serveur
+return-public = tout le monde peut lire `{ $name }`, et la note serait donc publique ; demandez à l'étudiant de rendre le dépôt privé
+return-maybe-public = impossible de savoir si le dépôt est public ({ $reason })
+return-failures = { $count ->
+        [one] 1 dépôt n'a pas reçu son rapport
+       *[other] { $count } dépôts n'ont pas reçu leur rapport
+    }, comme indiqué ci-dessus ; corrigez la cause, puis relancez la même commande
+return-no-repositories = `{ $path }` ne ramasse aucun dépôt, et ses rapports ne peuvent donc pas être poussés
+return-edit-waits = aucun rapport n'a été poussé, car une modification attend ; annulez-la ou appliquez-la avec `{ $command }`, puis rendez les rapports

@@ -683,6 +683,7 @@ class-concern =
         [late] retard contesté
         [early] date trop ancienne
         [unverified] date non vérifiée
+        [returned] après le rapport
         [identity] identité
         [starter] code de départ
         [awaiting] à noter

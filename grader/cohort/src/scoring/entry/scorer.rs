@@ -30,6 +30,7 @@ mod inputs;
 mod manual;
 mod so_far;
 mod suspect_adjustments;
+mod team;
 
 pub(crate) use inputs::Inputs;
 

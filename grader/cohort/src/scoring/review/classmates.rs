@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
+use super::returned::Returns;
 use super::{absence, attempt, review_team, time};
 use crate::disk::storage;
 use crate::scoring::entry::Scorer;
@@ -24,6 +25,7 @@ pub(crate) struct Classmates<'a> {
     pub(super) has_times: bool,
     /// The earliest time that a zip of Moodle's gives to the files of an upload.
     pub(super) first_files_time: Option<Timestamp>,
+    pub(super) returns: Returns<'a>,
 }
 
 impl<'a> Classmates<'a> {
@@ -49,6 +51,7 @@ impl<'a> Classmates<'a> {
             newest_download: state.facts.time_of_newest_download(),
             has_times: attempts.any(|attempt| attempt.submitted_at.is_some()),
             first_files_time: files_times.min(),
+            returns: Returns::new(state),
         }
     }
 
@@ -79,5 +82,8 @@ pub(crate) fn digest_influence(scorer: &Scorer<'_>, student: &Student) -> String
             attempt.submitted_at.is_none() && scorer.classmates.has_times,
         ));
     }
-    storage::digest_json(&(review_team(scorer, student), of_absentee, of_attempts))
+
+    let former_member = review_team(scorer, student);
+    let returns = scorer.classmates.returns.list_for(student);
+    storage::digest_json(&(former_member, of_absentee, of_attempts, returns))
 }

@@ -32,6 +32,8 @@ pub(super) enum Alternative {
     UnreadWork,
     /// The work was never handed in.
     NoWork,
+    /// None of the student's work should count.
+    RefusedWork,
     /// The instructor's files or the LMS have a mistake, whose effect is not known.
     Mistake,
 }
@@ -205,6 +207,10 @@ fn evaluate(
             mark: read_mark(row).filter(|_| has_full_points(entry, concern)),
             text: msg!("remark-answer-unread"),
         },
+        Alternative::RefusedWork => Answer {
+            mark: Some(Points::ZERO),
+            text: msg!("remark-answer-refused", target = target),
+        },
         Alternative::Mistake => Answer {
             mark: None,
             text: msg!("remark-answer-mistake"),
@@ -294,10 +300,11 @@ fn describe_answers(
         }
     }
 
-    // The time of an upload is the same for a whole team.
+    // The time of an upload is the same for a whole team, and so is that of a report.
     let mut students = vec![row.student];
     let team = scorer.classmates.team_of(row.student);
-    if concern.is_doubt_on_time() && !team.is_empty() {
+    let is_shared = concern.is_doubt_on_time() || concern == RemarkKind::Returned;
+    if is_shared && !team.is_empty() {
         students = team.to_vec();
     }
 

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use super::store::Visit;
 use super::{Address, Store};
 use crate::class::lock_file;
 use crate::uploads::roster_files::read_addresses;
@@ -120,10 +119,10 @@ impl<'a> Collector<'a> {
 
 /// Calls `visit` for each of `addresses` on several threads. Returns each public address with its
 /// result.
-fn visit_all(
+pub(crate) fn visit_all<T: Send>(
     addresses: Vec<Address>,
-    visit: impl Fn(&Address) -> Result<Visit, CohortError> + Sync,
-) -> Vec<(String, Result<Visit, CohortError>)> {
+    visit: impl Fn(&Address) -> T + Sync,
+) -> Vec<(String, T)> {
     let waiting = Mutex::new(addresses);
     let take_next = || waiting.lock().unwrap_or_else(PoisonError::into_inner).pop();
     let work = || {

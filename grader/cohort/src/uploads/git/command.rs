@@ -32,6 +32,17 @@ const LOCAL_VARIABLES: [&str; 5] = [
     "GIT_WORK_TREE",
 ];
 
+/// The variables with which a host names its proxy.
+const PROXY_VARIABLES: [&str; 7] = [
+    "ALL_PROXY",
+    "HTTPS_PROXY",
+    "NO_PROXY",
+    "all_proxy",
+    "http_proxy",
+    "https_proxy",
+    "no_proxy",
+];
+
 /// A credential helper that answers with the login in its environment, which other users of the host
 /// cannot read. `printf` is part of the shell, so it has no command line either.
 ///
@@ -144,6 +155,29 @@ impl Git {
             command.env("SSH_ASKPASS", "false");
         }
         Self::new(command, git_dir)
+    }
+
+    /// Prepares a call that talks to a server as a stranger would, with none of the user's settings but
+    /// a `proxy`.
+    pub(super) fn anonymous(git_dir: &Path, proxy: Option<&str>) -> Self {
+        let mut git = Self::local(git_dir);
+        for name in PROXY_VARIABLES {
+            git.command.envs(env::var_os(name).map(|it| (name, it)));
+        }
+        if let Some(proxy) = proxy {
+            git.command
+                .env("http_proxy", proxy)
+                .env("https_proxy", proxy);
+        }
+
+        // Curl would find `.netrc` without `HOME`, and a ticket of Kerberos without any setting. Nothing
+        // secret is sent, so the user's certificate authorities are not needed.
+        git.command
+            .args(["-c", "http.emptyAuth=false"])
+            .env("HOME", git_dir)
+            .env("GIT_SSL_NO_VERIFY", "1")
+            .env("GIT_TERMINAL_PROMPT", "0");
+        git
     }
 
     fn new(mut command: Command, git_dir: &Path) -> Self {

@@ -100,6 +100,6 @@ pub(super) fn report_shared(lines: &[Line], students: &mut [Student]) {
 }
 
 /// Removes the endings with and without which servers accept an address.
-fn strip_ending(address: &str) -> &str {
+pub(crate) fn strip_ending(address: &str) -> &str {
     address.trim_end_matches('/').trim_end_matches(".git")
 }
