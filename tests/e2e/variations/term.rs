@@ -9,6 +9,7 @@ use crate::support::{Site, assert_contains};
 mod edits;
 mod questions;
 mod repositories;
+mod returns;
 mod stored;
 mod totals;
 

@@ -1,8 +1,11 @@
 //! Runs the commands of the guides in docs/, and tests the errors of `moulinette new`.
 
-use std::fs;
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
+use std::{fs, thread};
+
+use jiff::{SignedDuration, Timestamp};
 
 use crate::support::{PROGRAM, cache, copy, finish, moulinette, repository, scratch};
 
@@ -40,7 +43,22 @@ fn the_quick_start_works_as_written() {
 
     // The program under test stands in for the installed one.
     let (_, after_installation) = page.split_once("--path grader\n```").unwrap();
-    run_blocks(after_installation, &clone);
+    let (before_due, after_due) = after_installation.split_once("## Return").unwrap();
+    run_blocks(before_due, &clone);
+    let grades = fs::read_to_string(place.path().join("semestre/semaine-1/grades.csv")).unwrap();
+    assert!(grades.contains(",graded,19.00,"), "{grades}");
+
+    let due = Timestamp::now() + SignedDuration::from_secs(2);
+    let edit = format!("--- rubrics/course.toml\n-due = 2127-01-31T18:00:00\n+due = {due:.0}");
+    apply_edits(&clone, &edit);
+    thread::sleep(Duration::from_secs(3));
+    run_blocks(after_due, &clone);
+
+    let mut git = Command::new("git");
+    git.args(["-C", "../bob", "show", "moulinette-reports:semaine-1.md"]);
+    git.current_dir(&clone);
+    let report = finish(git).expect(0).stdout;
+    assert!(report.starts_with("# Note 19,00"), "{report}");
 
     let statement = place.path().join("handout-1/repository/ex00/STATEMENT.md");
     assert!(fs::read_to_string(statement).unwrap().contains("Objectif"));
@@ -101,7 +119,7 @@ fn run_blocks(page: &str, folder: &Path) {
             _ => {}
         }
     }
-    assert!(expected.len() >= 5);
+    assert!(!expected.is_empty());
 
     let mut shell = Command::new("sh");
     shell.args(["-ec", &script]).current_dir(folder);
