@@ -108,7 +108,7 @@ class TermTest(unittest.TestCase):
             "ed": f"http://{self.http}/ed",
         }
         for student in addresses:
-            self.create(student)
+            self.create(student, "sha256" if student in ["ada", "bob"] else "sha1")
 
         self.assertEqual(self.collect(addresses), dict.fromkeys(addresses, "100.00"))
         self.assertEqual(self.return_reports().count(": pushed"), len(addresses))

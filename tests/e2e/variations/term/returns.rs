@@ -210,6 +210,11 @@ fn work_after_the_report_is_a_question_if_it_moves_the_mark() {
     site.run(RETURN).expect(0);
     assert_eq!(week(&site, 1, "mark"), ["80.00", "50.00", "80.00", "50.00"]);
     assert_contains(&ada.read_report("week-1.md"), "Mark 80.00");
+
+    site.write(ADJUSTMENTS, "[[choice]]\nstudent = 'di'\nattempt = 2");
+    let printed = site.run("rescore term --apply").expect(0).stdout;
+    assert_contains(&printed, "was pushed after the report");
+    assert_eq!(week(&site, 1, "mark")[3], "80.00");
 }
 
 #[test]

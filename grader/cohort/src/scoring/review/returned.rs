@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::questions::{Alternative, Finding};
 use crate::class::facts::ReturnFact;
 use crate::scoring::entry::Scorer;
-use crate::{ClassState, CohortError, RemarkKind, Student, StudentId};
+use crate::{ClassState, CohortError, Remark, RemarkKind, Student, StudentId};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::dates;
 use moulinette_model::locale::msg;
@@ -76,8 +76,7 @@ pub(super) fn review(
         return Ok(None);
     };
 
-    let is_chosen = scorer.choice(student) == Choice::Attempt(number);
-    if is_chosen || !follows(state, student, number, first) {
+    if !follows(state, student, number, first) {
         return Ok(None);
     }
 
@@ -86,6 +85,12 @@ pub(super) fn review(
         name = format!("{:.12}", commit.hash),
         date = dates::show(first.time, &scorer.catalog.rules.time_zone)
     );
+
+    // The instructor has decided, but may not have known this, as for the work on another branch.
+    if scorer.choice(student) == Choice::Attempt(number) {
+        return Ok(Some(Remark::new(RemarkKind::Attempts, text).into()));
+    }
+
     let alternative = find_alternative(scorer, student, number, &returns)?;
     let finding = Finding::new(RemarkKind::Returned, text, vec![alternative]);
     Ok(Some(finding))
