@@ -342,6 +342,6 @@ return-maybe-public = cannot tell whether the repository is public ({ $reason })
 return-failures = { $count ->
         [one] 1 repository has not got its report
        *[other] { $count } repositories have not got their reports
-    }, as listed above; mend the cause, and run the same command again
+    }, as listed above; fix the cause, and run the same command again
 return-no-repositories = `{ $path }` collects no repositories, so its reports cannot be pushed
 return-edit-waits = no report was pushed, since an edit waits; undo the edit or apply it with `{ $command }`, and return the reports then
