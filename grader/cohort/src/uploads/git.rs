@@ -13,14 +13,18 @@ mod collector;
 mod command;
 mod files;
 mod history;
+mod report_branch;
 mod store;
+mod visibility;
 
 pub(crate) use address::Address;
 pub(crate) use ancestry::{Ancestry, has_commit};
 pub use collector::Collector;
+pub(crate) use collector::visit_all;
 pub(crate) use command::{Git, GitError};
 pub(crate) use files::export;
 pub(crate) use history::{Collection, Commit, History};
+pub(crate) use report_branch::{Courier, Parcel, Receipt};
 pub(crate) use store::{Log, Store};
 
 /// The branch of a student's repository that gets the reports. It never counts as work.

@@ -34,6 +34,8 @@ pub(super) enum Alternative {
     UnreadWork,
     /// The work was never handed in.
     NoWork,
+    /// None of the student's work should count.
+    RefusedWork,
     /// The instructor's files or the LMS have a mistake, whose effect is not known.
     Mistake,
 }
@@ -219,6 +221,10 @@ fn evaluate(
             mark: read_mark(row).filter(|_| has_full_points(entry, concern)),
             text: msg!("remark-answer-unread"),
         },
+        Alternative::RefusedWork => Answer {
+            mark: Some(Points::ZERO),
+            text: msg!("remark-answer-refused", target = target),
+        },
         Alternative::Mistake => Answer {
             mark: None,
             text: msg!("remark-answer-mistake"),
@@ -322,11 +328,12 @@ fn describe_answers(
         }
     }
 
-    // The time and the branches of an upload are the same for a whole team.
+    // The time, the branches and the report of an upload are the same for a whole team.
     let mut students = vec![row.student];
     let team = scorer.classmates.team_of(row.student);
     let mut remarks = row.attention.iter().filter(|it| it.concern == concern);
-    let is_shared = concern.is_doubt_on_time() || remarks.all(branches::is_about_branch);
+    let is_about_time = concern.is_doubt_on_time() || concern == RemarkKind::Returned;
+    let is_shared = is_about_time || remarks.all(branches::is_about_branch);
     if is_shared && !team.is_empty() {
         students = team.to_vec();
     }
